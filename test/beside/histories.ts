@@ -1,16 +1,17 @@
 import { parseArgs } from "node:util";
 import { judge } from "../guarantees/checker/judge.js";
-import { historiesOf, type Recording, racesOf, storyOf } from "../guarantees/play/play.js";
+import { historiesOf, midwayHistoriesOf, type Recording, racesOf, storyOf } from "../guarantees/play/play.js";
 import { playOnProcesses } from "../guarantees/play/real.js";
-import { differencesOf, faultsOf, loadRecording, partOf, saveRecording, timelineOf } from "../guarantees/recordings.js";
+import { compareHistories, differencesOf, faultsOf, loadRecording, partOf, saveRecording, timelineOf } from "../guarantees/recordings.js";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import { simulateHistories } from "../sim/loops/guarantees.js";
 import { startKubernetes } from "./kubernetes.js";
 
 const USAGE = `usage: npm run beside -- histories [--peers DIR] [--seed S] [--seeds N] [--races N] [--only STORY]... [--save FILE]
-       npm run beside -- judge FILE [NAMESPACE]... [--save FILE]
+       npm run beside -- judge FILE [NAMESPACE]... [--save FILE] [--seed S]
 "histories" plays the random histories of N seeds on Kubernetes' programs in DIR (or $PEERS), judges them, and compares their final states
-with Trimast's. "judge" judges a saved recording again. With namespaces, it prints, judges and saves only their changes.`;
+with Trimast's. "judge" judges a saved recording again. With namespaces, it prints, judges and saves only their changes.
+With --seed, it also compares the recording with Trimast under the faults of that seed.`;
 const TEXT = { type: "string" } as const;
 
 export async function historiesCommand(args: string[]): Promise<number> {
@@ -21,24 +22,31 @@ export async function historiesCommand(args: string[]): Promise<number> {
   const peers = values.peers ?? process.env["PEERS"];
   const first = Number(values.seed ?? RUN_SEED);
   const seeds = seedsFrom(first, Number(values.seeds ?? 1))
-    .flatMap(historiesOf)
+    .flatMap((seed) => [...historiesOf(seed), ...midwayHistoriesOf(seed)])
     .concat(racesOf(Number(values.races ?? 0)))
     .filter((seed) => values.only?.includes(storyOf(seed)) ?? true);
   if (peers === undefined || seeds.length === 0) return usage();
   const plane = await startKubernetes(peers, { hasLateWatches: true });
-  const theirs = await playOnProcesses(plane.client, seeds).finally(plane.stop);
+  const theirs = { ...(await playOnProcesses(plane.client, seeds).finally(plane.stop)), isOfKubernetes: true };
   if (values.save !== undefined) saveRecording(values.save, theirs);
-  const ours = await simulateHistories(first, seeds);
+  return compareWithTrimast(theirs, first, seeds);
+}
+
+async function compareWithTrimast(theirs: Recording, seed: number, seeds: readonly number[]): Promise<number> {
+  const ours = await simulateHistories(seed, seeds);
+  for (const { text, isAnnounced } of compareHistories(theirs, ours)) if (isAnnounced) console.log(`with a warning event, ${text}`);
   return report(theirs, [...faultsOf(ours).map((line) => `on Trimast: ${line}`), ...differencesOf(theirs, ours)]);
 }
 
 export async function judgeCommand(args: string[]): Promise<number> {
-  const { values, positionals } = parseArgs({ args, allowPositionals: true, options: { save: TEXT } });
+  const { values, positionals } = parseArgs({ args, allowPositionals: true, options: { save: TEXT, seed: TEXT } });
   const [file, ...scopes] = positionals;
   if (file === undefined) return usage();
   const recording = scopes.length === 0 ? loadRecording(file) : partOf(loadRecording(file), scopes);
   for (const scope of scopes) console.log(timelineOf(recording, scope).join("\n"));
   if (values.save !== undefined) saveRecording(values.save, recording);
+  const seeds = Object.keys(recording.finals).map(Number);
+  if (values.seed !== undefined && seeds.length > 0) return compareWithTrimast(recording, Number(values.seed), seeds);
   return report(recording, recording.changes.length === 0 ? ["there is no change to judge"] : []);
 }
 

@@ -1,8 +1,9 @@
 // Calibrates the checker with histories that Kubernetes' own controller manager and scheduler have played.
 import { expect, test } from "vitest";
-import { EXCEPTIONS } from "./checker/exceptions.js";
+import { EXCEPTIONS, ONLY_OF_KUBERNETES } from "./checker/exceptions.js";
 import { inOrder, judge, RULE_NAMES } from "./checker/judge.js";
 import { FORGERIES } from "./forgeries.js";
+import { midwayHistoriesOf } from "./play/play.js";
 import { differencesOf, loadKubernetesRecordings } from "./recordings.js";
 
 const recordings = loadKubernetesRecordings();
@@ -16,6 +17,11 @@ test("Kubernetes needs each exception", () => {
   expect(new Set(judgments.flatMap(({ excepted }) => excepted).map(({ exception }) => exception))).toEqual(
     new Set(Object.keys(EXCEPTIONS)),
   );
+});
+
+test.each(ONLY_OF_KUBERNETES)("%s does not excuse Trimast", (name) => {
+  const showing = recordings.filter((_, i) => judgments[i]?.excepted.some(({ exception }) => exception === name));
+  expect(showing.flatMap((each) => judge({ ...each, isOfKubernetes: false }).alarms)).not.toEqual([]);
 });
 
 test("the order in which events arrive does not matter", () => {
@@ -36,11 +42,26 @@ test("a final state that differs or is missing is reported", () => {
   ]);
 });
 
-test.each(["scaledMidway", "rolledMidway", "recreatedMidway", "justAvailable"])("%s excuses nothing long after its cause", (name) => {
-  const exceptionsOf = (recording: (typeof recordings)[number]) => {
-    const changes = inOrder(recording.changes).map((change, i) => ({ ...change, atMs: change.atMs + i * 2 * recording.lagMs }));
-    return judge({ ...recording, changes }).excepted.map(({ exception }) => exception);
-  };
-  const showing = recordings.filter((_, i) => judgments[i]?.excepted.some(({ exception }) => exception === name));
-  expect(showing.flatMap(exceptionsOf)).not.toContain(name);
+test.each([
+  ["equal steps", ["1 Job a", "1 Pod", "1 Pod", "2 Job a"], 0],
+  ["a difference on the way", ["1 Job b", "1 Pod", "1 Pod", "2 Job a"], 1],
+  ["a warning in time", ["1 DiffersFromKubernetes Job", "1 Job b", "2 Job b"], 0],
+  ["a late warning", ["1 Job b", "2 DiffersFromKubernetes Job", "2 Job b"], 1],
+  ["a warning that does not explain a missing pod", ["1 DiffersFromKubernetes Job", "1 Job a", "1 Pod", "2 Job a"], 1],
+])("snapshots with %s", (_, ours, differences) => {
+  const [seed = 0] = midwayHistoriesOf(0);
+  const theirs = ["1 Job a", "1 Pod", "1 Pod", "2 Job a"];
+  expect(differencesOf({ finals: { [seed]: theirs } }, { finals: { [seed]: ours } })).toHaveLength(differences);
 });
+
+test.each(["scaledMidway", "rolledMidway", "recreatedMidway", "grownMidway", "justAvailable"])(
+  "%s excuses nothing long after its cause",
+  (name) => {
+    const exceptionsOf = (recording: (typeof recordings)[number]) => {
+      const changes = inOrder(recording.changes).map((change, i) => ({ ...change, atMs: change.atMs + i * 2 * recording.lagMs }));
+      return judge({ ...recording, changes }).excepted.map(({ exception }) => exception);
+    };
+    const showing = recordings.filter((_, i) => judgments[i]?.excepted.some(({ exception }) => exception === name));
+    expect(showing.flatMap(exceptionsOf)).not.toContain(name);
+  },
+);

@@ -3,7 +3,8 @@ import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { type Change, type History, isKind, revisionOf, scopeOf } from "./checker/history.js";
 import { inOrder, judge } from "./checker/judge.js";
 import { disruptionOf, imageOf, isDeleting, isReady, isWorkload } from "./checker/objects.js";
-import { type Recording, scopeOfSeed } from "./play/play.js";
+import { isMidway, type Recording, scopeOfSeed, storyOf } from "./play/play.js";
+import { compareSnapshots } from "./play/snapshots.js";
 
 const OF_KUBERNETES = "test/guarantees/kubernetes";
 /** The highest quality takes a minute for a hundred histories. */
@@ -23,16 +24,24 @@ export const faultsOf = (recording: Recording): readonly string[] => [
   ...recording.failures,
 ];
 
-/** Compares each final state of Kubernetes with Trimast's for the same seed. */
-export const differencesOf = (theirs: Pick<Recording, "finals">, ours: Pick<Recording, "finals">): readonly string[] =>
-  Object.keys(theirs.finals)
-    .map(Number)
-    .flatMap((seed) => {
-      const [expected, actual] = [theirs, ours].map(({ finals }) => finals[seed]?.join("; "));
-      return expected === actual
-        ? []
-        : `${scopeOfSeed(seed)} ends differently\n  Kubernetes: ${expected}\n  Trimast:    ${actual ?? "unknown"}`;
-    });
+type Finals = Pick<Recording, "finals">;
+/** Compares each history of Kubernetes with Trimast's for the same seed, and returns those that differ. */
+export const compareHistories = (theirs: Finals, ours: Finals): readonly { readonly text: string; readonly isAnnounced: boolean }[] =>
+  Object.entries(theirs.finals).flatMap(([key, lines]) => {
+    const seed = Number(key);
+    const own = ours.finals[seed];
+    const { expected, actual, isAnnounced } =
+      own !== undefined && isMidway(storyOf(seed))
+        ? compareSnapshots(lines, own)
+        : { expected: lines, actual: own ?? ["unknown"], isAnnounced: false };
+    const [there, here] = [expected.join("; "), actual.join("; ")];
+    return there === here
+      ? []
+      : { text: `${scopeOfSeed(seed)} ends differently\n  Kubernetes: ${there}\n  Trimast:    ${here}`, isAnnounced };
+  });
+/** Returns the differences of which no event warned. */
+export const differencesOf = (theirs: Finals, ours: Finals): readonly string[] =>
+  compareHistories(theirs, ours).flatMap(({ text, isAnnounced }) => (isAnnounced ? [] : text));
 
 /** Keeps only the histories with these namespaces. */
 export function partOf(recording: Recording, scopes: readonly string[]): Recording {

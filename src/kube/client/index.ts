@@ -16,6 +16,7 @@ export {
   isTooManyRequests,
   reasonOf,
 } from "./errors.js";
+export { DIFFERENCE_REASON } from "./events/correlator.js";
 export {
   CoreEventRecorder,
   type EventRecorder,

@@ -32,10 +32,11 @@ const at = (n: number, given: PodGiven = {}, revision = "r1"): Pod =>
   });
 const observe = (pods: readonly Pod[], s = set(), update = "r1") => ({ set: s, pods, current: "r1", update, collisions: 0, nowMs: NOW });
 const short = (a: Action): string[] => {
-  if (a.kind === "mend") return [];
+  if (a.kind === "mend" || a.kind === "wait") return [];
   return [a.kind === "create" ? `create ${a.ordinal} ${a.revision}` : `delete ${a.pod.metadata.name}`];
 };
-const steps = (pods: readonly Pod[], s = set(), update = "r1"): string[] => plan(observe(pods, s, update)).actions.flatMap(short);
+const steps = (pods: readonly Pod[], s = set(), update = "r1"): string[] =>
+  plan(observe(pods, s, update)).phases.flatMap(({ actions }) => actions.flatMap(short));
 const parallel = { podManagementPolicy: "Parallel" } as const;
 
 describe("ordinals", () => {

@@ -11,6 +11,8 @@ const wasStopped = (pod: Life<Pod>, past: Past): boolean =>
   hasCompleted(pod) &&
   ((!isLiving(pod) && !past.isDeletedOnRequest(pod)) ||
     versionsOf(pod).some((each) => isActive(each) && !each.metadata.finalizers?.length));
+const isJustCounted = (pod: Life<Pod>, past: Past): boolean =>
+  hasCompleted(pod) && past.isRecent(pod.changes.find(({ object }) => !object.metadata.finalizers?.length)?.atMs);
 const indexOf = ({ now }: Life<Pod>): string | undefined => now.metadata.annotations?.["batch.kubernetes.io/job-completion-index"];
 const scheduledTimeOf = (job: ApiObject): string | undefined =>
   job.metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"];
@@ -43,6 +45,7 @@ export const COUNT_RULES = {
     const wanted = indexOf(pod) === undefined ? (job.now.spec.completions ?? parallelism) : 1;
     return demand(peers.length <= wanted, `${peers.length} pods run or have succeeded for ${wanted} completions`, {
       succeededLate: peers.filter((each) => !wasStopped(each, past)).length <= wanted,
+      unseenStatus: peers.filter((each) => !isJustCounted(each, past)).length <= wanted,
     });
   }),
 

@@ -1,4 +1,4 @@
-import type { ApiObject, Pod } from "../../../src/kube/api/index.js";
+import type { ApiObject, Deployment, Job, Pod } from "../../../src/kube/api/index.js";
 import { isKind } from "./history.js";
 import { imageOf, isActive, isDeleting, isReady, isRolledOut, isWorkload, outcomeOf, selects, type Workload, wantedOf } from "./objects.js";
 
@@ -26,6 +26,13 @@ function hasItsPods(workload: Workload, objects: readonly ApiObject[]): boolean 
   return pods.length === wantedOf(workload) && pods.every((pod) => imageOf(pod) === imageOf(workload.spec.template));
 }
 
+export const reportsCompletion = ({ status }: Deployment): boolean =>
+  status?.conditions?.some(({ reason }) => reason === "NewReplicaSetAvailable") === true;
+/** A Job has this condition only if its controller noticed a brief suspension. */
+const RESUMED = "Suspended=False JobResumed";
+export const conditionsOf = ({ status }: Workload | Job): readonly string[] =>
+  (status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`).sort();
+
 /** Describes a settled history without what depends on timing: generated names, chosen nodes, ended pods and old revisions. */
 export const finalState = (objects: readonly ApiObject[]): readonly string[] => objects.flatMap((object) => lineOf(object) ?? []).sort();
 
@@ -33,7 +40,12 @@ function lineOf(object: ApiObject): string | undefined {
   const { name, labels, ownerReferences = [] } = object.metadata;
   const owners = ownerReferences.map(({ kind }) => kind).join();
   if (isKind(object, "Pod")) return isActive(object) ? `Pod of ${labels?.["app"]} [${owners}] runs ${imageOf(object)}` : undefined;
-  if (isKind(object, "Job")) return owners === "" ? `Job ${name} is ${outcomeOf(object)} with ${object.status?.succeeded}` : undefined;
+  if (isKind(object, "Job"))
+    return owners === ""
+      ? `Job ${name} is ${outcomeOf(object)} with ${object.status?.succeeded} (${conditionsOf(object).filter((each) => each !== RESUMED)})`
+      : undefined;
   if (!isWorkload(object)) return `${object.kind} ${name} [${ownerReferences.map((owner) => owner.name)}]`;
-  return wantedOf(object) === 0 ? undefined : `${object.kind} of ${labels?.["app"]} [${owners}] has ${wantedOf(object)}`;
+  return wantedOf(object) === 0
+    ? undefined
+    : `${object.kind} of ${labels?.["app"]} [${owners}] has ${wantedOf(object)} (${conditionsOf(object)})`;
 }

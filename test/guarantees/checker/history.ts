@@ -34,6 +34,7 @@ export interface History {
   readonly deletedByUser: readonly string[];
   /** A controller may act on a state that ended this long ago. */
   readonly lagMs: number;
+  readonly isOfKubernetes?: boolean;
 }
 
 export const revisionOf = (object: api.ApiObject): number => Number(object.metadata.resourceVersion);

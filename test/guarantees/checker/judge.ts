@@ -1,7 +1,7 @@
 import { ALLOCATION_RULES } from "./allocations.js";
 import { COUNT_RULES } from "./counts.js";
 import { EVICTION_RULES } from "./evictions.js";
-import type { Exception } from "./exceptions.js";
+import { type Exception, ONLY_OF_KUBERNETES } from "./exceptions.js";
 import { type Change, type History, revisionOf, scopeOf } from "./history.js";
 import { OWNERSHIP_RULES } from "./ownership.js";
 import { Past } from "./past.js";
@@ -39,6 +39,7 @@ export interface Judgment {
 /** Replays a history in the order of its revisions, and judges each change by each rule. */
 export function judge(history: History): Judgment {
   const past = new Past(history);
+  const denied = history.isOfKubernetes ? [] : ONLY_OF_KUBERNETES;
   const findings: Finding[] = [];
   const counts = new Map<string, number>(RULE_NAMES.map((rule) => [rule, 0]));
   const count = (name: string): unknown => counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -48,7 +49,8 @@ export function judge(history: History): Judgment {
       const verdict = RULES[rule](life, past);
       if (verdict !== undefined) count(rule);
       if (verdict?.kind !== "broken") continue;
-      const [scope, revision, { exception }] = [scopeOf(life.now), revisionOf(life.now), verdict];
+      const [scope, revision] = [scopeOf(life.now), revisionOf(life.now)];
+      const exception = denied.some((name) => name === verdict.exception) ? undefined : verdict.exception;
       const text = `${rule}: ${life.now.kind} ${life.now.metadata.name} of ${scope} at revision ${revision}: ${verdict.text}`;
       findings.push({ rule, scope, revision, text, exception });
       if (exception !== undefined) count(`${rule}, except ${exception}`);

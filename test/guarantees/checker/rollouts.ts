@@ -47,6 +47,22 @@ const isStraggler = (pod: Life<Pod>, past: Past): boolean =>
   stepsOf(past.owner("ReplicaSet", pod), (from, to) => from.replicas > 0 && to.replicas === 0).some((stop) =>
     past.areClose(stop, pod.first),
   );
+/** Returns whether the pod's set last grew from zero because of a pause, or from another size because the Deployment was scaled. */
+function isGrownOutsideRollout(pod: Life<Pod>, deployment: Life<Deployment>, past: Past): boolean {
+  const set = past.owner("ReplicaSet", pod);
+  const growth = stepsOf(set, (from, to) => to.replicas > from.replicas).at(-1);
+  if (growth === undefined) return false;
+  const isStart = stepsOf(set, (from) => from.replicas === 0).includes(growth);
+  const causes = stepsOf(deployment, (from, to) => to.paused === true || (!isStart && to.replicas !== from.replicas));
+  return causes.some((cause) => revisionOf(cause.object) < revisionOf(growth.object) && past.areClose(cause, growth));
+}
+/** Returns whether the pod's set has neither been created nor grown since the Deployment changed its strategy. */
+function isSizedByFormerStrategy(pod: Life<Pod>, deployment: Life<Deployment>, past: Past): boolean {
+  const set = past.owner("ReplicaSet", pod);
+  const growth = stepsOf(set, (from, to) => to.replicas > from.replicas).at(-1) ?? set?.first;
+  const switches = stepsOf(deployment, (from, to) => from.strategy.type !== to.strategy.type);
+  return growth !== undefined && switches.some(({ object }) => revisionOf(object) > revisionOf(growth.object));
+}
 
 /** A daemon pod names its node in its affinity before it is bound. */
 const targetOf = ({ spec }: Pod): string | undefined =>
@@ -96,10 +112,11 @@ export const ROLLOUT_RULES = {
 
   "Deployment Recreate": on("create", "Pod", (pod, past) => {
     const deployment = past.owner("Deployment", past.owner("ReplicaSet", pod));
-    if (deployment === undefined || !isRecreated(deployment)) return undefined;
+    if (deployment === undefined || !isRecreated(deployment) || isSizedByFormerStrategy(pod, deployment, past)) return undefined;
     const others = podsOf(deployment, past).filter((each) => imageOf(each.now) !== imageOf(pod.now) && !each.isGone && !hasEnded(each.now));
     return demand(others.length === 0, `it overlaps with ${others[0]?.now.metadata.name}`, {
       recreatedMidway: others.every((other) => !isEstablished(other, deployment) && (isStraggler(other, past) || isStraggler(pod, past))),
+      grownMidway: isGrownOutsideRollout(pod, deployment, past),
     });
   }),
 

@@ -62,7 +62,10 @@ export const STATEFUL_RULES = {
     const { whenDeleted, whenScaled } = set.now.spec.persistentVolumeClaimRetentionPolicy ?? {};
     const sizes = versionsOf(set).map(({ spec }) => spec.replicas ?? 1);
     const wasScaledAway = sizes.some((size, i) => size <= ordinal && ordinal < (sizes[i - 1] ?? 0));
-    const holds = (whenDeleted === "Delete" && !isLiving(set)) || (whenScaled === "Delete" && wasScaledAway);
-    return demand(holds, `the policy is whenDeleted: ${whenDeleted}, whenScaled: ${whenScaled}`);
+    const allows = ({ spec: { persistentVolumeClaimRetentionPolicy: policy } }: StatefulSet): boolean =>
+      (policy?.whenDeleted === "Delete" && !isLiving(set)) || (policy?.whenScaled === "Delete" && wasScaledAway);
+    return demand(allows(set.now), `the policy is whenDeleted: ${whenDeleted}, whenScaled: ${whenScaled}`, {
+      retainedLate: versionsOf(set).some(allows),
+    });
   }),
 } satisfies Record<string, Rule>;

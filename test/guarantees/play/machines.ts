@@ -16,6 +16,8 @@ const HEARTBEAT_MS = 20_000;
 const DELAYS_MS = [0, 0, 200, 500, 1_500];
 /** A rollout that deletes too much shows it only if some new pods take longer than a slow deletion. */
 const START_DELAYS_MS = [0, 200, 500, 5_000];
+export const SIGTERM_CODE = 143;
+const STOPPED = { containerStatuses: [{ name: "c", state: { terminated: { exitCode: SIGTERM_CODE } } }] };
 
 /** Plays the kubelets of one history. Unlike hollow nodes, they take a random time for each pod, and fail when the story says so. */
 export class Machines {
@@ -25,6 +27,8 @@ export class Machines {
   readonly failing = new Set<string>();
   /** Nodes with these names do nothing. */
   readonly silent = new Set<string>();
+  /** While this is true, deleted pods stay. */
+  holdsDeletedPods = false;
   readonly #user: User;
   readonly #random: Random;
   /** By UID, the version of an object that is being answered or has been. */
@@ -70,10 +74,12 @@ export class Machines {
     const isHealthy = !this.unready.has(uid) && !this.unready.has(imageOf(pod));
     const become = (phase: string, ready = false): void => {
       const condition = { type: "Ready", status: ready ? "True" : "False" };
-      this.#answer(pod, () => this.#report(pod, { phase, conditions: [{ ...condition, lastTransitionTime: this.#now() }] }));
+      const status = { phase, ...(isDeleting(pod) && STOPPED) };
+      this.#answer(pod, () => this.#report(pod, { ...status, conditions: [{ ...condition, lastTransitionTime: this.#now() }] }));
     };
-    if (isDeleting(pod) && (hasEnded(pod) || !isOfJob))
-      this.#answer(pod, () => this.#user.api("Pod").delete(name, { gracePeriodSeconds: 0, preconditions: { uid } }));
+    const isRemovable = isDeleting(pod) && (hasEnded(pod) || !isOfJob);
+    if (isRemovable && this.holdsDeletedPods) return;
+    if (isRemovable) this.#answer(pod, () => this.#user.api("Pod").delete(name, { gracePeriodSeconds: 0, preconditions: { uid } }));
     else if (hasEnded(pod)) return;
     else if (isDeleting(pod) || this.failing.has(uid)) become("Failed");
     else if (pod.status?.phase !== "Running" || isReady(pod) !== isHealthy) become("Running", isHealthy);

@@ -2,25 +2,35 @@ import { RESOURCES } from "../../../src/kube/api/index.js";
 import { isAlreadyExists, type RestClient } from "../../../src/kube/client/index.js";
 import { assertDefined, seededRandom } from "../../../src/lib/base/index.js";
 import { insist, unless } from "../../chaos/loops/workload.js";
-import { finalState } from "../checker/final-state.js";
+import { finalState, reportsCompletion } from "../checker/final-state.js";
 import type { History } from "../checker/history.js";
 import { Machines } from "./machines.js";
+import { MIDWAY } from "./midway-stories.js";
 import { drain, lostNodes, placement } from "./node-stories.js";
 import { allocations, owners, quota, teardown } from "./object-stories.js";
 import { RACES } from "./races.js";
 import { BUILT_IN, Recorder, SCOPE_PREFIX } from "./recorder.js";
+import { Snapshots } from "./snapshots.js";
 import { numbers } from "./steps.js";
 import { User } from "./user.js";
 import { SLOW, SLOW_WRITES, type WebhookAddress, webhookConfiguration } from "./webhook.js";
 import { cron, daemons, job, recreate, rolling, stateful } from "./workload-stories.js";
 
 const STORIES = { rolling, recreate, daemons, stateful, job, cron, drain, lostNodes, placement, owners, teardown, allocations, quota };
-export type StoryName = keyof typeof STORIES | keyof typeof RACES;
+export type StoryName = keyof typeof STORIES | keyof typeof RACES | keyof typeof MIDWAY;
 const STORY_NAMES = Object.keys(STORIES) as readonly StoryName[];
 const RACE_NAMES = Object.keys(RACES) as readonly StoryName[];
+const MIDWAY_NAMES = Object.keys(MIDWAY) as readonly StoryName[];
+/** The stories that change settings midway have the seeds from here on, which no other history of a 32-bit seed reaches. */
+const MIDWAY_FIRST = 100_000_000_000;
+export const isMidway = (story: StoryName): story is keyof typeof MIDWAY => story in MIDWAY;
 /** Consecutive seeds of histories go through the stories in turn, and negative ones through the races. */
-export const storyOf = (seed: number): StoryName =>
-  assertDefined(seed < 0 ? RACE_NAMES[-seed % RACE_NAMES.length] : STORY_NAMES[seed % STORY_NAMES.length], "a story");
+export function storyOf(seed: number): StoryName {
+  const names = seed < 0 ? RACE_NAMES : seed < MIDWAY_FIRST ? STORY_NAMES : MIDWAY_NAMES;
+  return assertDefined(names[Math.abs(seed) % names.length], "a story");
+}
+export const midwayHistoriesOf = (runSeed: number): readonly number[] =>
+  MIDWAY_NAMES.map((_, i) => MIDWAY_FIRST + runSeed * MIDWAY_NAMES.length + i);
 /** Returns the seeds of the histories that a run plays: one of each story. */
 export const historiesOf = (runSeed: number): readonly number[] => STORY_NAMES.map((_, i) => runSeed * STORY_NAMES.length + i);
 export const racesOf = (repeats: number): readonly number[] => numbers(repeats * RACE_NAMES.length).map((i) => -1 - i);
@@ -35,7 +45,7 @@ export interface PlayOptions {
   readonly lagMs: number;
 }
 export interface Recording extends History {
-  /** The final state of each history that reached one, by its seed. */
+  /** The final state of each history that reached one, by its seed. A story of `MIDWAY` has the state after each step. */
   readonly finals: Readonly<Record<number, readonly string[]>>;
   /** The histories that got stuck, and the gaps in the recording. */
   readonly failures: readonly string[];
@@ -86,7 +96,13 @@ async function playOne(story: StoryName, user: User, machines: Machines): Promis
   const accounts = client.resource(RESOURCES.serviceAccounts, scope);
   await user.insist("the service account", () => accounts.create({ metadata: { name: "default" } }).catch(unless(isAlreadyExists)));
   void machines.run();
+  if (isMidway(story)) {
+    const snapshots = new Snapshots(user);
+    await MIDWAY[story](user, machines, (step) => snapshots.takeAfter(step));
+    return snapshots.lines;
+  }
   await { ...STORIES, ...RACES }[story](user, machines);
   await user.settle();
+  await user.until("the conditions report the rollout", () => user.all("Deployment").every(reportsCompletion));
   return finalState(recorder.objects(scope));
 }

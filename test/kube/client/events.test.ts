@@ -50,6 +50,13 @@ describe("events of one object", () => {
     expect(correlator.correlate(event("m"), 299_000).kind).toBe("dropped");
     expect(correlator.correlate(event("m"), 600_000).kind).toBe("patch");
   });
+
+  test("a warning of a difference from Kubernetes has its own limit", () => {
+    const correlator = new EventCorrelator();
+    for (let i = 0; i < 30; i++) correlator.correlate(event("m"), 0);
+    const kinds = Array.from({ length: 30 }, () => correlator.correlate(event("m", { reason: "DiffersFromKubernetes" }), 0).kind);
+    expect(kinds.filter((k) => k === "dropped")).toHaveLength(5);
+  });
 });
 
 describe("writing them", () => {

@@ -1,7 +1,7 @@
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { assertDefined } from "../../../src/lib/base/index.js";
-import { historiesOf, storyOf } from "../../guarantees/play/play.js";
+import { historiesOf, isMidway, midwayHistoriesOf, storyOf } from "../../guarantees/play/play.js";
 import { differencesOf, faultsOf, loadKubernetesRecordings } from "../../guarantees/recordings.js";
 import { bundleOf } from "../../kit/bundle.js";
 import { seedsOf } from "../../kit/seeds.js";
@@ -24,4 +24,16 @@ test.each(seedsOf("guarantees"))("seed %i: while masters die, each story keeps t
   );
   expect(faultsOf(ours), violation("a guarantee was broken")).toEqual([]);
   expect(differencesOf({ finals: Object.fromEntries(oneOfEachStory) }, ours)).toEqual([]);
+});
+
+test("histories that change settings midway take the same steps as on Kubernetes, or warn of the difference", async () => {
+  const { simulateHistories }: typeof import("../sweep.js") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const recorded = loadKubernetesRecordings()
+    .flatMap(({ finals }) => Object.entries(finals))
+    .filter(([seed]) => isMidway(storyOf(Number(seed))));
+  const seeds = recorded.map(([seed]) => Number(seed));
+  expect(new Set(seeds.map(storyOf))).toEqual(new Set(midwayHistoriesOf(0).map(storyOf)));
+  const ours = await simulateHistories(0, seeds);
+  expect(faultsOf(ours), violation("a guarantee was broken")).toEqual([]);
+  expect(differencesOf({ finals: Object.fromEntries(recorded) }, ours)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import type { Deployment, DeploymentCondition, DeploymentStatus, Pod, PodTemplateSpec, ReplicaSet } from "../../../kube/api/index.js";
 import { ownerReference } from "../shared/claim.js";
+import type { Difference } from "../shared/differences.js";
 import { hashOf } from "../shared/hash.js";
 import { isBeingDeleted, isOver } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -61,6 +62,7 @@ export interface Plan {
   /** The number that the deployment shows; undefined: as it is. */
   readonly revision: string | undefined;
   readonly requeueAfterMs: number | undefined;
+  readonly difference: Difference | undefined;
 }
 const HASH = "pod-template-hash";
 const NAME_MAX = 253;
@@ -93,6 +95,7 @@ class Planner {
   #current: ReplicaSet | undefined;
   #old: readonly ReplicaSet[];
   #revision: string | undefined;
+  #difference: Difference | undefined;
   readonly #actions: Action[] = [];
 
   constructor({ deployment, sets, pods, nowMs }: Observed) {
@@ -112,6 +115,11 @@ class Planner {
   get #activeOrLatest(): ReplicaSet | undefined {
     return this.#active[0] ?? this.#current ?? this.#old.at(-1);
   }
+  get #isSaturated(): boolean {
+    const current = this.#current;
+    if (current === undefined) return false;
+    return [current.spec.replicas, desiredOf(current), current.status?.availableReplicas ?? 0].every((n) => n === this.#d.spec.replicas);
+  }
 
   plan(): Plan {
     const d = this.#d;
@@ -119,19 +127,18 @@ class Planner {
     this.#pausing();
     this.#annotate();
     if (d.spec.paused) {
-      // The cleanup waits too, because the pods of a deleted set would no longer be seen.
-      if (this.#mustWaitToGrow()) return this.#counted();
       this.#scaleAll();
       this.#cleanUp();
       return this.#counted();
     }
     const isScaled = this.#all.some((s) => hasOtherDesired(s, d));
     // Recreate cannot divide a new size among several sets, so its rollout must stop the old ones first.
-    const canScale = isRolling(d) || (this.#active.length <= 1 && !this.#mustWaitToGrow());
+    const canScale = isRolling(d) || this.#active.length <= 1 || this.#isSaturated;
     if (isScaled && canScale) {
       this.#scaleAll();
       return this.#counted();
     }
+    if (isScaled) this.#difference = { kind: "recreateScaledMidway", subject: this.#active.map((s) => s.metadata.name).join(", ") };
     if (isRolling(d)) this.#roll();
     else this.#recreate();
     const status = rolloutStatus(this.#d, this.#all, this.#current, this.#nowMs);
@@ -141,7 +148,7 @@ class Planner {
     return this.#result(countedStatus(this.#d, this.#all, this.#current, this.#nowMs));
   }
   #result(status: DeploymentStatus): Plan {
-    return { actions: this.#actions, status, revision: this.#revision, requeueAfterMs: undefined };
+    return { actions: this.#actions, status, revision: this.#revision, requeueAfterMs: undefined, difference: this.#difference };
   }
 
   #setProgressing(status: "True" | "Unknown", reason: string, message: string): void {
@@ -225,17 +232,14 @@ class Planner {
     const active = this.#active;
     if (active.length <= 1) {
       const only = this.#activeOrLatest;
+      if (only === undefined) return;
       // The set may have the new size already. Its annotation must follow even so, or the rollout would never go on.
-      if (only !== undefined) this.#scale(only, d.spec.replicas, hasOtherDesired(only, d));
+      const isOnlyAnnotated = only.spec.replicas === d.spec.replicas && hasOtherDesired(only, d);
+      if (isOnlyAnnotated) this.#difference = { kind: "scaledToActiveSet", subject: only.metadata.name };
+      this.#scale(only, d.spec.replicas, isOnlyAnnotated);
       return;
     }
-    const current = this.#current;
-    const isSaturated =
-      current !== undefined &&
-      current.spec.replicas === d.spec.replicas &&
-      desiredOf(current) === d.spec.replicas &&
-      (current.status?.availableReplicas ?? 0) === d.spec.replicas;
-    if (isSaturated) {
+    if (this.#isSaturated) {
       for (const set of this.#old.filter((s) => s.spec.replicas > 0)) this.#scale(set, 0);
       return;
     }
@@ -291,12 +295,6 @@ class Planner {
     if (this.#current === undefined) this.#create();
     this.#scale(this.#current as ReplicaSet, this.#d.spec.replicas);
     if (isComplete(this.#d, this.#d.status)) this.#cleanUp();
-  }
-  /** Recreate must not add pods beside those of another version. */
-  #mustWaitToGrow(): boolean {
-    if (isRolling(this.#d) || this.#active.length > 1) return false;
-    const set = this.#activeOrLatest;
-    return set !== undefined && set.spec.replicas < this.#d.spec.replicas && this.#otherPodsRun(set);
   }
   #otherPodsRun(set: ReplicaSet | undefined): boolean {
     const others = this.#all.filter((s) => s !== set);

@@ -16,6 +16,7 @@ import {
   watching,
 } from "../framework/types.js";
 import { claim } from "../shared/claim.js";
+import { warnOfDifference } from "../shared/differences.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
@@ -98,6 +99,7 @@ class DeploymentController implements RunningController {
     }
     const pods = new Map(sets.map((s) => [s.metadata.uid, this.#pods.lister.by("controller", s.metadata.uid)]));
     const planned = plan({ deployment, sets, pods, nowMs: this.#x.clock.wallMs() });
+    if (planned.difference !== undefined) warnOfDifference(this.#x, deployment, planned.difference);
     const latest = new Map(sets.map((s) => [s.metadata.name, s]));
     for (const action of planned.actions) if (!(await this.#act(deployment, action, latest))) return undefined;
     await this.#write(deployment, planned, client);

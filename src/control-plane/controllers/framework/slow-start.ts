@@ -1,4 +1,4 @@
-import { SLOW_START_BATCH } from "./limits.js";
+import { BURST_REPLICAS_MAX, SLOW_START_BATCH } from "./limits.js";
 
 /** Calls `act` `count` times in batches that double; a batch with a failure is the last. */
 export async function slowStart(
@@ -7,7 +7,7 @@ export async function slowStart(
 ): Promise<{ readonly done: number; readonly skipped: number; readonly error: unknown }> {
   let done = 0;
   let next = 0;
-  for (let batch = Math.min(SLOW_START_BATCH, count); batch > 0; batch = Math.min(batch * 2, count - next)) {
+  for (let batch = Math.min(SLOW_START_BATCH, count); batch > 0; batch = Math.min(batch * 2, count - next, BURST_REPLICAS_MAX)) {
     const from = next;
     next += batch;
     const results = await Promise.allSettled(Array.from({ length: batch }, (_, i) => act(from + i)));

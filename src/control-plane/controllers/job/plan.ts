@@ -49,6 +49,17 @@ export interface Plan {
 export const isTracked = (pod: Pod): boolean => (pod.metadata.finalizers ?? []).includes(TRACKING);
 export const plan = (observed: Observed): Plan => new Planner(observed).plan();
 
+/** A Job stops a pod by removing its finalizer and then deleting it. */
+const isStopped = (pod: Pod): boolean => isBeingDeleted(pod) && !isTracked(pod);
+const isDecided = (conditions: readonly JobCondition[] = []): boolean =>
+  conditions.some(({ type, status }) => type in END && status === "True");
+/** Returns whether a stopped pod has just failed in a way for which Kubernetes would fail the Job. */
+export function escapesFailJob(job: Job, pod: Pod, old: Pod | undefined): boolean {
+  const hasJustFailed = hasFailed(job, pod) && (old === undefined || !hasFailed(job, old));
+  const isOpen = !isBeingDeleted(job) && !isDecided(job.status?.conditions);
+  return hasJustFailed && isOpen && isStopped(pod) && verdictOn(job, pod).kind === "failJob";
+}
+
 const onlyFailed = (job: Job): boolean => job.spec.podReplacementPolicy === "Failed";
 const indexOf = (pod: Pod): number => {
   const text = pod.metadata.annotations?.[INDEX];
@@ -154,7 +165,7 @@ class Planner {
     return last;
   }
   #isDecided(): boolean {
-    return this.#conditions.some(({ type, status }) => type in END && status === "True");
+    return isDecided(this.#conditions);
   }
 
   plan(): Plan {
@@ -253,7 +264,7 @@ class Planner {
     const failed = (reason: string, message: string): Outcome => ({ type: "FailureTarget", reason, message });
     for (const pod of this.#o.pods) {
       // The exit code of a pod that the Job stopped itself says nothing about its work.
-      if (!hasFailed(this.#job, pod) || (isBeingDeleted(pod) && !isTracked(pod))) continue;
+      if (!hasFailed(this.#job, pod) || isStopped(pod)) continue;
       const verdict = verdictOn(this.#job, pod);
       if (verdict.kind === "failJob") return failed("PodFailurePolicy", verdict.message);
     }

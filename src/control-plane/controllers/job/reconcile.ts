@@ -2,7 +2,7 @@ import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpe
 import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
 import { Lanes } from "../framework/lanes.js";
-import { POD_WRITES_MAX } from "../framework/limits.js";
+import { GENERATED_BASE_MAX, POD_WRITES_MAX } from "../framework/limits.js";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -12,6 +12,7 @@ import {
   watching,
 } from "../framework/types.js";
 import { claim } from "../shared/claim.js";
+import { warnOfDifference } from "../shared/differences.js";
 import { ignoreNotFoundError } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
@@ -20,7 +21,7 @@ import { isJsonEqual } from "../shared/same.js";
 import { TakeoverGuard } from "../shared/takeover.js";
 import type { End } from "./ends.js";
 import { removeTracking, removeTrackingIfInSamePhase } from "./finalizer.js";
-import { type Create, isTracked, type Plan, plan } from "./plan.js";
+import { type Create, escapesFailJob, isTracked, type Plan, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
 
 export const jobRow: ControllerDefinition = {
@@ -90,6 +91,9 @@ class JobController implements RunningController {
     }
     const key = keyOf(job);
     this.#control.seen(key, pod, { kind, old });
+    // The pod may be gone before the next pass, so the warning cannot wait for it.
+    if (kind !== "delete" && !isForeign(job) && escapesFailJob(job, pod, old))
+      warnOfDifference(this.#x, job, { kind: "stoppedPodMatchesFailJob", subject: pod.metadata.name });
     const isHeld = kind !== "delete" && isBeingDeleted(pod) && isTracked(pod);
     return isHeld && finishedCondition(job) !== undefined ? [key, ORPHAN + keyOf(pod)] : [key];
   }
@@ -143,10 +147,9 @@ class JobController implements RunningController {
 
   #create(key: string, job: Job, creates: readonly Create[]): ReturnType<PodControl["create"]> {
     this.#expected.expect(key, { adds: creates.length });
-    const base = `${job.metadata.name}-`;
     return this.#control.create(key, job, creates.length, (i) => {
       const create = creates[i] as Create;
-      return { template: templateOf(job, create), generateName: create.index === undefined ? base : `${base}${create.index}-` };
+      return { template: templateOf(job, create), generateName: generateNameOf(job, create) };
     });
   }
   /** Each pod is deleted right after its release, because work that it finishes in between is not counted. */
@@ -197,6 +200,13 @@ class JobController implements RunningController {
     await this.#release(pod);
     return undefined;
   }
+}
+
+/** A long name of a Job is shortened, so that its pods' names keep their index. */
+function generateNameOf({ metadata: { name } }: Job, { index }: Create): string {
+  if (index === undefined) return `${name}-`;
+  const suffix = `-${index}-`;
+  return name.slice(0, GENERATED_BASE_MAX - suffix.length) + suffix;
 }
 
 /** Pods that could not be created are not active. */

@@ -24,21 +24,13 @@ export class OwnWrites {
   }
 
   record(key: string, cache: Cache, written: ApiObject): void {
-    this.#of(key).versions.set(cache, BigInt(written.metadata.resourceVersion));
+    const { versions } = this.#of(key);
+    const version = BigInt(written.metadata.resourceVersion);
+    // The responses of a batch arrive in any order.
+    if (version > (versions.get(cache) ?? 0n)) versions.set(cache, version);
   }
-  /** The deletion is recorded before `send` runs, because its watch event may overtake the response. */
-  async recordDeletion(key: string, pod: Pod, send: () => Promise<unknown>): Promise<void> {
-    const { deletions } = this.#of(key);
-    deletions.set(keyOf(pod), pod.metadata.uid);
-    try {
-      await send();
-    } catch (error) {
-      deletions.delete(keyOf(pod));
-      throw error;
-    }
-  }
-  hasDeleted(key: string, pod: Pod): boolean {
-    return this.#byOwner.get(key)?.deletions.get(keyOf(pod)) === pod.metadata.uid;
+  recordDeletion(key: string, pod: Pod): void {
+    this.#of(key).deletions.set(keyOf(pod), pod.metadata.uid);
   }
   areCached(key: string): boolean {
     const { versions = [], deletions = [] } = this.#byOwner.get(key) ?? {};

@@ -9,6 +9,8 @@ const RETAIN = "Retain";
 
 export const firstOrdinal = (set: StatefulSet): number => set.spec.ordinals?.start ?? 0;
 export const replicasOf = (set: StatefulSet): number => set.spec.replicas ?? 1;
+export const wantedOrdinals = (set: StatefulSet): readonly number[] =>
+  Array.from({ length: replicasOf(set) }, (_, i) => firstOrdinal(set) + i);
 export const podName = (set: StatefulSet, ordinal: number): string => `${set.metadata.name}-${ordinal}`;
 /** -1: the name is none of this set's. */
 export function ordinalOf(set: StatefulSet, name: string): number {
@@ -78,7 +80,15 @@ export function mendedLabels(set: StatefulSet, pod: Pod): Readonly<Record<string
   return Object.entries(wanted).every(([key, value]) => labels[key] === value) ? undefined : wanted;
 }
 
-type Reference = { apiVersion: string; kind: string; name: string; uid: string; controller?: boolean; blockOwnerDeletion?: boolean };
+export type Reference = { apiVersion: string; kind: string; name: string; uid: string; controller?: boolean; blockOwnerDeletion?: boolean };
+/** Returns the owners whose deletion would delete a claim that the policy retains. */
+export function outdatedOwners(set: StatefulSet, pod: Pod | undefined, claim: PersistentVolumeClaim): readonly Reference[] {
+  const { whenDeleted = RETAIN, whenScaled = RETAIN } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
+  return (claim.metadata.ownerReferences ?? []).filter(({ uid, kind, name }) => {
+    if (uid === set.metadata.uid) return whenDeleted === RETAIN;
+    return kind === "Pod" && name === pod?.metadata.name && (whenScaled === RETAIN || isWanted(set, ordinalOf(set, name)));
+  });
+}
 /** A claim's owner references according to the set's retention policy; undefined if they are correct. */
 export function claimOwners(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): readonly Reference[] | undefined {
   const { whenDeleted = RETAIN, whenScaled = RETAIN } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};

@@ -2,7 +2,7 @@ import type { Pod, StatefulSet, StatefulSetStatus } from "../../../kube/api/inde
 import { scaled } from "../shared/int-or-string.js";
 import { availableInMs, isAvailable, isBeingDeleted, isOver, isReady } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
-import { firstOrdinal, isWanted, mendedLabels, ordinalOf, replicasOf } from "./identity.js";
+import { firstOrdinal, isWanted, mendedLabels, ordinalOf, replicasOf, wantedOrdinals } from "./identity.js";
 
 export interface Observed {
   readonly set: StatefulSet;
@@ -16,10 +16,23 @@ export interface Observed {
 export type Action =
   | { readonly kind: "create"; readonly ordinal: number; readonly revision: "current" | "update" }
   | { readonly kind: "delete"; readonly pod: Pod }
-  /** Labels and claims of a pod that is there. */
-  | { readonly kind: "mend"; readonly pod: Pod; readonly labels: Readonly<Record<string, string>> | undefined };
-interface Plan {
+  /** Repairs the labels and claims of an existing pod. */
+  | {
+      readonly kind: "mend";
+      readonly pod: Pod;
+      readonly labels: Readonly<Record<string, string>> | undefined;
+      readonly assignsOwners: boolean;
+    }
+  /** The pod is terminating. It keeps its place, because that decides which pods share a batch. */
+  | { readonly kind: "wait" };
+export interface Phase {
   readonly actions: readonly Action[];
+  /** If this is true, the actions run in batches of 1, 2, 4 and so on, and each batch is finished despite an error. */
+  readonly isBatched: boolean;
+}
+interface Plan {
+  /** These run in order until one fails. */
+  readonly phases: readonly Phase[];
   readonly requeueAfterMs: number | undefined;
 }
 const isRolling = (set: StatefulSet): boolean => (set.spec.updateStrategy.type ?? "RollingUpdate") === "RollingUpdate";
@@ -36,51 +49,43 @@ export function plan(observed: Observed): Plan {
   const { set, nowMs } = observed;
   const isOrdered = set.spec.podManagementPolicy !== "Parallel";
   const seconds = set.spec.minReadySeconds ?? 0;
-  const healthy = (pod: Pod | undefined): pod is Pod =>
+  const healthy = (pod: Pod | undefined): boolean =>
     pod !== undefined && pod.status?.phase === "Running" && isAvailable(pod, seconds, nowMs) && !isBeingDeleted(pod);
   const byOrdinal = new Map(observed.pods.map((p) => [ordinalOf(set, p.metadata.name), p]));
-  const first = firstOrdinal(set);
-  const ordinals = Array.from({ length: replicasOf(set) }, (_, i) => first + i);
+  const ordinals = wantedOrdinals(set);
   const condemned = [...byOrdinal]
     .filter(([n]) => n >= 0 && !isWanted(set, n))
     .sort(([a], [b]) => b - a)
     .map(([, p]) => p);
   const waits = observed.pods.filter((p) => isReady(p) && !isAvailable(p, seconds, nowMs)).map((p) => availableInMs(p, seconds, nowMs));
   const requeueAfterMs = waits.length === 0 ? undefined : Math.max(50, Math.min(...waits));
-  if (isBeingDeleted(set)) return { actions: [], requeueAfterMs: undefined };
+  if (isBeingDeleted(set)) return { phases: [], requeueAfterMs: undefined };
 
-  const actions: Action[] = [];
-  for (const ordinal of ordinals) {
+  const replicas = ordinals.map((n) => byOrdinal.get(n));
+  const tend = (ordinal: number): Action => {
     const pod = byOrdinal.get(ordinal);
-    if (pod === undefined) actions.push({ kind: "create", ordinal, revision: usesCurrent(set, ordinal) ? "current" : "update" });
-    else if (isOver(pod)) {
-      if (!isBeingDeleted(pod)) actions.push({ kind: "delete", pod });
-    } else actions.push({ kind: "mend", pod, labels: isBeingDeleted(pod) ? undefined : mendedLabels(set, pod) });
-    if (isOrdered && !healthy(pod)) return { actions, requeueAfterMs };
-  }
-  const all = [...ordinals.map((n) => byOrdinal.get(n)), ...[...condemned].reverse()];
-  const firstSick = all.find((p) => !healthy(p));
-  // All claims get their owners first, so that the retention policy also holds for a pod that is evicted before its turn.
-  for (const pod of condemned) actions.push({ kind: "mend", pod, labels: undefined });
-  for (const pod of condemned) {
-    if (isBeingDeleted(pod)) {
-      if (isOrdered) return { actions, requeueAfterMs };
-      continue;
-    }
-    // An unhealthy pod is deleted only if it is the first one: later ones may still need its data.
-    if (isOrdered && !healthy(pod) && pod !== firstSick) return { actions, requeueAfterMs };
-    actions.push({ kind: "delete", pod });
-    if (isOrdered) return { actions, requeueAfterMs };
-  }
-  if (isRolling(set))
-    actions.push(
-      ...updates(
-        observed,
-        ordinals.map((n) => byOrdinal.get(n)),
-        healthy,
-      ),
-    );
-  return { actions, requeueAfterMs };
+    if (pod === undefined) return { kind: "create", ordinal, revision: usesCurrent(set, ordinal) ? "current" : "update" };
+    if (isOver(pod)) return deletionOf(pod);
+    const assignsOwners = !isOrdered || healthy(pod) || pod.status?.phase === "Pending";
+    return { kind: "mend", pod, labels: isBeingDeleted(pod) ? undefined : mendedLabels(set, pod), assignsOwners };
+  };
+  const phaseOf = (actions: readonly Action[]): Phase => ({ actions, isBatched: !isOrdered });
+  const blocking = isOrdered ? replicas.findIndex((pod) => !healthy(pod)) : -1;
+  if (blocking >= 0) return { phases: [phaseOf(ordinals.slice(0, blocking + 1).map(tend))], requeueAfterMs };
+  const mayUpdate = isRolling(set) && !(isOrdered && condemned.length > 0);
+  const phases = [
+    phaseOf(ordinals.map(tend)),
+    // All claims get their owners first, so that the retention policy also holds for a pod that is evicted before its turn.
+    phaseOf(condemned.map((pod) => ({ kind: "mend", pod, labels: undefined, assignsOwners: true }))),
+    phaseOf(isOrdered ? nextRemoval(condemned, healthy) : condemned.map(deletionOf)),
+    { actions: mayUpdate ? updates(observed, replicas, healthy) : [], isBatched: false },
+  ];
+  return { phases, requeueAfterMs };
+}
+const deletionOf = (pod: Pod): Action => (isBeingDeleted(pod) ? { kind: "wait" } : { kind: "delete", pod });
+/** An unhealthy pod is deleted only if all lower ones are healthy, because they may still need its data. */
+function nextRemoval([highest, ...lower]: readonly Pod[], healthy: (pod: Pod) => boolean): readonly Action[] {
+  return highest !== undefined && (healthy(highest) || lower.every(healthy)) ? [deletionOf(highest)] : [];
 }
 /** Updates pods from the last one down to the partition. */
 function updates(

@@ -6,32 +6,23 @@ import {
   RESOURCES,
   type StatefulSet,
 } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, isAlreadyExists, isConflict, keyOf } from "../../../kube/client/index.js";
+import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.js";
+import { Lanes } from "../framework/lanes.js";
+import { POD_WRITES_MAX } from "../framework/limits.js";
+import { slowStart } from "../framework/slow-start.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { assertMayAdopt } from "../shared/claim.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
 import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { indexOwners, ownerIn } from "../shared/indexes.js";
+import { indexOwners } from "../shared/indexes.js";
 import { keepRevision } from "../shared/keep-revision.js";
 import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
-import { HeldNames } from "./held-names.js";
-import {
-  claimName,
-  claimOwners,
-  claimsOf,
-  hasOtherController,
-  isClaimOf,
-  isClaimStale,
-  isWanted,
-  ordinalOf,
-  podName,
-  templateOf,
-} from "./identity.js";
-import { type Action, type Observed, plan, statusOf } from "./plan.js";
+import { claimsOf, hasOtherController, isClaimOf, isClaimStale, isWanted, ordinalOf, podName, templateOf } from "./identity.js";
+import { type Action, type Observed, type Phase, plan, statusOf } from "./plan.js";
+import { Retention } from "./retention.js";
 
 export const statefulSetRow: ControllerDefinition = {
   name: "statefulset",
@@ -49,6 +40,13 @@ interface Revisions {
   readonly update: ControllerRevision;
   readonly old: readonly ControllerRevision[];
 }
+interface Pass {
+  readonly set: StatefulSet;
+  readonly revisions: Revisions;
+  readonly retention: Retention;
+  readonly mayDelete: boolean;
+  readonly created: { revision: string }[];
+}
 
 class StatefulSetController implements RunningController {
   readonly watches: readonly Watch[];
@@ -58,7 +56,7 @@ class StatefulSetController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #writes: OwnWrites;
-  readonly #heldNames: HeldNames;
+  readonly #lanes = new Lanes(POD_WRITES_MAX);
 
   constructor(context: ControllerContext) {
     const { informers } = context;
@@ -68,20 +66,12 @@ class StatefulSetController implements RunningController {
     this.#pods = indexOwners(informers.of<Pod>(RESOURCES.pods));
     this.#claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
     this.#writes = new OwnWrites(this.#pods);
-    this.#heldNames = new HeldNames(context.clock);
     this.watches = [
-      this.#heldNames,
       watching(this.#sets, (set) => [keyOf(set)]),
-      watching(this.#pods, (pod, { old }) => this.#podChanged(pod, old)),
+      watching(this.#pods, (pod, { old }) => this.#ownersOf(pod, old)),
       watching(this.#claims, (claim) => this.#setsOf(claim)),
       watching(this.#revisions, (revision, { old }) => this.#ownersOf(revision, old)),
     ];
-  }
-  #podChanged(pod: Pod, old: Pod | undefined): readonly string[] {
-    const beginsToTerminate = old !== undefined && !isBeingDeleted(old) && (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0;
-    const set = beginsToTerminate ? ownerIn(this.#sets, "StatefulSet", pod) : undefined;
-    if (set !== undefined && !this.#writes.hasDeleted(keyOf(set), pod)) this.#heldNames.hold(keyOf(set), keyOf(pod));
-    return this.#ownersOf(pod, old);
   }
   #setsOf({ metadata: { namespace = "", name } }: PersistentVolumeClaim): readonly string[] {
     const sets = this.#sets.lister.inNamespace(namespace);
@@ -117,19 +107,17 @@ class StatefulSetController implements RunningController {
       nowMs: this.#x.clock.wallMs(),
     };
     const planned = plan(observed);
-    const created: { revision: string }[] = [];
-    const errors: unknown[] = [];
-    // After a scale-down was undone, a claim must not go with its pod. So this does not wait for the pod's turn.
-    const wanted = isBeingDeleted(set) ? [] : pods.filter((pod) => isWanted(set, ordinalOf(set, pod.metadata.name)));
-    for (const pod of wanted) await this.#ownClaims(set, pod).catch((error: unknown) => errors.push(error));
+    const retention = new Retention(this.#x, this.#claims, this.#writes, set);
+    const errors = [...(await retention.releaseAll(pods))];
     // A claim with the wrong owners could be deleted with its pod. Creating pods is still safe.
-    const actions = planned.actions.filter(({ kind }) => kind !== "delete" || errors.length === 0);
+    const pass: Pass = { set, revisions, retention, mayDelete: errors.length === 0, created: [] };
     try {
-      for (const action of actions) await this.#act(set, action, revisions, created);
+      for (const phase of planned.phases) await this.#runPhase(pass, phase);
     } catch (error) {
       errors.push(error);
     }
-    await this.#writeStatus(set, statusOf({ ...observed, created }));
+    retention.warnOfDifferences();
+    await this.#writeStatus(set, statusOf({ ...observed, created: pass.created }));
     await this.#cleanUp(set, revisions, pods);
     if (errors.length > 0) throw errors[0];
     return planned.requeueAfterMs;
@@ -150,33 +138,42 @@ class StatefulSetController implements RunningController {
     return { current, update: kept.current, old: kept.old };
   }
 
-  async #act(set: StatefulSet, action: Action, revisions: Revisions, created: { revision: string }[]): Promise<void> {
+  async #runPhase(pass: Pass, { actions, isBatched }: Phase): Promise<void> {
+    if (isBatched) {
+      const { error } = await slowStart(actions.length, (i) => this.#lanes.run(() => this.#act(pass, actions[i] as Action)));
+      if (error !== undefined) throw error;
+    } else for (const action of actions) await this.#act(pass, action);
+  }
+  async #act(pass: Pass, action: Action): Promise<void> {
+    const { set, revisions, retention, created } = pass;
     const pods = this.#x.client.resource<Pod>(RESOURCES.pods, set.metadata.namespace);
     switch (action.kind) {
+      case "wait":
+        return;
       case "create": {
         const revision = revisions[action.revision];
-        const pod = await this.#create(set, action.ordinal, revision);
+        const pod = await this.#create(pass, action.ordinal, revision);
         if (pod === undefined) return;
         created.push({ revision: revision.metadata.name });
         // The claims that are cached get their owners now, because the set may be deleted before its next pass.
-        return this.#ownClaims(set, pod);
+        return retention.assignOwners(pod);
       }
       case "delete": {
+        if (!pass.mayDelete) return;
         const { name, uid } = action.pod.metadata;
         await this.#said(set, "Delete", `Delete Pod ${name} in StatefulSet ${set.metadata.name}`, () =>
-          this.#writes.recordDeletion(keyOf(set), action.pod, () =>
-            pods.delete(name, { preconditions: { uid } }).catch(ignoreNotFoundError),
-          ),
+          pods.delete(name, { preconditions: { uid } }).catch(ignoreNotFoundError),
         );
+        this.#writes.recordDeletion(keyOf(set), action.pod);
         return;
       }
       case "mend": {
         const { pod, labels } = action;
         if (labels !== undefined) await pods.patch(pod.metadata.name, "merge", { metadata: { uid: pod.metadata.uid, labels } });
         const ordinal = ordinalOf(set, pod.metadata.name);
-        if (!isWanted(set, ordinal)) return this.#ownClaims(set, pod);
         // It waits for its claims, which may have been deleted since it was created.
-        if (pod.status?.phase === "Pending") await this.#createClaims(set, ordinal);
+        if (isWanted(set, ordinal) && pod.status?.phase === "Pending") await this.#createClaims(set, ordinal);
+        if (action.assignsOwners) await retention.assignOwners(pod);
         return;
       }
     }
@@ -193,10 +190,9 @@ class StatefulSetController implements RunningController {
     }
   }
   /** Creates a pod after its claims. Returns undefined if a pod of that name exists, or if the pod has to wait. */
-  async #create(set: StatefulSet, ordinal: number, revision: ControllerRevision): Promise<Pod | undefined> {
+  async #create({ set, retention }: Pass, ordinal: number, revision: ControllerRevision): Promise<Pod | undefined> {
     const name = podName(set, ordinal);
-    if (this.#heldNames.has(`${set.metadata.namespace}/${name}`)) return undefined;
-    if (this.#cachedClaims(set, ordinal).some((claim) => isClaimStale(set, ordinal, claim))) return undefined;
+    if (retention.claimsOf(ordinal).some((claim) => isClaimStale(set, ordinal, claim))) return undefined;
     await this.#createClaims(set, ordinal);
     const kept = (revision.data as unknown as { spec: { template: PodTemplateSpec & { $patch?: string } } }).spec.template;
     const { $patch: _, ...template } = kept;
@@ -209,14 +205,14 @@ class StatefulSetController implements RunningController {
       const pod = await createNamed(pods, object, set.metadata.uid);
       this.#writes.record(keyOf(set), this.#pods, pod);
       this.#x.events.event(set, "Normal", "SuccessfulCreate", `Create Pod ${name} in StatefulSet ${set.metadata.name} successful`);
-      this.#warnOfOtherControllers(set, pod, ordinal);
+      this.#warnOfOtherControllers(set, pod, retention.claimsOf(ordinal));
       return pod;
     } catch (error) {
       if (isAlreadyExists(error)) {
         const there = await pods.get(name).catch(ignoreNotFoundError);
         // The pod exists, but the cache does not show it yet. A pod of another owner under this name is an error, though.
         if (there !== undefined && controllerOf(there)?.uid === set.metadata.uid) return undefined;
-      }
+      } else retention.noteRefusedPod(ordinal);
       const text = `Create Pod ${name} in StatefulSet ${set.metadata.name} failed error: ${(error as Error).message}`;
       this.#x.events.event(set, "Warning", "FailedCreate", text);
       throw error;
@@ -245,37 +241,12 @@ class StatefulSetController implements RunningController {
       }
     }
   }
-  #cachedClaims(set: StatefulSet, ordinal: number): readonly PersistentVolumeClaim[] {
-    const names = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => claimName(set, metadata.name, ordinal));
-    return names.flatMap((name) => this.#claims.lister.named(set.metadata.namespace ?? "", name) ?? []);
-  }
-  #warnOfOtherControllers(set: StatefulSet, pod: Pod, ordinal: number): void {
+  #warnOfOtherControllers(set: StatefulSet, pod: Pod, claims: readonly PersistentVolumeClaim[]): void {
     if (!Object.values(set.spec.persistentVolumeClaimRetentionPolicy ?? {}).includes("Delete")) return;
-    for (const claim of this.#cachedClaims(set, ordinal)) {
+    for (const claim of claims) {
       if (!hasOtherController(set, pod, claim)) continue;
       const text = `PersistentVolumeClaim ${claim.metadata.name} has another controller, so the retention policy is ignored for this claim`;
       this.#x.events.event(set, "Warning", "ConflictingController", text);
-    }
-  }
-  async #ownClaims(set: StatefulSet, pod: Pod): Promise<void> {
-    const ordinal = ordinalOf(set, pod.metadata.name);
-    for (const there of this.#cachedClaims(set, ordinal)) {
-      const owners = claimOwners(set, pod, there);
-      if (owners === undefined || (isWanted(set, ordinal) && isBeingDeleted(there))) continue;
-      // A deletion with the policy Orphan may have released this claim. If the set took it back, its data would be deleted.
-      const gainsOwner = owners.some(({ uid }) => !there.metadata.ownerReferences?.some((owner) => owner.uid === uid));
-      if (gainsOwner) await assertMayAdopt({ client: this.#x.client, owner: set, ownerResource: RESOURCES.statefulSets });
-      const owned = { ...there, metadata: { ...there.metadata, ownerReferences: [...owners] } };
-      const written = await this.#x.client
-        .resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, set.metadata.namespace)
-        .update(owned)
-        .catch(ignoreNotFoundError)
-        .catch((error: Error) => {
-          const text = `Update Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name} failed error: ${error.message}`;
-          if (!isConflict(error)) this.#x.events.event(set, "Warning", "FailedUpdate", text);
-          throw error;
-        });
-      if (written !== undefined) this.#writes.record(keyOf(set), this.#claims, written);
     }
   }
 

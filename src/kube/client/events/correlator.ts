@@ -11,6 +11,9 @@ type Verdict =
   | { readonly kind: "patch"; readonly event: CoreEvent; readonly key: string; readonly patch: object }
   | { readonly kind: "dropped" };
 
+/** Warnings with this reason often accompany repeated failures, which must not use up their rate limit. */
+export const DIFFERENCE_REASON = "DiffersFromKubernetes";
+
 interface Counted {
   readonly name: string;
   readonly count: number;
@@ -32,7 +35,7 @@ export class EventCorrelator {
         ? event
         : { ...event, metadata: { ...event.metadata, name: last.name }, firstTimestamp: last.firstTimestamp, count: last.count + 1 };
     this.#counted.set(key, { name: observed.metadata.name, count: observed.count, firstTimestamp: observed.firstTimestamp });
-    if (this.#isSpam(source, nowMs)) return { kind: "dropped" };
+    if (this.#isSpam(given.reason === DIFFERENCE_REASON ? key : source, nowMs)) return { kind: "dropped" };
     if (last === undefined) return { kind: "create", event: observed, key };
     const { count, message } = observed;
     return { kind: "patch", event: observed, key, patch: { count, lastTimestamp: timeText(nowMs), message } };

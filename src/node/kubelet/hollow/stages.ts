@@ -1,3 +1,5 @@
+import { STATEFUL_TERMINATION_MS } from "../plan/index.js";
+
 /** Where a pod stands, as its status tells. */
 export const POD_STATES = ["Pending", "Waiting", "Running", "Crashed", "Terminating"] as const;
 export type PodState = (typeof POD_STATES)[number];
@@ -43,5 +45,12 @@ export const DEFAULT_STAGES: readonly Stage[] = [
   { name: "run", selector: ANY, from: "Pending", delayMs: 0, next: { kind: "running", notReady: [] } },
   { name: "done", selector: ONCE, from: "Running", delayMs: 1_000, next: { kind: "exited", code: 0, reason: "Completed" } },
   { name: "interrupted", selector: ONCE, from: "Terminating", delayMs: 0, next: { kind: "exited", code: TERMINATED, reason: "Error" } },
+  {
+    name: "stop-stateful",
+    selector: { ...ANY, owner: "StatefulSet" },
+    from: "Terminating",
+    delayMs: STATEFUL_TERMINATION_MS,
+    next: { kind: "exited", code: 0, reason: "Completed" },
+  },
   { name: "stop", selector: ANY, from: "Terminating", delayMs: 0, next: { kind: "exited", code: 0, reason: "Completed" } },
 ];

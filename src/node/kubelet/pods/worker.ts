@@ -1,12 +1,20 @@
 import { rm } from "node:fs/promises";
 import type { Pod } from "../../../kube/api/index.js";
-import { pause } from "../../../kube/client/index.js";
+import { controllerOf, pause } from "../../../kube/client/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import { NoRoomError } from "../../csi/index.js";
 import type { Neighbours } from "../allocation/index.js";
 import { allContainersOf, ConfigError } from "../config/index.js";
 import { logName } from "../log-folders/index.js";
-import { type ContainerRun, type NodeEnd, type Observed, type PodAction, planPod, type Refusal } from "../plan/index.js";
+import {
+  type ContainerRun,
+  type NodeEnd,
+  type Observed,
+  type PodAction,
+  planPod,
+  type Refusal,
+  STATEFUL_TERMINATION_MS,
+} from "../plan/index.js";
 import type { MountedClaim, PodWork, ProbeMetrics, VolumeCounts } from "../telemetry/index.js";
 import type { MeasuredPod } from "../usage/index.js";
 import { PodVolumes } from "../volumes/index.js";
@@ -69,6 +77,7 @@ export class PodWorker {
   /** Why the next turn comes. */
   #work: PodWork = "create";
   readonly #seenMs: number;
+  #deletionSeenMs: number | undefined;
   #hasRun: boolean;
   #isDirty = false;
   #isRefreshing = false;
@@ -189,6 +198,7 @@ export class PodWorker {
     const nowMs = this.#context.clock.wallMs();
     if (this.#starting === undefined) this.#allocation.review(this.#pod, view);
     if (this.#allocation.isPending) this.#wakeAfter(RETRY_MS);
+    if (this.#pod.metadata.deletionTimestamp !== undefined) this.#deletionSeenMs ??= this.#context.clock.monotonicMs();
     const plan = planPod(this.#allocation.of(this.#pod), this.#observed(view), nowMs);
     this.#allocation.follow(this.#pod, plan.status);
     // A scheduler may hear of the end, and send another pod, before the answer is here.
@@ -297,7 +307,7 @@ export class PodWorker {
       case "resizeGroup":
         return this.#resize(action.id, this.#allocation.applyToGroup(this.#pod));
       case "release":
-        return this.#withSandbox(() => this.#release());
+        return this.#releaseWhenDue();
       case "cleanUp":
         return this.#withSandbox(() => this.#cleanUp(view));
     }
@@ -422,6 +432,12 @@ export class PodWorker {
     });
   }
 
+  #releaseWhenDue(): void {
+    const sinceMs = controllerOf(this.#pod)?.kind === "StatefulSet" ? this.#deletionSeenMs : undefined;
+    const leftMs = sinceMs === undefined ? 0 : sinceMs + STATEFUL_TERMINATION_MS - this.#context.clock.monotonicMs();
+    if (leftMs > 0) this.#wakeAfter(leftMs);
+    else this.#withSandbox(() => this.#release());
+  }
   async #release(): Promise<void> {
     const answer = await this.#record.release(this.#pod);
     this.#reach("released");

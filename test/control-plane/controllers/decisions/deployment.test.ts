@@ -12,14 +12,14 @@ interface Given {
 }
 function decide({ d = {}, sets = [], oldPods = [] }: Given): string {
   const given = deployment(d);
-  const { actions, status } = plan({ deployment: given, sets, pods: new Map([["uid-old", oldPods]]), nowMs: NOW });
+  const { actions, status, difference } = plan({ deployment: given, sets, pods: new Map([["uid-old", oldPods]]), nowMs: NOW });
   const steps = actions.map((a) => {
     if (a.kind === "scale") return a.from === a.to ? `annotate ${a.name}` : `${a.name} ${a.from}>${a.to}`;
     return a.kind === "create" ? `make ${a.set.spec.replicas}` : a.kind === "delete" && `forget ${a.name}`;
   });
   const before = new Map((given.status?.conditions ?? []).map((c) => [c.type, c.reason]));
   const news = (status.conditions ?? []).filter((c) => before.get(c.type) !== c.reason && c.type !== "Available");
-  return words(...steps, ...news.map((c) => c.reason));
+  return words(...steps, ...news.map((c) => c.reason), difference?.kind);
 }
 const old = (replicas: number, more: SetGiven = {}): ReplicaSet =>
   set("old", { replicas, image: "v1", revision: 1, desired: 10, max: 13, ageSeconds: 900, ...more });
@@ -89,13 +89,19 @@ decisions("deployment", decide, [
     "scale",
     "it was scaled with two active sets and Recreate, where Kubernetes stalls",
     { d: { ...calm, strategy: recreate.strategy, replicas: 20 }, sets: [old(7, { available: 5 }), now(3)] },
-    "old 7>0",
+    "old 7>0; recreateScaledMidway",
+  ],
+  [
+    "IsSaturated",
+    "it was scaled with Recreate, and the new set is complete",
+    { d: recreate, sets: [old(3, { desired: 3 }), now(10)] },
+    "old 3>0",
   ],
   [
     "scale",
-    "with Recreate, the new set does not grow beside an old pod",
+    "with Recreate, the new set grows beside an old pod",
     { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
-    "nothing",
+    "new 3>20",
   ],
   [
     "scale",
@@ -106,9 +112,9 @@ decisions("deployment", decide, [
   ["scale", "with Recreate, the new set grows once it is alone", { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3)] }, "new 3>20"],
   [
     "scale",
-    "with Recreate, a paused one does not grow beside an old pod",
+    "with Recreate, a paused one grows beside an old pod",
     { d: { ...recreate, paused: true }, sets: [old(0), now(0)], oldPods: [pod("a")] },
-    "DeploymentPaused",
+    "new 0>10; DeploymentPaused",
   ],
   [
     "scale",
@@ -120,19 +126,19 @@ decisions("deployment", decide, [
     "scale",
     "with Recreate, template and size change together beside an old pod",
     { d: { ...recreate, image: "v3", replicas: 20 }, sets: [old(0), now(3)], oldPods: [pod("a")] },
-    "new 3>0",
+    "new 3>20",
   ],
   [
     "sync",
-    "with Recreate, a paused one keeps its sets while it waits",
+    "with Recreate, a paused one loses its history beside an old pod",
     { d: { ...pausedWithoutHistory, strategy: recreate.strategy }, sets: [old(0), now(0)], oldPods: [pod("a")] },
-    "nothing",
+    "new 0>10; forget old",
   ],
   [
     "DeploymentTimedOut",
-    "a scale-up has waited too long for an old pod",
+    "Recreate has waited too long for an old pod",
     {
-      d: { ...progress("ReplicaSetUpdated", 700), strategy: recreate.strategy, replicas: 20 },
+      d: { ...progress("ReplicaSetUpdated", 700), strategy: recreate.strategy },
       sets: [old(0, { has: 7, available: 5 }), now(3)],
     },
     "ProgressDeadlineExceeded",
@@ -224,7 +230,7 @@ decisions("deployment", decide, [
     "scale",
     "it was scaled to the size of its only active set, where Kubernetes stalls",
     { d: { ...calm, replicas: 8 }, sets: [old(8), now(0)] },
-    "annotate old",
+    "annotate old; scaledToActiveSet",
   ],
   ["getReplicaSetFraction", "it was scaled to 0 in a rollout", { d: { ...calm, replicas: 0 }, sets: [old(8), now(5)] }, "old 8>0; new 5>0"],
   [

@@ -1,6 +1,8 @@
 // The decisions of the workload controllers that depend on errors, watch events and late caches. "|" separates passes.
 import { daemonSetRow } from "../../../../src/control-plane/controllers/daemonset/reconcile.js";
 import { deploymentRow } from "../../../../src/control-plane/controllers/deployment/reconcile.js";
+import { jobRow } from "../../../../src/control-plane/controllers/job/reconcile.js";
+import { TRACKING } from "../../../../src/control-plane/controllers/job/tracking.js";
 import { replicaSetRow } from "../../../../src/control-plane/controllers/replicaset/reconcile.js";
 import { ownerReference } from "../../../../src/control-plane/controllers/shared/claim.js";
 import { templateData } from "../../../../src/control-plane/controllers/shared/revisions.js";
@@ -195,6 +197,12 @@ const withClaims = (policy: object, metadata: object = {}) => ({
   persistentVolumeClaimRetentionPolicy: policy,
 });
 const SCALED = withClaims({ whenScaled: "Delete" });
+const DELETED = withClaims({ whenDeleted: "Delete" });
+const RETAINED = withClaims({});
+const PARALLEL = { podManagementPolicy: "Parallel" };
+const ofSet = (n: number) => owned(claim(n), DB);
+const ofPod = (n: number) => owned(claim(n), member(n));
+const secondIsUnready = [member(0), member(1, { ready: false }), member(2)];
 const withOwners: Describe = (verb, kind, { metadata: { name, ownerReferences = [], finalizers = [] } }) => {
   const details = kind === "PersistentVolumeClaim" ? [...ownerReferences.map((owner) => `for ${owner.name}`), ...finalizers] : [];
   return verb === "status" ? undefined : [verb, name, ...details].join(" ");
@@ -216,8 +224,8 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
   [
     "UpdateStatefulPod",
     "a claim's update is refused while a pod is missing",
-    [{ put: [...db(2, withClaims({ whenDeleted: "Delete" })), member(1), claim(1)], refuse: { update: "Forbidden" } }],
-    "update data-db-1 for db; FailedUpdate; create data-db-0; create db-0; retry",
+    [{ put: [...db(2, RETAINED), member(1), ofSet(1)], refuse: { update: "Forbidden" } }],
+    "update data-db-1; FailedUpdate; create data-db-0; create db-0; retry",
   ],
   [
     "UpdateStatefulPod",
@@ -296,7 +304,7 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
     "processReplica",
     "a failed pod is wanted again: its claim stays, unlike in Kubernetes",
     [{ put: [...db(1, SCALED), member(0, { phase: "Failed" }), owned(claim(0), member(0))] }],
-    "update data-db-0; delete db-0",
+    "update data-db-0; delete db-0; DiffersFromKubernetes",
   ],
   [
     "processCondemned",
@@ -318,15 +326,141 @@ decisions("statefulset", scripted(statefulSetRow, withOwners), [
     "nothing",
   ],
   [
-    "kubectl's IsDeleted",
-    "a client deletes a pod: its name stays unused for a second",
-    [{ put: [...db(1), member(0), deleting(member(0))], remove: [member(0)] }, { waitMs: 1_000 }],
-    "nothing | create db-0",
+    "deletePod",
+    "a client deletes a pod: its successor does not wait",
+    [{ put: [...db(1), member(0), deleting(member(0))], remove: [member(0)] }],
+    "create db-0",
   ],
   [
-    "kubectl's IsDeleted",
+    "deletePod",
     "the controller deletes a pod: its successor does not wait",
     [{ put: [...db(0), member(0)] }, { put: [...db(1), deleting(member(0))], remove: [member(0)] }],
     "delete db-0 | create db-0",
+  ],
+  [
+    "processReplica",
+    "claims get their owner only below the first unready pod",
+    [{ put: [...db(3, DELETED), ...secondIsUnready, ...[0, 1, 2].map(claim)] }],
+    "update data-db-0 for db",
+  ],
+  [
+    "processReplica",
+    "with Parallel, an unready pod's claim gets its owner",
+    [{ put: [...db(3, { ...DELETED, ...PARALLEL }), ...secondIsUnready, claim(1)] }],
+    "update data-db-1 for db",
+  ],
+  [
+    "processReplica",
+    "with Parallel, a failed pod's claim gets no owner",
+    [{ put: [...db(1, { ...DELETED, ...PARALLEL }), member(0, { phase: "Failed" }), claim(0)] }],
+    "delete db-0",
+  ],
+  [
+    "createMissingPersistentVolumeClaims",
+    "a pending pod's claim gets its owner",
+    [{ put: [...db(1, DELETED), member(0, { phase: "Pending" }), claim(0)] }],
+    "update data-db-0 for db",
+  ],
+  [
+    "processReplica",
+    "all claims lose their owner, with a warning for each that would keep it in Kubernetes",
+    [{ put: [...db(3, RETAINED), ...secondIsUnready, ...[0, 1, 2].map(ofSet)] }],
+    "update data-db-0; update data-db-1; update data-db-2; DiffersFromKubernetes; DiffersFromKubernetes",
+  ],
+  [
+    "processReplica",
+    "the claims of a missing and of a condemned pod lose their owners behind an unready pod",
+    [{ put: [...db(2, RETAINED), member(0, { ready: false }), member(2), ofSet(1), ofPod(2)] }],
+    "update data-db-1; update data-db-2; DiffersFromKubernetes; DiffersFromKubernetes",
+  ],
+  [
+    "processReplica",
+    "a terminating pod is wanted again: its claim stays, unlike in Kubernetes",
+    [{ put: [...db(1, SCALED), deleting(member(0)), ofPod(0)] }],
+    "update data-db-0; DiffersFromKubernetes",
+  ],
+  [
+    "processReplica",
+    "with Parallel, that claim stays in Kubernetes too",
+    [{ put: [...db(1, { ...SCALED, ...PARALLEL }), deleting(member(0)), ofPod(0)] }],
+    "update data-db-0",
+  ],
+  [
+    "processReplica",
+    "a failed pod stays while its claim cannot be released",
+    [{ put: [...db(1, SCALED), member(0, { phase: "Failed" }), ofPod(0)], refuse: { update: "Conflict" } }],
+    "update data-db-0; retry",
+  ],
+  [
+    "updateClaimOwnerRefForSetAndPod",
+    "a healthy pod is wanted again: its claim returns to the set",
+    [{ put: [...db(1, DELETED), member(0), ofPod(0)] }],
+    "update data-db-0; update data-db-0 for db",
+  ],
+  [
+    "CreateStatefulPod",
+    "a refused pod's claim gets no owner, unlike in Kubernetes",
+    [{ put: [...db(1, DELETED), claim(0)], refuse: { create: "Forbidden" } }],
+    "create db-0; FailedCreate; DiffersFromKubernetes; retry",
+  ],
+  [
+    "CreateStatefulPod",
+    "a refused pod's claim loses its owner",
+    [{ put: [...db(1, RETAINED), ofSet(0)], refuse: { create: "Forbidden" } }],
+    "update data-db-0; create db-0; FailedCreate; retry",
+  ],
+  [
+    "slowStartBatch",
+    "an error ends the pass after its batch",
+    [{ put: db(5, PARALLEL), refuse: { "create db-1": "Forbidden" } }],
+    "create db-0; create db-1; create db-2; FailedCreate; retry",
+  ],
+  [
+    "slowStartBatch",
+    "existing pods keep their places in the batches",
+    [{ put: [...db(5, { ...RETAINED, ...PARALLEL }), deleting(member(0, { phase: "Failed" })), deleting(claim(1)), claim(2)] }],
+    "FailedCreate; create db-2; retry",
+  ],
+  [
+    "slowStartBatch",
+    "a scale-down finishes its batch too",
+    [{ put: [...db(0, PARALLEL), ...[0, 1, 2, 3].map((n) => member(n))], refuse: { "delete db-2": "Forbidden" } }],
+    "delete db-3; delete db-2; delete db-1; FailedDelete; retry",
+  ],
+  [
+    "runForAll",
+    "a refused creation prevents the scale-down",
+    [{ put: [...db(1, PARALLEL), member(1)], refuse: { create: "Forbidden" } }],
+    "create db-0; FailedCreate; retry",
+  ],
+]);
+
+const indexedJob = (nameLength: number) => workload("Job", "j".repeat(nameLength), { completionMode: "Indexed", completions: 1 });
+const SUSPENDED = workload("Job", "j", {
+  suspend: true,
+  podReplacementPolicy: "Failed",
+  podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [143] } }] },
+});
+const stopped = deleting(owned(pod("a"), SUSPENDED));
+const exited = (exitCode: number) => ({
+  ...stopped,
+  status: { phase: "Failed", containerStatuses: [{ name: "c", state: { terminated: { exitCode } } }] },
+});
+const withPrefix: Describe = (verb, _, { metadata }) => (verb === "create" ? metadata.name.slice(0, -5) : undefined);
+decisions("job", scripted(jobRow, withPrefix), [
+  ["podGenerateNameWithIndex", "the name just fits", [{ put: [indexedJob(55)] }], `${"j".repeat(55)}-0-`],
+  ["podGenerateNameWithIndex", "the name is shortened", [{ put: [indexedJob(59)] }], `${"j".repeat(55)}-0-`],
+  [
+    "getFailJobMessage",
+    "a stopped pod matches, and is gone before the pass",
+    [{ put: [SUSPENDED, stopped, exited(143), exited(143)], remove: [exited(143)] }],
+    "DiffersFromKubernetes",
+  ],
+  ["getFailJobMessage", "a stopped pod has another exit code", [{ put: [SUSPENDED, stopped, exited(1)] }], "nothing"],
+  [
+    "getFailJobMessage",
+    "a pod that a user deleted fails the Job here too, so it causes no warning",
+    [{ put: [SUSPENDED, withMeta(exited(143), { finalizers: [TRACKING] })] }, { put: [exited(143)] }],
+    "nothing | nothing",
   ],
 ]);

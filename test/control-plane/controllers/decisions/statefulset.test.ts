@@ -32,10 +32,12 @@ function decide({ spec = {}, pods = [], isUpdating = false, isDeleted = false }:
     },
   });
   const observed = { set, pods, current: "r1", update: isUpdating ? "r2" : "r1", collisions: 0, nowMs: NOW };
-  const steps = plan(observed).actions.map((a) => {
-    if (a.kind === "create") return `make ${a.ordinal}${isUpdating && a.revision === "update" ? " new" : ""}`;
-    return a.kind === "delete" ? `end ${a.pod.metadata.name}` : a.labels && `label ${a.pod.metadata.name}`;
-  });
+  const steps = plan(observed)
+    .phases.flatMap(({ actions }) => actions)
+    .map((a) => {
+      if (a.kind === "create") return `make ${a.ordinal}${isUpdating && a.revision === "update" ? " new" : ""}`;
+      return a.kind === "delete" ? `end ${a.pod.metadata.name}` : a.kind === "mend" && a.labels && `label ${a.pod.metadata.name}`;
+    });
   return words(...steps, isUpdating && statusOf({ ...observed, created: [] }).currentRevision === "r2" && "rolled out");
 }
 const parallel = { podManagementPolicy: "Parallel" } as const;

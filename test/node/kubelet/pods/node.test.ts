@@ -39,6 +39,17 @@ describe("a node on a runtime that remembers what it is told", () => {
     await until("nothing of it is left", () => cri.runs("plain").length === 0);
   });
 
+  test("keeps a StatefulSet's deleted pod for a second, so that kubectl watches it before its successor appears", async () => {
+    const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true }];
+    await node.create("db-0", {});
+    await node.pods().patch("db-0", "merge", { metadata: { ownerReferences } });
+    await node.untilPod("db-0", "is ready", isReady);
+    const deletedMs = clock.monotonicMs();
+    await node.pods().delete("db-0", {});
+    await node.untilForgotten("db-0");
+    expect(clock.monotonicMs() - deletedMs).toBeGreaterThanOrEqual(1_000);
+  });
+
   test("ends a pod whose deletion it hears of before the response to its own write of the status", async () => {
     const { write } = StatusWriter.prototype;
     const writes = vi.spyOn(StatusWriter.prototype, "write");
