@@ -1,8 +1,8 @@
 // A client deletes objects that the control plane keeps writing.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster } from "../../../src/testing/cluster/index.js";
+import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
 
-let cluster: Awaited<ReturnType<typeof startCluster>>;
+let cluster: VirtualCluster;
 beforeAll(async () => {
   cluster = await startCluster({ loops: true, nodes: 1, time: "virtual" });
 });
