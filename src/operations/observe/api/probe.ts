@@ -5,6 +5,7 @@ import { type HttpsOptions, http1Transport } from "../../../kube/client/index.js
 import { getApiUrl } from "./admin.js";
 
 const PROBE_TIMEOUT_MS = 2_000;
+const PROBE_TICK_MS = 100;
 
 /** Adds the state of the API to the view. Without a leader the API cannot be ready, so it is not tried. */
 export async function withApiState<View extends ClusterView>(dataDir: string, view: View): Promise<View> {
@@ -36,7 +37,11 @@ async function probeApi(dataDir: string, { file: { spec }, members }: ClusterVie
 
 async function probeAddress(options: HttpsOptions): Promise<Pick<ApiView, "state" | "error">> {
   const transport = http1Transport(options);
-  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+  const timeout = new AbortController();
+  const { signal } = timeout;
+  // The wait is counted in ticks, because the time in which this process is busy or gets no CPU is not the server's.
+  let ticksLeft = PROBE_TIMEOUT_MS / PROBE_TICK_MS;
+  const ticks = setInterval(() => --ticksLeft === 0 && timeout.abort(), PROBE_TICK_MS);
   try {
     const response = await transport.request({ method: "GET", path: "/readyz", headers: {}, body: undefined, signal, stream: false });
     await response.bytes();
@@ -44,6 +49,7 @@ async function probeAddress(options: HttpsOptions): Promise<Pick<ApiView, "state
   } catch (error) {
     return signal.aborted ? { state: "silent" } : { state: "unreachable", error: (error as Error).message };
   } finally {
+    clearInterval(ticks);
     transport.close();
   }
 }
