@@ -964,6 +964,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/process": {
     may: [
+      "faults/journal",
       "master/routes",
       "lib/http",
       "networking/network",
@@ -1071,6 +1072,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Plays faults against a program.
   "testing/chaos": {
     may: [
+      "testing/keeper",
+      "cluster/processes",
+      "lib/host/process",
+      "lib/host/programs",
       "faults/injector",
       "faults/findings",
       "faults/journal",

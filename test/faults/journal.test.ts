@@ -16,6 +16,8 @@ import { ClientStats } from "../../src/testing/chaos/client.js";
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
 const REPORT = {
+  isCovered: false,
+  application: undefined,
   seed: 1,
   faultNames: ["cut"],
   startMs: 0,
@@ -70,7 +72,10 @@ test.each([
   [REPORT.endMs - 1, false],
   [REPORT.endMs, true],
 ])("a long fault that ends at %i ms is listed as not tried: %s", (endMs, isListed) => {
-  const played = { faultNames: ["compaction"], faults: [{ ...CUT, name: "compaction", endMs }] };
+  const played = {
+    faultNames: ["compaction"],
+    faults: [{ ...CUT, name: "compaction", endMs, outcome: { hadEffect: true, whyNot: "", targets: [] } }],
+  };
   const text = formatChaosReport(PLAIN, { ...REPORT, ...played, journalProblem: undefined, client: newTally().summary });
   expect(text.includes("not tried: compaction (the command ended first")).toBe(isListed);
 });

@@ -1,4 +1,4 @@
-import { effectOf, FAULT_NAMES, SHORT_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.js";
+import { effectOf, listUntriedFaults, SHORT_FAULT_NAMES } from "../../faults/chaos/index.js";
 import { adviceFor, type ClientId } from "../../faults/findings/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
@@ -17,13 +17,13 @@ const MAX_FINDINGS_SHOWN = 30;
 const EMPTY_CELL = "-";
 
 const RESUME_ADVICE = "resume after the last event received; after a compaction or a 410, read again and watch from that read's revision";
-const WATCH_ADVICE: Partial<Record<WatchFinding["example"]["verdict"]["kind"], string>> = {
+export const WATCH_ADVICE: Partial<Record<WatchFinding["example"]["verdict"]["kind"], string>> = {
   skipped: RESUME_ADVICE,
   "would skip": RESUME_ADVICE,
   repeated: RESUME_ADVICE,
   deaf: "reopen a watch whenever it ends, and read again first if it ended with a compaction or a 410",
 };
-const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number]["rule"], string> = {
+export const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number]["rule"], string> = {
   "deleted unseen": "delete with the object's UID as a precondition",
   "overwrote unseen": "update with the resourceVersion that was read",
   "wrote without its Lease": "stop writing when the Lease cannot be renewed",
@@ -34,7 +34,7 @@ const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number]["rule"]
 
 const formatClient = ({ user, agent }: ClientId): string => (agent ? `${user} (${agent.split(" ")[0]})` : user);
 const formatTimes = (count: number): string => (count > 1 ? ` (${count} times)` : "");
-const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+export const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 
@@ -53,11 +53,14 @@ export function hasClientViolation({ client, journalProblem }: ChaosReport): boo
 
 /** Returns whether any reaction to a fault was judged. If faults ended watches, at least one of those must have been. */
 export function hasVerdict(report: ChaosReport): boolean {
+  const { application, faults } = report;
+  const checkedFaults = application?.hooks.includes("--check") ? faults.slice(0, application.checkedFaults) : [];
+  if (application?.end.kind === "failed" || checkedFaults.some(({ outcome }) => outcome?.hadEffect)) return true;
   if (report.journalProblem !== undefined) return false;
   const { watches, reactionCount, findings } = report.client;
   const { "not judged": unjudgedCount, ...judged } = watches.verdicts;
   if (hasClientViolation(report) || Object.values(judged).some((count) => count > 0)) return true;
-  return unjudgedCount === 0 && (reactionCount > 0 || findings.some(({ kind }) => kind !== "not judged"));
+  return unjudgedCount === 0 && (reactionCount > 0 || findings.some(({ kind }) => kind !== "not judged" && kind !== "not told apart"));
 }
 
 export function formatChaosReport(style: Style, report: ChaosReport): string {
@@ -66,21 +69,18 @@ export function formatChaosReport(style: Style, report: ChaosReport): string {
   return [
     ...faultLines(style, report),
     ...masterProblems,
+    ...report.client.refusals.map((reason) => warn(style, `connections were refused, because ${reason}`)),
     ...clientLines(style, report),
     ...lossLines(style, report),
     ...untriedLines(style, report),
   ].join("\n");
 }
 
-function untriedLines(style: Style, { faults, faultNames, endMs }: ChaosReport): readonly string[] {
-  // A long fault that the command's exit cut short has not reached the client's timers.
-  const tried = faults.filter((fault) => fault.endMs < endMs || SHORT_FAULT_NAMES.includes(toFlagName(fault.name)));
-  const untried = FAULT_NAMES.filter((name) => !tried.some((fault) => toFlagName(fault.name) === name));
-  const groups = [
-    [untried.filter((name) => faultNames.includes(name)), "the command ended first, or gave them no target"],
-    [untried.filter((name) => !faultNames.includes(name)), "--faults all adds them"],
-  ] as const;
-  const parts = groups.filter(([names]) => names.length > 0).map(([names, why]) => `${names.join(", ")} (${why})`);
+function untriedLines(style: Style, report: ChaosReport): readonly string[] {
+  const namesByReason = new Map<string, readonly string[]>();
+  for (const { name, why, client } of listUntriedFaults(report))
+    namesByReason.set(why, [...(namesByReason.get(why) ?? []), client === undefined ? name : `${name} for ${formatClient(client)}`]);
+  const parts = [...namesByReason].map(([why, names]) => `${names.join(", ")} (${why})`);
   return parts.length === 0 ? [] : [warn(style, `not tried: ${parts.join("; ")}`)];
 }
 
@@ -90,6 +90,7 @@ function untriedLines(style: Style, { faults, faultNames, endMs }: ChaosReport):
  */
 function faultLines(style: Style, report: ChaosReport): readonly string[] {
   const { faults, seed, startMs, endMs } = report;
+  if (faults.length === 0 && report.application !== undefined) return [warn(style, "no fault was injected")];
   if (faults.length === 0) {
     const waiting = report.client.requests === 0 ? ", while the faults waited for its first request" : "";
     return [warn(style, `no fault was injected: the command exited after ${formatSpan(startMs, endMs)}${waiting}`)];
@@ -131,6 +132,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
   const { requests, serverErrors, failedWrites, misconduct, watches, findings } = report.client;
   if (report.journalProblem !== undefined)
     return [warn(style, "the request logs are incomplete, so the command's requests and watches could not be checked")];
+  if (requests === 0 && report.client.refusals.length > 0) return [];
   if (requests === 0)
     return [
       warn(
@@ -232,7 +234,7 @@ function formatTerminationCause(resumption: WatchFinding["example"], { faults, s
 }
 
 /** Describes a group of similar watch resumptions by one example. */
-function formatFinding({ example, resumptionCount, eventCount }: WatchFinding, report: ChaosReport): string {
+export function formatFinding({ example, resumptionCount, eventCount }: WatchFinding, report: ChaosReport): string {
   const { watch, verdict } = example;
   const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
   const cause = formatTerminationCause(example, report);

@@ -5,79 +5,72 @@ import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
-import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
+import { CliError, type ExitCode, toCliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/flags.js";
-import type { ChaosFindings } from "./chaos.js";
+import type { RunResult } from "./chaos.js";
+import type { ChaosFlags } from "./chaos-flags.js";
 import { startCleanup } from "./cleanup.js";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
 // the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for `trimast replay`.
 
-export interface RunFlags extends UpFlags {
+export interface RunFlags extends UpFlags, ChaosFlags {
   /** The file to which the recording is saved if the command fails, or false to save none. By default, the name is generated. */
   readonly recording?: string | false;
   /** Injects faults while the command runs. The value is the seed, or true for a random seed. */
   readonly chaos?: string | true;
-  /** With `chaos`, also fails the run if the command misuses the API or misses watch events. */
-  readonly strict?: boolean;
-  /** With `chaos`, the names of the faults or of their groups, separated by commas. */
-  readonly faults?: string;
-  /** With `chaos`, fails a run in which nothing could be judged. */
-  readonly requireVerdict?: boolean;
 }
 
+const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
+  strict: "--strict",
+  faults: "--faults",
+  requireVerdict: "--require-verdict",
+  ready: "--ready",
+  check: "--check",
+  patience: "--patience",
+  replicas: "--replicas",
+  untilCovered: "--until-covered",
+  output: "--output",
+};
+
 /** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
-export async function run(
-  command: readonly string[],
-  { recording, chaos: seed, strict = false, faults, requireVerdict = false, ...flags }: RunFlags,
-  out: Out,
-): Promise<ExitCode> {
+export async function run(command: readonly string[], { recording, chaos: seed, ...allFlags }: RunFlags, out: Out): Promise<ExitCode> {
+  const flags: UpFlags = Object.fromEntries(Object.entries(allFlags).filter(([key]) => !(key in CHAOS_FLAGS)));
   checkFlags(flags);
-  const chaosFlags = { "--strict": strict, "--faults": faults !== undefined, "--require-verdict": requireVerdict };
-  for (const [flag, isSet] of Object.entries(chaosFlags))
-    if (isSet && seed === undefined)
+  for (const [key, flag] of Object.entries(CHAOS_FLAGS))
+    if (key in allFlags && seed === undefined)
       throw new CliError("TE0001", `${flag} requires --chaos`, { fix: "trimast run --chaos --faults all --strict -- ./e2e.sh" });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
-  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun({ seed, faults }, out);
+  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, allFlags, out);
 
   const cleanup = await startCleanup(out);
   try {
-    const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
+    const dataDir = await cleanup.up(flags, await chaos?.prepareMasters(cleanup.directory));
     const { spec } = requireClusterFile(dataDir);
     // Messages go to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
 
-    const env = { ...buildCommandEnv(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
+    const env = buildCommandEnv(spec, dataDir, cleanup.directory);
     // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
     const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
-    const { ended } = await startCommand(options).catch(throwStartError);
-    const chaosFindings = await chaos?.injectFaultsUntil(ended, dataDir, cleanup.directory);
-    const { code, wasInterrupted } = await ended;
-
-    const chaosFailure = chaosFindings && describeChaosFailure(chaosFindings, strict, code);
-    const failureReason = code === 0 ? chaosFailure : `the command exited with code ${code}`;
-    if (failureReason !== undefined && !wasInterrupted && recording !== false)
+    const running: Promise<RunResult> =
+      chaos?.run({ spec, dataDir, tempDir: cleanup.directory, env }, options) ?? startCommand(options).then(({ ended }) => ended);
+    const {
+      code,
+      wasInterrupted,
+      lacksVerdict,
+      failureReason = `the command exited with code ${code}`,
+    } = await running.catch(throwStartError);
+    if (code !== 0 && !lacksVerdict && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
-    if (chaosFailure !== undefined) return EXIT.failed;
-    if (code !== 0 || !requireVerdict || chaosFindings?.hasVerdict) return code as ExitCode;
-    out.complain(
-      bad(out.errorStyle, "no reaction to a fault could be judged; fix: let the command use the cluster for longer, with --faults all"),
-    );
-    return EXIT.notReady;
+    return code as ExitCode;
   } finally {
     await cleanup.end();
   }
-}
-
-function describeChaosFailure(findings: ChaosFindings, isStrict: boolean, commandExitCode: number): string | undefined {
-  if (findings.hasLostWrite) return "a write was lost";
-  // A command that has failed by itself keeps its own exit code.
-  if (commandExitCode !== 0) return undefined;
-  return isStrict && findings.hasClientViolation ? "the command misused the API, missed watch events or mishandled a fault" : undefined;
 }
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {

@@ -23,6 +23,7 @@ export {
   CLUSTER_WIDE_SETTINGS,
   DEFAULT_STORE,
   listReferencedFiles,
+  MASTERS_MAX,
   nameInFile,
   SERVING,
   STORE,

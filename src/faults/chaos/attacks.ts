@@ -1,4 +1,5 @@
 import { assertDefined, type Random } from "../../lib/base/index.js";
+import type { ClientId } from "../findings/index.js";
 
 // Defines the faults that a chaos test injects into masters (control-plane processes, each with one etcd-compatible
 // store member). An `Attack` is a kind of fault together with a way to choose its victims. `nemesis.ts` performs them
@@ -38,8 +39,23 @@ export interface Attack {
   /** An attack that aims at clients says whether it has any, and whether some of them have not met it yet. */
   findTargets?(): "none" | "new" | "met";
   /** This is awaited after the fault has been healed, so that the attack can observe how the clients return. */
-  conclude?(): Promise<void>;
+  conclude?(): Promise<FaultOutcome>;
 }
+
+/** A fault counts as tried only if it had its effect on a client. */
+export interface FaultOutcome {
+  readonly hadEffect: boolean;
+  /** This describes what was missing if the fault had no effect on a client. */
+  readonly whyNot: string;
+  /** An attack that aims at clients lists them here. */
+  readonly targets: readonly { readonly client: ClientId; readonly hadEffect: boolean }[];
+}
+
+export const toOutcome = (targets: FaultOutcome["targets"], whyNot: string): FaultOutcome => ({
+  hadEffect: targets.some(({ hadEffect }) => hadEffect),
+  whyNot,
+  targets,
+});
 
 const SLOW_MS_MIN = 10;
 const SLOW_MS_MAX = 160;

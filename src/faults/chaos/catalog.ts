@@ -38,8 +38,27 @@ export function expandFaultName(name: string): readonly string[] {
 /** A short fault's name begins with its effect. */
 export const effectOf = ({ name }: { readonly name: string }): Effect => LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect);
 
+/** The seed chooses a short fault's victims. The fault reaches a client only if one of them serves that client, or leads. */
+function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage): Attack {
+  let hadEffect = false;
+  return {
+    ...attack,
+    perform: async (context) => {
+      const leader = await context.masters.leader();
+      const usedBefore = activity.usedMasters(nowMs());
+      const victims = await attack.perform(context);
+      const used = [...usedBefore, ...activity.usedMasters(nowMs())];
+      hadEffect = used.length > 0 && victims.some((name) => name === leader || used.includes(name));
+      return victims;
+    },
+    conclude: async () => ({ hadEffect, whyNot: "no client used those masters", targets: [] }),
+  };
+}
+
 /** Returns the attacks in a fixed order, so that a seed does not depend on the order of the names. */
 export function createAttacks(names: readonly string[], stage: Stage): readonly Attack[] {
   const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
-  return [...MINORITY_ATTACKS, ...longAttacks].filter(({ name }) => names.includes(toFlagName(name)));
+  return [...MINORITY_ATTACKS.map((attack) => withOutcome(attack, stage)), ...longAttacks].filter(({ name }) =>
+    names.includes(toFlagName(name)),
+  );
 }

@@ -1,5 +1,6 @@
 import { type ClientId, RETURN_MS, toClientKey, toFaultId } from "../findings/index.js";
-import type { ClientFault } from "../table/index.js";
+import { type ClientFault, isReplicaUser } from "../table/index.js";
+import { type FaultOutcome, toOutcome } from "./attacks.js";
 import type { LongAttack } from "./long-attacks.js";
 import { type Stage, Targets, waitFor } from "./stage.js";
 
@@ -29,29 +30,58 @@ interface Scene {
 
 export interface ClientScript {
   findClients(stage: Stage): readonly ClientId[];
-  play(scene: Scene): Promise<void>;
+  /** Resolves to false if the script has seen that its effect is missing. */
+  play(scene: Scene): Promise<unknown>;
+  /** The script has had its effect only if the journals show that one of these faults hit the client. */
+  readonly provenBy: readonly ClientFault["kind"][];
+  readonly whyNot: string;
+  /** The script is played for one replica at a time, so that the others can take over. */
+  readonly sparesRivals?: true;
 }
 
-export function createClientAttack(stage: Stage, { findClients, play }: ClientScript): LongAttack {
+export function createClientAttack(stage: Stage, { findClients, play, provenBy, whyNot, sparesRivals }: ClientScript): LongAttack {
   // A caller whose authentication has failed has no user name, so no fault can aim at it.
   const listClients = () =>
     [...new Map(findClients(stage).map((client) => [toClientKey(client), client])).values()].filter(({ user }) => user !== "");
   const targets = new Targets(listClients, toClientKey);
+  let results: FaultOutcome["targets"] = [];
+  let startMs = 0;
   return {
     findTargets: () => targets.state,
     perform: async () => {
-      const clients = targets.take((candidates) => candidates.slice(0, CLIENTS_MAX));
-      await Promise.all(clients.map((client) => play({ stage, client, startMs: stage.nowMs() })));
+      const clients = targets.take((candidates) => (sparesRivals ? keepFirstReplica(candidates) : candidates).slice(0, CLIENTS_MAX));
+      startMs = stage.nowMs();
+      results = await Promise.all(
+        clients.map(async (client) => ({ client, hadEffect: (await play({ stage, client, startMs })) !== false })),
+      );
       return [];
+    },
+    conclude: async () => {
+      // The last hits may not have been read from the journals yet.
+      await waitFor(stage, 0);
+      const wasHit = (client: ClientId): boolean => provenBy.some((kind) => stage.observer.wasHit(kind, client, startMs));
+      return toOutcome(
+        results.map(({ client, hadEffect }) => ({ client, hadEffect: hadEffect && wasHit(client) })),
+        whyNot,
+      );
     },
   };
 }
 
-async function withFault({ stage, client }: Scene, fault: Omit<ClientFault, keyof ClientId>, during?: () => Promise<void>): Promise<void> {
+function keepFirstReplica(clients: readonly ClientId[]): readonly ClientId[] {
+  const first = clients.find(({ user }) => isReplicaUser(user));
+  return clients.filter(({ user }) => !isReplicaUser(user) || user === first?.user);
+}
+
+async function withFault<T>(
+  { stage, client }: Scene,
+  fault: Omit<ClientFault, keyof ClientId>,
+  during?: () => Promise<T>,
+): Promise<T | undefined> {
   const id = toFaultId(fault.kind, client);
   try {
     await stage.setFault(id, { ...fault, ...client });
-    await during?.();
+    return await during?.();
   } finally {
     await stage.endFault(id);
   }
@@ -73,6 +103,8 @@ function expectNewWatches({ stage, client }: Scene): () => Promise<void> {
 
 /** Nothing is really deleted, so the history still shows what the client missed. */
 export const COMPACTION: ClientScript = {
+  provenBy: ["watch-expire"],
+  whyNot: "no revision was refused",
   findClients: findWatchers,
   play: (scene) =>
     withFault(scene, { kind: "watch-silent" }, async () => {
@@ -88,6 +120,8 @@ export const COMPACTION: ClientScript = {
 
 /** The second watch ends after its creation was confirmed, but before it has caught up. */
 export const WATCH_DROP: ClientScript = {
+  provenBy: ["watch-reset", "watch-end"],
+  whyNot: "no watch was open",
   findClients: findWatchers,
   play: async (scene) => {
     let waitForWatches = expectNewWatches(scene);
@@ -106,6 +140,9 @@ export const WATCH_DROP: ClientScript = {
 };
 
 export const LEASE_LOSS: ClientScript = {
+  provenBy: ["renewals-withheld"],
+  whyNot: "no lease ended for lack of a renewal",
+  sparesRivals: true,
   findClients: (stage) => findShortLeases(stage).map(({ client }) => client),
   play: (scene) =>
     withFault(scene, { kind: "renewals-withheld" }, async () => {
@@ -116,11 +153,15 @@ export const LEASE_LOSS: ClientScript = {
           .map(({ id }) => id);
       const ids = new Set(listIds());
       await stage.waitUntil(() => !listIds().some((id) => ids.has(id)), LEASE_END_MS_MAX);
-      await observeReaction(scene, "renewals-withheld");
+      const hasLostLease = listIds().filter((id) => ids.has(id)).length < ids.size;
+      if (hasLostLease) await observeReaction(scene, "renewals-withheld");
+      return hasLostLease;
     }),
 };
 
 export const LOST_RESPONSE: ClientScript = {
+  provenBy: ["write-timeout"],
+  whyNot: "no write was stored",
   findClients: (stage) => stage.observer.activity.writers(stage.nowMs()),
   play: async (scene) => {
     const { stage, client, startMs } = scene;
@@ -131,6 +172,8 @@ export const LOST_RESPONSE: ClientScript = {
 };
 
 export const OVERLOAD: ClientScript = {
+  provenBy: ["write-throttle", "read-error"],
+  whyNot: "no call was refused",
   findClients: (stage) => findUses(stage, "calls").map(({ client }) => client),
   play: async (scene) => {
     const { stage, client } = scene;

@@ -3,6 +3,7 @@ export { type AuditResult, WriteAudit } from "./audit.js";
 export { createAttacks, effectOf, expandFaultName, FAULT_NAMES, SHORT_FAULT_NAMES, toFlagName } from "./catalog.js";
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
 export { CommittedLog, checkHistory, checkMembersAgree, type Finding } from "./checker.js";
+export { listUntriedFaults } from "./coverage.js";
 export {
   type AcknowledgedChange,
   type Change,

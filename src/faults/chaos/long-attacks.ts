@@ -1,6 +1,6 @@
 import { type FailoverCheck, type MasterState, RETURN_MS, toClientKey, toUseKey, type Use, WAKE_MS } from "../findings/index.js";
 import type { Side } from "../table/index.js";
-import { type Attack, killAttack, partitionAttack, pauseAttack } from "./attacks.js";
+import { type Attack, killAttack, partitionAttack, pauseAttack, toOutcome } from "./attacks.js";
 import { type Stage, Targets, waitFor } from "./stage.js";
 
 // Makes the attacks on masters outlast a client's timers. Each is a short attack whose wait is replaced.
@@ -19,7 +19,7 @@ const SHORT_ATTACKS = { down: killAttack, paused: pauseAttack, "cut off": partit
 const COMEBACK_MS_MAX = 20_000;
 const OUTAGE_MS = 30_000;
 
-export type LongAttack = Required<Pick<Attack, "perform" | "findTargets">> & Pick<Attack, "conclude">;
+export type LongAttack = Required<Pick<Attack, "perform" | "findTargets" | "conclude">>;
 
 /** Sorts the masters by their number of uses, the busiest first. */
 function sortByUse(names: readonly string[], uses: readonly Use[]): readonly string[] {
@@ -35,10 +35,11 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
   const targets = new Targets(listUses, toUseKey);
   let check: FailoverCheck;
   let isCutShort = false;
+  let uses: readonly Use[] = [];
   return {
     findTargets: () => targets.state,
     perform: (context) => {
-      const uses = targets.take((candidates) => {
+      uses = targets.take((candidates) => {
         const [busiest] = sortByUse(context.masters.names, candidates);
         return candidates.filter(({ master }) => master === busiest);
       });
@@ -64,6 +65,11 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
         await waitFor(stage, WAKE_MS);
       }
       observer.concludeFailover({ isCutShort });
+      const idleUses = new Set(check.idleUses);
+      return toOutcome(
+        uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) })),
+        "no call needed that master",
+      );
     },
   };
 }
@@ -87,6 +93,12 @@ export function createOutageAttack(stage: Stage, extent: "majority" | "all"): Lo
       const healedMs = stage.nowMs();
       observer.expectReturn(uses, healedMs);
       await stage.waitUntil(() => uses.every((use) => observer.activity.hasReturned(use, healedMs)), RETURN_MS);
+      // Masters that are down see no calls, so only a client's habits show that it met the outage.
+      const wasBusy = (use: Use): boolean => use.kind !== "calls" || use.isRegular || observer.activity.hasReturned(use, healedMs);
+      return toOutcome(
+        uses.map((use) => ({ client: use.client, hadEffect: wasBusy(use) })),
+        "no call needed the cluster",
+      );
     },
   };
 }

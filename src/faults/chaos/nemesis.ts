@@ -1,5 +1,5 @@
 import type { Random } from "../../lib/base/index.js";
-import { type Attack, type Masters, shuffle } from "./attacks.js";
+import { type Attack, type FaultOutcome, type Masters, shuffle } from "./attacks.js";
 
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.
@@ -14,6 +14,8 @@ export interface FaultRecord {
   endMs: number;
   /** When all masters accepted writes again. */
   healedMs: number;
+  /** This is set once the attack has observed its clients. */
+  outcome?: FaultOutcome | undefined;
 }
 
 export interface NemesisOptions {
@@ -33,8 +35,14 @@ export interface NemesisOptions {
   /** This is awaited before each fault. */
   readonly beforeFault?: () => Promise<void>;
   readonly onFault?: (name: string) => void;
+  /** This is awaited after each fault has been healed. */
+  readonly afterFault?: (fault: FaultRecord) => Promise<void>;
   /** This is awaited once, when each attack has been performed and has met all of its clients. */
   readonly onCovered?: () => Promise<void>;
+  /** `onCovered` is put off while this returns false. By default, it is put off until there has been a fault. */
+  readonly mayBeCovered?: () => boolean;
+  /** An attack without an effect counts as untried until it has been performed this often. The default is once. */
+  readonly attemptsMax?: number;
 }
 
 /** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
@@ -58,7 +66,9 @@ export class Nemesis {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
       const attack = this.#isStopped ? undefined : await this.#chooseAttack(untried);
-      if (attack !== undefined && !this.#isStopped) await this.#attack(attack);
+      if (attack === undefined || this.#isStopped) continue;
+      await this.#attack(attack);
+      if (this.#needsAnotherAttempt(attack)) untried.unshift(attack);
     }
   }
   /** Makes `run` return once the current fault is healed. */
@@ -66,17 +76,21 @@ export class Nemesis {
     this.#isStopped = true;
   }
 
+  #needsAnotherAttempt(attack: Attack): boolean {
+    const attempts = this.faults.filter(({ name }) => name === attack.name);
+    return attempts.length < (this.#options.attemptsMax ?? 1) && !attempts.some(({ outcome }) => outcome?.hadEffect);
+  }
+
   /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */
   async #chooseAttack(untried: Attack[]): Promise<Attack | undefined> {
-    const { attacks, random, onCovered } = this.#options;
+    const { attacks, random, onCovered, mayBeCovered = () => this.faults.length > 0 } = this.#options;
     const possible = attacks.filter((attack) => attack.findTargets?.() !== "none");
     const untriedIndex = untried.findLastIndex((attack) => possible.includes(attack));
     if (untriedIndex >= 0) return untried.splice(untriedIndex, 1)[0];
 
     const withNewTargets = possible.filter((attack) => attack.findTargets?.() === "new");
     if (withNewTargets.length > 0) return pickWeightedAttack(random, withNewTargets);
-    if (this.faults.length === 0) return undefined;
-    if (!this.#isCovered && onCovered !== undefined) {
+    if (!this.#isCovered && onCovered !== undefined && mayBeCovered()) {
       this.#isCovered = true;
       await onCovered();
       return this.#chooseAttack(untried);
@@ -107,7 +121,8 @@ export class Nemesis {
       await masters.heal();
     }
     record.healedMs = nowMs();
-    await attack.conclude?.();
+    record.outcome = await attack.conclude?.();
+    await this.#options.afterFault?.(record);
   }
 }
 

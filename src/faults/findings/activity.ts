@@ -1,6 +1,6 @@
 import { type Entry, type EntryOf, toClientId, toClientKey, toWatchKey } from "./entries.js";
 import type { ClientId } from "./kinds.js";
-import { ACTIVE_MS, REGULAR_SECONDS_MIN } from "./limits.js";
+import { ACTIVE_MS, REGULAR_SECONDS_MIN, SPREAD_CALLS, SPREAD_SWITCHES } from "./limits.js";
 
 /** One way in which a client depends on a master. Its calls, renewals and watches may each have their own connection. */
 export type Use = { readonly client: ClientId; readonly master: string } & (
@@ -15,6 +15,9 @@ interface ServedCalls {
   readonly last: EntryOf<"call">;
   /** The latest seconds in which a call was served. */
   readonly seconds: readonly number[];
+  readonly count: number;
+  /** These are the latest calls that another master served than the call before. */
+  readonly switches: readonly { readonly atMs: number; readonly count: number }[];
 }
 
 /** Tracks what each client is doing, and at which master, so that faults can aim at it. */
@@ -23,8 +26,10 @@ export class ClientActivity {
   readonly #calls = new Map<string, ServedCalls>();
   readonly #lastWrites = new Map<string, Entry>();
   readonly #mastersByUse = new Map<string, Set<string>>();
+  readonly #lastRequestMsByMaster = new Map<string, number>();
 
   add(entry: Entry): void {
+    if (entry.kind === "call" || entry.kind === "watch opened") this.#lastRequestMsByMaster.set(entry.master, entry.atMs);
     if (entry.kind === "watch opened") {
       this.#watches.set(toWatchKey(entry), entry);
       this.#addMaster(toUseKey({ client: entry, kind: "watch" }), entry.master);
@@ -71,11 +76,26 @@ export class ClientActivity {
   hasUsedOneMaster(use: Use): boolean {
     return this.#mastersByUse.get(toUseKey(use))?.size === 1;
   }
+  /** Returns whether the calls alternate between masters. Either the client takes turns, or it consists of several processes. */
+  isSpread(use: Use): boolean {
+    const calls = this.#calls.get(toUseKey(use));
+    const oldest = calls?.switches.at(-SPREAD_SWITCHES);
+    if (use.client.side === "api" || calls === undefined || oldest === undefined) return false;
+    return calls.last.atMs - oldest.atMs <= ACTIVE_MS || calls.count - oldest.count < SPREAD_CALLS;
+  }
+  /** Lists the masters that have an open watch or have had a recent request. */
+  usedMasters(nowMs: number): readonly string[] {
+    const called = [...this.#lastRequestMsByMaster].filter(([, atMs]) => atMs >= nowMs - ACTIVE_MS).map(([master]) => master);
+    return [...new Set([...called, ...[...this.#watches.values()].map(({ master }) => master)])];
+  }
 
   #addCall(call: EntryOf<"call">): void {
     const key = toUseKey({ client: call, kind: toUseKind(call) });
-    const seconds = new Set(this.#calls.get(key)?.seconds).add(Math.floor(call.atMs / 1_000));
-    this.#calls.set(key, { last: call, seconds: [...seconds].slice(-REGULAR_SECONDS_MIN) });
+    const existing = this.#calls.get(key) ?? { last: call, seconds: [], count: 0, switches: [] };
+    const seconds = [...new Set(existing.seconds).add(Math.floor(call.atMs / 1_000))].slice(-REGULAR_SECONDS_MIN);
+    const count = existing.count + 1;
+    const switches = existing.last.master === call.master ? existing.switches : [...existing.switches, { atMs: call.atMs, count }];
+    this.#calls.set(key, { last: call, seconds, count, switches: switches.slice(-SPREAD_SWITCHES) });
     this.#addMaster(key, call.master);
   }
   #addMaster(key: string, master: string): void {

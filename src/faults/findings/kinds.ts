@@ -9,6 +9,12 @@ const ADVICE = {
   "no pings": { store: "turn on gRPC keep-alive pings", api: "turn on HTTP/2 pings, or reconnect when a watch outlives its timeout" },
   "no leader required": "require a leader (the metadata hasleader: true), and move to the next endpoint on an error",
   "no failover": "move to the next endpoint after an error or a timeout",
+  "stalled calls": {
+    store: "require a leader (the metadata hasleader: true), turn on keep-alive pings, and avoid an endpoint after a timeout",
+    api: "close a connection after a timeout",
+  },
+  "not told apart": "start one process in the command, and set their number with --replicas",
+  "two holders": "stop the work as soon as the lease cannot be renewed, or fence it with the lock's revision",
   "stale reads": "use linearizable reads if the result must be current",
   "ignored compaction": "read again after a compaction or a 410, and watch from that read's revision",
   "resumes early": { store: "resume at the last event's revision plus one", api: "resume with the last event's resourceVersion" },

@@ -26,3 +26,16 @@ export const LEASE_GRACE_MS = 1_000;
 export const UNLOCKED_KEYS_MAX = 10_000;
 /** A client is suspected of an off-by-one error after this many resumptions that repeat its last event. */
 export const EARLY_RESUMPTIONS_MIN = 3;
+/** A client spreads its calls if it changed masters this often, within `ACTIVE_MS` or within its last `SPREAD_CALLS` calls. */
+export const SPREAD_SWITCHES = 4;
+export const SPREAD_CALLS = 6;
+/** A call that a faulty master holds for this long has stalled. */
+export const STALL_MS = 1_000;
+/** One stalled call is the price of noticing a fault. This many show that the client keeps using the master. */
+export const STALLS_MIN = 3;
+/** A client has had time to notice a master without a leader if it still sends calls there this long after the fault began. */
+export const LATE_STALL_MS = 15_000;
+/** The calls that a master starts within this time after waking from a pause were waiting in its sockets. */
+export const BACKLOG_MS = 100;
+/** At most this many expired locks are remembered until their holders release them. */
+export const LOST_LOCKS_MAX = 1_000;

@@ -8,6 +8,7 @@ import type { ClientFinding, ClientId } from "./kinds.js";
 import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.js";
 import { RETURN_MS, STALE_MS } from "./limits.js";
 import { RetryChecks } from "./retries.js";
+import { TakeoverCheck } from "./takeovers.js";
 
 /** The first of a client's most serious findings of one kind, and how often that kind was found. */
 export type CountedFinding = ClientFinding & { readonly count: number };
@@ -24,6 +25,7 @@ export class ClientObserver {
   readonly #report: Report = (finding) => this.#addFinding(finding);
   readonly #leases = new LeaseCheck();
   readonly #fencing = new FencingCheck(this.#report);
+  readonly #takeovers = new TakeoverCheck(this.#report);
   readonly #retries = new RetryChecks(this.#report);
   readonly #earlyResumptions = new EarlyResumptionCheck();
   readonly #lastHitMs = new Map<string, number>();
@@ -46,8 +48,11 @@ export class ClientObserver {
   get needsStoreState(): boolean {
     return this.#leases.hasLiveLeases;
   }
+  /** The leases that hold a lock come first. */
   heldLeases(nowMs: number): readonly HeldLease[] {
-    return [...this.#leases.held, ...this.#fencing.heldLeases(nowMs)];
+    const { holdingLeases } = this.#takeovers;
+    const inStore = this.#leases.held.toSorted((a, b) => Number(holdingLeases.has(b.id)) - Number(holdingLeases.has(a.id)));
+    return [...inStore, ...this.#fencing.heldLeases(nowMs)];
   }
   hasFailed(client: ClientId, kind: ClientFinding["kind"]): boolean {
     return this.#findings.get(toFindingKey({ client, kind }))?.level === "failure";
@@ -64,6 +69,7 @@ export class ClientObserver {
     if (entry.kind === "fault") this.#lastHitMs.set(entry.fault, entry.atMs);
     this.#leases.add(entry);
     this.#fencing.add(entry);
+    this.#takeovers.add(entry);
     this.activity.add(entry);
   }
   endJournal(source: string, atMs: number): void {
@@ -71,7 +77,9 @@ export class ClientObserver {
     this.#leases.endJournal(source, atMs);
   }
   addStoreState(state: StoreState, requestedMs: number): void {
-    this.#fencing.endLeases(this.#leases.addState(state, requestedMs), state.revision);
+    const ended = this.#leases.addState(state, requestedMs);
+    this.#fencing.endLeases(ended, state.revision);
+    this.#takeovers.endLeases(ended, requestedMs);
   }
   countReaction(): void {
     this.#reactionCount++;

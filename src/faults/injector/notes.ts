@@ -4,12 +4,28 @@ import type { ClientEvent, RequestAttributes } from "../table/index.js";
 // alone, and never to a report or a listener.
 
 export type NoteDetails =
-  /** A call has ended, even if its client no longer waited. `isError` means 429, 5xx or a gRPC equivalent. */
-  | { readonly kind: "call"; readonly isError: boolean; readonly tookMs: number; readonly hasDeadline: boolean }
+  | CallDetails
   | { readonly kind: "serializable read"; readonly revision: number }
   | StoredDetails
+  /** The client requested the deletion of keys in the store. `isStored` is false if nothing was deleted. */
+  | { readonly kind: "deletion"; readonly isStored: boolean }
+  /** A master refused a connection because of its Unix user. */
+  | { readonly kind: "refused user"; readonly reason: string }
   | { readonly kind: "lease revocation"; readonly lease: string }
   | { readonly kind: "keep-alive ended"; readonly lease: string; readonly isByClient: boolean };
+
+/** A call has ended, even if its client no longer waited. */
+interface CallDetails {
+  readonly kind: "call";
+  /** The response was 429, 5xx or a gRPC equivalent. */
+  readonly isError: boolean;
+  readonly tookMs: number;
+  readonly hasDeadline: boolean;
+  /** The client of the store had stopped waiting. */
+  readonly isAbandoned?: true;
+  /** The call came through the store's JSON gateway, whose clients need not send their deadline. */
+  readonly isOverHttp?: true;
+}
 
 interface StoredDetails {
   readonly kind: "stored";
@@ -30,6 +46,8 @@ const NOTE_KINDS: Readonly<Record<NoteDetails["kind"], true>> = {
   call: true,
   "serializable read": true,
   stored: true,
+  deletion: true,
+  "refused user": true,
   "lease revocation": true,
   "keep-alive ended": true,
 };

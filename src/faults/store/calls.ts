@@ -17,13 +17,14 @@ import {
   type WithHeader,
 } from "../../store/etcd/api/index.js";
 import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.js";
-import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes } from "../table/index.js";
+import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes, toInstanceUser } from "../table/index.js";
 import {
   describeReadRange,
   describeStoreCall,
   describeStoredWrite,
   findFirstWrittenRange,
   formatRange,
+  isDeletion,
   listChanges,
   listReadRanges,
   toObjectVersion,
@@ -55,13 +56,20 @@ export interface StoreFaultDependencies {
    * to tell the clients apart. It defaults to system:anonymous.
    */
   readonly defaultUser?: string;
+  /** If set, all calls come from this process of a chaos run, which has a port of its own. */
+  readonly instance?: string;
 }
 
 /** Stands for a caller whose authentication has failed or is still pending. No fault targets it, so the store handles the call as usual. */
 const UNIDENTIFIED_USER = "";
 
 /** Returns the user of a call's token or certificate, if that can be determined without waiting. */
-export function identifyUser({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
+export function identifyUser(deps: StoreFaultDependencies, context: CallContext): string {
+  const user = authenticate(deps, context);
+  return deps.instance === undefined ? user : toInstanceUser(deps.instance, user === ANONYMOUS_USER ? undefined : user);
+}
+
+function authenticate({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
   if (!authenticator.on) return context.commonName || defaultUser;
   try {
     const identity = authenticator.identify(context);
@@ -181,6 +189,7 @@ export class FaultInjectingCalls {
       ...(changed.length === 0 && elapsed()),
       ...(findVersionComparison(request) && { comparesVersion: true }),
     });
+    if (isDeletion(request)) injector.onNote?.(attributes, { kind: "deletion", isStored: changed.length > 0 });
     if (changed.length === 0) return result;
     injector.onNote?.(attributes, describeStoredWrite(request, result, result.header.revision));
 
@@ -224,6 +233,8 @@ export class FaultInjectingCalls {
     // revocation are ignored, because the renewal itself reports a lease that is already gone or belongs to another user.
     if (activeFault?.fault.kind === "lease-end") await api.leaseRevoke(context, id).catch(() => undefined);
     else if (activeFault !== undefined) await activeFault.ended(context.signal);
+    // The wait also ends when the client hangs up. Executing the renewal then would keep the lease alive throughout the fault.
+    if (activeFault !== undefined && context.signal?.aborted) throw new EtcdError("timeout");
     return api.leaseKeepAlive(context, id);
   }
 

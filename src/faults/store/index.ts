@@ -1,1 +1,2 @@
 export { withClientFaults } from "./api.js";
+export { noteRefusedUser } from "./responses.js";

@@ -1,5 +1,6 @@
 import type { Clock } from "../../lib/host/index.js";
 import type { Injector } from "../injector/index.js";
+import { isCheckUser } from "../table/index.js";
 import { isServerError } from "./calls.js";
 import { describeStoreCall, type StoreCaller } from "./subjects.js";
 
@@ -47,17 +48,26 @@ export class ResponseReporter {
   /** Returns the function that reports the call's end. A call that the client has canceled has no response. */
   #begin(caller: StoreCaller, type: CallType): (error?: unknown) => void {
     const startMs = this.#clock.monotonicMs();
-    const { signal, deadlineMonotonicMs } = caller.context;
+    const { signal, deadlineMonotonicMs, isOverHttp } = caller.context;
     return (error) => {
       const isError = error !== undefined && isServerError(error);
       const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
+      const isAbandoned = signal?.aborted === true || caller.context.caller?.hasEnded === true;
       this.#injector.onNote?.(describeStoreCall(caller, type), {
         kind: "call",
         isError,
         tookMs,
-        hasDeadline: deadlineMonotonicMs !== undefined,
+        hasDeadline: deadlineMonotonicMs !== undefined || isAbandoned,
+        ...(isAbandoned && { isAbandoned }),
+        ...(isOverHttp && { isOverHttp }),
       });
-      if (!signal?.aborted) this.#injector.onResponse?.({ kind: "response", isWrite: type === "write", isError });
+      if (!signal?.aborted && !isCheckUser(caller.user))
+        this.#injector.onResponse?.({ kind: "response", isWrite: type === "write", isError });
     };
   }
+}
+
+/** A refused client makes no call, so without this note a chaos run could not explain why it saw none. */
+export function noteRefusedUser(injector: Injector, reason: string): void {
+  injector.onNote?.(describeStoreCall({ user: "", context: {} }, "connect"), { kind: "refused user", reason });
 }

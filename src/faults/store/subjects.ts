@@ -87,6 +87,13 @@ export function findFirstWrittenRange(op: RequestOp): KeyRange | undefined {
   return op.kind === "txn" ? [...op.success, ...op.failure].map(findFirstWrittenRange).find((range) => range !== undefined) : undefined;
 }
 
+/** Returns whether the first write that an operation intends is a deletion. */
+export function isDeletion(op: RequestOp): boolean {
+  if (op.kind !== "txn") return op.kind === "deleteRange";
+  const firstWrite = op.success.find((inner) => findFirstWrittenRange(inner) !== undefined);
+  return firstWrite !== undefined && isDeletion(firstWrite);
+}
+
 /** Derives an operation's changes from its result. */
 export function listChanges(op: RequestOp, result: OpResult | undefined, revision: number): readonly ObjectVersion[] {
   if (op.kind === "put") return [{ name: formatKey(op.key), revision }];

@@ -9,7 +9,14 @@ import {
   type WatchStream,
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
-import type { ObjectVersion, RequestAttributes, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
+import {
+  isCheckUser,
+  type ObjectVersion,
+  type RequestAttributes,
+  type WatchEnd,
+  type WatchStart,
+  type WatchSubject,
+} from "../table/index.js";
 import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
 import { describeStoreCall, formatRange, type StoreCaller, toObjectVersion, toScope } from "./subjects.js";
 
@@ -151,7 +158,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#sink.deliver(response);
     const { injector } = this.#deps;
     // A test may set this hook to count the responses that clients receive.
-    injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
+    if (!isCheckUser(this.#caller.user)) injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
     if (pending === undefined || response.canceled || this.#isClosed) return;
 
     // The gate uses these callbacks when a fault ends the watch.

@@ -6,7 +6,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/processes/index.js";
 import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
-import { withClientFaults } from "../../faults/store/index.js";
+import { noteRefusedUser, withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
 import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
@@ -38,6 +38,7 @@ import type { ApiArguments } from "./api/api-messages.js";
 import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { createBackupScheduler } from "./backup-setup.js";
+import { type Instance, listInstances, withInstanceUrls } from "./client-ports/instances.js";
 import { openClientPorts, toServerOptions } from "./client-ports/ports.js";
 import { statusOf, type WatchedMember } from "./control.js";
 import { handleHttp } from "./http.js";
@@ -211,7 +212,9 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   // `spec.serving` holds the settings for serving clients. The filter admits or rejects a local connection based on its Unix user.
-  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log);
+  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log, undefined, (reason) =>
+    noteRefusedUser(options.faults.clients.store, reason),
+  );
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
   const net = await createPeerNetwork({
     limits,
@@ -248,7 +251,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
-  let clientPorts: readonly ClientPort[] = [];
+  const clientPorts: ClientPort[] = [];
   // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
   // leadership transfer.
   disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
@@ -287,15 +290,17 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
     checkNextStart: options.checkNextStart,
     backups,
   });
-  const rpcOptions = buildRpcOptions(spec, { member, storeApi, metrics, faults, admin });
   void oldMasterNotifier.runUntilStopped();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
   // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
   // it has caught up once it has applied that entry.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  const httpHandler = handleHttp({ member, api: storeApi, metrics });
-  clientPorts = await openClientPorts(spec, security, { admit: localUserFilter, serving: rpcOptions, handle: httpHandler });
+  const handle = handleHttp({ member, api: storeApi, metrics });
+  for (const instance of [undefined, ...listInstances(cluster, spec)]) {
+    const serving = buildRpcOptions(spec, { member, storeApi, metrics, faults, admin }, instance);
+    clientPorts.push(...(await openClientPorts(instance?.spec ?? spec, security, { admit: localUserFilter, serving, handle })));
+  }
   metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
   const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
   const kubeApi = await thread?.startServer(storeServices, options.mayServe);
@@ -327,11 +332,12 @@ interface RpcDependencies {
 }
 
 /** Returns the RPC methods and the limits of the client ports. */
-function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, admin }: RpcDependencies) {
+function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, admin }: RpcDependencies, instance: Instance | undefined) {
   // `member.parts` exposes the dependencies and the configuration with which the member was opened.
   const { clock, log } = member.parts.host;
   // An injected fault applies to one user's requests. `member.gate` authenticates each request, and so determines its user.
-  const withFaults = withClientFaults({ api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store });
+  const deps = { api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store };
+  const withFaults = instance ? withInstanceUrls(withClientFaults({ ...deps, instance: instance.name }), instance) : withClientFaults(deps);
   const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
   return {
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),

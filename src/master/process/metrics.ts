@@ -63,7 +63,7 @@ export class Metrics {
 
   /** The same methods, counted. */
   counted(methods: readonly RpcMethod[]): readonly RpcMethod[] {
-    return methods.map((method) => this.#counted(method, this.#countsOf(method)));
+    return methods.map((method) => this.#counted(method, this.calls.get(method.path) ?? this.#countsOf(method)));
   }
   #countsOf(method: RpcMethod): CallCounts {
     const cut = method.path.lastIndexOf("/");

@@ -1,11 +1,13 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AuditResult, createAttacks, type FaultRecord, Nemesis, type NemesisOptions, WriteAudit } from "../../faults/chaos/index.js";
-import { JournalReader } from "../../faults/journal/index.js";
+import { type AuditResult, createAttacks, type FaultRecord, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
+import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
 import { seededRandom } from "../../lib/base/index.js";
+import type { Application, ApplicationSummary } from "./application.js";
 import { ClientStats, type ClientSummary } from "./client.js";
 import { ClusterMasters } from "./masters.js";
-import { createStage, pollLeases, type StageOptions } from "./stage.js";
+import { MEAN_INTERVAL_MS, Schedule } from "./schedule.js";
+import { createStage, pollLeases } from "./stage.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no
@@ -16,13 +18,8 @@ import { createStage, pollLeases, type StageOptions } from "./stage.js";
  * election timeout.
  */
 const BASE_FAULT_MS = 2_000;
-/** The mean time between two faults. */
-const MEAN_INTERVAL_MS = 1_500;
 const READ_EVERY_MS = 250;
-/** When the command has run long enough, it gets this time to stop before the faults go on. */
-const STOP_CHANCE_MS = 10_000;
-/** Faults begin after this time even without a request, because a command may be waiting for one of them. */
-const FIRST_REQUEST_WAIT_MS = 20_000;
+const FAULTS_STOPPED = { kind: "no verdict", text: "the faults stopped before all were tried", output: "" } as const;
 
 export interface ChaosOptions {
   readonly dataDir: string;
@@ -33,6 +30,8 @@ export interface ChaosOptions {
   readonly faultNames: readonly string[];
   /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
   readonly announce: ((text: string) => void) | undefined;
+  /** This is set if the command runs with replicas, with checks, or until each fault was tried. */
+  readonly application: Application | undefined;
   /** Resolves when the command under test has exited. */
   readonly commandExited: Promise<unknown>;
   /** Resolves if the user interrupts the final check. */
@@ -52,11 +51,14 @@ export interface ChaosReport {
   readonly journalProblem: string | undefined;
   readonly client: ClientSummary;
   readonly audit: AuditResult;
+  /** Each fault was played for as long as it had new targets. */
+  readonly isCovered: boolean;
+  readonly application: ApplicationSummary | undefined;
 }
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { dataDir, journalDir, seed, faultNames, commandExited, interrupted } = options;
+  const { dataDir, journalDir, seed, faultNames, commandExited, interrupted, application } = options;
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
@@ -69,13 +71,14 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const faults: FaultRecord[] = [];
   const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
   const stageOptions = { masters, observer: clientStats.observer, signal: stopping.signal, wait, readUntilMs: () => readUntilMs };
-  let clientStarted: Promise<void> | undefined;
+  const schedule = new Schedule({ ...options, stage: stageOptions, clientStats, faults });
+  if (application) application.onRestart = ({ replica }) => clientStats.addRestart(replica);
 
   // As in Jepsen, the nemesis injects the faults, one at a time.
   const nemesis = new Nemesis({
     masters,
     faults,
-    ...(options.announce && announceProgress(options.announce, clientStats, stageOptions)),
+    ...schedule.nemesisOptions,
     attacks: createAttacks(faultNames, createStage(stageOptions)),
     random: seededRandom(seed),
     baseFaultMs: BASE_FAULT_MS,
@@ -83,8 +86,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     nowMs: Date.now,
     wait,
     beforeFault: async () => {
-      clientStarted ??= waitForClient(clientStats, stageOptions);
-      await clientStarted;
+      await schedule.waitForStart();
       // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
       await masters.heal();
       await audit.check();
@@ -94,11 +96,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
 
   const readJournals = (beforeMs: number): void => {
     readUntilMs = beforeMs;
-    for (const entry of reader.read(beforeMs)) {
-      clientStats.add(entry);
-      // The audit needs each change together with its resource and the API through which it was made (`side`): Kubernetes' or etcd's.
-      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
-    }
+    for (const entry of reader.read(beforeMs)) addEntry(entry, clientStats, audit);
   };
   readJournals(startMs);
   // The newest entries are left for the next read, because another master may still write an entry that precedes them.
@@ -106,6 +104,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
 
   const masterProblems: string[] = [];
   const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
+  if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
   void pollLeases(stageOptions);
   await commandExited;
 
@@ -130,33 +129,12 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
 
   const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
   const results = { masterProblems, journalProblem: reader.problem, client: clientStats.summary, audit: auditResult };
-  return { seed, faultNames, startMs, endMs, faults, ...results };
+  const progress = { isCovered: schedule.isCovered, application: await application?.summarize() };
+  return { seed, faultNames, startMs, endMs, faults, ...results, ...progress };
 }
 
-/** A fault that comes before the command has connected tests nothing, and is not repeated until all others have been played. */
-async function waitForClient(clientStats: ClientStats, options: StageOptions): Promise<void> {
-  const hasConnected = (): boolean => clientStats.summary.requests > 0;
-  if (hasConnected()) return;
-  await createStage(options).waitUntil(hasConnected, FIRST_REQUEST_WAIT_MS);
-  // Most clients read first, and open their watches afterwards.
-  await options.wait(MEAN_INTERVAL_MS);
-}
-
-/** A user may stop the command at the last message, so it is held back until each ended watch has had its time to return. */
-function announceProgress(
-  announce: (text: string) => void,
-  clientStats: ClientStats,
-  { signal, wait, readUntilMs }: StageOptions,
-): Pick<NemesisOptions, "onFault" | "onCovered"> {
-  const onCovered = async (): Promise<void> => {
-    while (!signal.aborted) {
-      await clientStats.evaluateWatches(readUntilMs());
-      if (!clientStats.isAwaitingResumption(readUntilMs())) {
-        announce("each fault has met every client that it applies to");
-        return wait(STOP_CHANCE_MS);
-      }
-      await wait(MEAN_INTERVAL_MS);
-    }
-  };
-  return { onFault: announce, onCovered };
+function addEntry(entry: JournalEntry, clientStats: ClientStats, audit: WriteAudit): void {
+  clientStats.add(entry);
+  // The audit needs each change together with its resource and the API through which it was made (`side`): Kubernetes' or etcd's.
+  if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
 }

@@ -3,7 +3,7 @@ import { type Misconduct, MisconductDetector, summarizeMisconduct } from "../../
 import { type ClientId, ClientObserver, type CountedFinding, toClientKey } from "../../faults/findings/index.js";
 import { isNote } from "../../faults/injector/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
-import type { ClientEvent, ResponseEvent } from "../../faults/table/index.js";
+import { type ClientEvent, isCheckUser, type ResponseEvent, toInstance, toReplicaName } from "../../faults/table/index.js";
 import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.js";
 
 // `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
@@ -33,6 +33,10 @@ export interface ClientSummary {
   readonly findings: readonly CountedFinding[];
   /** Counts the judged reactions to faults, apart from resumed watches. */
   readonly reactionCount: number;
+  /** Lists the users whose requests were judged. */
+  readonly users: readonly string[];
+  /** Lists the reasons for which masters refused connections of local users. */
+  readonly refusals: readonly string[];
 }
 
 export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startMs;
@@ -46,6 +50,8 @@ export class ClientStats {
   readonly #watches: WatchStats;
   readonly #misconductByClient = new Map<string, { readonly client: ClientId; readonly items: Misconduct[] }>();
   readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
+  readonly #users = new Set<string>();
+  readonly #refusals = new Set<string>();
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   /** The time of the last response that was not a server error. */
   #lastResponseMs: number | undefined;
@@ -70,6 +76,8 @@ export class ClientStats {
       ),
       findings: this.observer.findings,
       reactionCount: this.observer.reactionCount,
+      users: [...this.#users],
+      refusals: [...this.#refusals],
     };
   }
 
@@ -77,13 +85,15 @@ export class ClientStats {
   add(entry: JournalEntry): void {
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") return this.#endWatchesOfDeadMaster(entry);
+    if (entry.kind === "refused user") return void this.#refusals.add(entry.reason);
 
     // The tracker needs the commit time of every write, including the cluster's own, to measure how late watch events arrive.
     const { tracker } = this.#watches;
     if (entry.kind === "write") tracker.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
 
-    // Everything else ignores the cluster's own masters and nodes.
-    if (entry.isOwn) return;
+    // Everything else ignores the cluster's own masters and nodes, and the user's check.
+    if (entry.isOwn || isCheckUser(entry.user)) return;
+    this.#users.add(entry.user);
     this.observer.add({ ...entry, master: this.#findMaster(entry.source) });
     if (isNote(entry)) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
@@ -99,6 +109,13 @@ export class ClientStats {
    */
   evaluateWatches(nowMs: number): Promise<void> {
     return this.#watches.evaluateUntil(nowMs);
+  }
+
+  /** A new process must not be blamed for what its predecessor had seen. */
+  addRestart(replica: number): void {
+    const attributes = { side: "api", verb: "", resource: "", subresource: "", name: "", atMs: Date.now() } as const;
+    for (const user of this.#users)
+      if (toInstance(user) === toReplicaName(replica)) this.#misconductDetector.check({ ...attributes, user, kind: "restarted" });
   }
 
   isAwaitingResumption(nowMs: number): boolean {

@@ -24,8 +24,8 @@ export function prepareJournals(tempDir: string): NodeJS.ProcessEnv {
 }
 
 /** Writes the kubeconfig of the command under test, and returns the environment variables that point the command to it. */
-export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
-  const text = commandKubeconfig(dataDir, spec);
+export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, tempDir: string, user = COMMAND_USER): NodeJS.ProcessEnv {
+  const text = commandKubeconfig(dataDir, spec, user);
   const path = join(tempDir, "kubeconfig");
   // A cluster that runs only the store has no Kubernetes API, and therefore no kubeconfig.
   if (text === undefined) return {};
@@ -34,12 +34,12 @@ export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, tempD
 }
 
 /** Returns a kubeconfig with the administrator's permissions under another user name, or undefined if the cluster has no API. */
-function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | undefined {
+function commandKubeconfig(dataDir: string, spec: ClusterSpec, user: string): string | undefined {
   const access = adminAccess(dataDir, spec);
   const keyPem = access && readPki(dataDir).caKey;
   if (access === undefined || keyPem === undefined) return undefined;
 
-  const admin = issue({ certPem: access.ca, keyPem }, { commonName: COMMAND_USER, organizations: ["system:masters"], usages: ["client"] });
+  const admin = issue({ certPem: access.ca, keyPem }, { commonName: user, organizations: ["system:masters"], usages: ["client"] });
   // Add a second context, so that `--context trimast` works regardless of the name of the cluster.
   return kubeconfigText({ ...access, admin }, { alsoNamed: ["trimast"] });
 }

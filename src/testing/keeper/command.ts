@@ -27,18 +27,28 @@ export interface CommandOptions {
   /** Signals that this emitter receives are passed on to the command. It is `process`, except in tests. */
   readonly signals: Pick<EventEmitter, "on">;
   readonly hasTerminal: boolean;
+  /** The command's standard output goes to this file descriptor instead of this process's. */
+  readonly stdout?: number;
 }
 
 export interface RunningCommand {
   readonly ended: Promise<{ readonly code: number; readonly wasInterrupted: boolean }>;
 }
 
+export const exitCodeOfSignal = (name: NodeJS.Signals): number => SIGNAL_BASE + constants.signals[name];
+export const exitCodeOf = (child: Child): number => child.exitCode ?? exitCodeOfSignal(child.signalCode ?? "SIGKILL");
+
+export function spawnCommand([program = "", ...args]: readonly string[], options: Parameters<typeof startProgram>[2]): Promise<Child> {
+  return startProgram(program, args, options).catch((error: unknown) => {
+    throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
+  });
+}
+
 /**
  * Starts a user's command with this process's standard streams. From now on a signal goes to the command, and does not
  * terminate this process.
  */
-export async function startCommand({ command, env, cleanup, signals, hasTerminal }: CommandOptions): Promise<RunningCommand> {
-  const [program = "", ...args] = command;
+export async function startCommand({ command, env, cleanup, signals, hasTerminal, stdout }: CommandOptions): Promise<RunningCommand> {
   let wasInterrupted = false;
   // The handlers must exist before the command does. Otherwise an early signal would terminate this process, and the
   // cleanup process would kill the command. No handler can run before `starting` is assigned below.
@@ -51,12 +61,9 @@ export async function startCommand({ command, env, cleanup, signals, hasTerminal
     });
   }
 
-  const starting = startProgram(program, args, { stdio: "inherit", env });
-  const child = await starting.catch((error: unknown) => {
-    throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
-  });
+  const starting = spawnCommand(command, { stdio: ["inherit", stdout ?? "inherit", "inherit"], env });
+  const child = await starting;
   // On Windows, kill the whole process tree, because a batch file such as npm runs its programs as children of cmd.exe.
   cleanup.killOnExit(child, process.platform === "win32");
-  const exitCode = (): number => child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"];
-  return { ended: waitForEnd(child).then(() => ({ code: exitCode(), wasInterrupted })) };
+  return { ended: waitForEnd(child).then(() => ({ code: exitCodeOf(child), wasInterrupted })) };
 }

@@ -1,3 +1,3 @@
 export { runCleanupProcess, sendToParent } from "./cleanup-main.js";
 export { CleanupProcess } from "./cleanup-process.js";
-export { CommandNotStarted, startCommand } from "./command.js";
+export { CommandNotStarted, exitCodeOf, exitCodeOfSignal, type RunningCommand, spawnCommand, startCommand } from "./command.js";

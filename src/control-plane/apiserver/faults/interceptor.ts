@@ -1,5 +1,5 @@
 import type { Injector } from "../../../faults/injector/index.js";
-import { isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
+import { CHECK_INSTANCE, isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
 import { failure } from "../../../kube/meta/index.js";
 import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo } from "../chain/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
@@ -47,6 +47,7 @@ export class FaultInterceptor implements Interceptor {
     const { onResponse } = this.#injector;
     const hasClientDisconnected = request.isGone;
     if (onResponse === undefined || isFromCluster(request) || hasClientDisconnected) return;
+    if (request.certificate?.commonName === CHECK_INSTANCE) return;
     const { isResource, path } = requestInfo(request.method, request.url);
     if (isResource || isDiscoveryPath(path))
       onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isTransientStatus(code) });

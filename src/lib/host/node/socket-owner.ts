@@ -15,7 +15,12 @@ export type AllowedUsers = readonly (number | "*")[];
  * So is a connection whose user cannot be found. Returns undefined when all users are allowed, or on a system that does not name the
  * owners of sockets.
  */
-export function createLocalUserFilter(allowed: AllowedUsers, log: Log, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
+export function createLocalUserFilter(
+  allowed: AllowedUsers,
+  log: Log,
+  owners: SocketOwners = new SocketOwners(),
+  onRefusedUser?: (reason: string) => void,
+): AdmitSocket | undefined {
   const me = process.getuid?.();
   if (process.platform !== "linux" || me === undefined || allowed.includes("*")) return undefined;
   const refuseUnknown = createUnknownUserRefusal(log);
@@ -27,9 +32,14 @@ export function createLocalUserFilter(allowed: AllowedUsers, log: Log, owners: S
     const { user, isContained } = owner;
     if (allowed.includes(user)) return undefined;
     const fix = "allow the user with spec.allowedUsers, or use certificates (spec.tls)";
-    if (user !== me && user !== 0) return `this port answers user ${me} and root, not user ${user}: ${fix}`;
+    const isOtherUser = user !== me && user !== 0;
     // A container that shares the machine's network shares its users' numbers too.
-    return isContained ? `this port answers no containers without credentials, as user ${user} neither: ${fix}` : undefined;
+    if (!isOtherUser && !isContained) return undefined;
+    const reason = isOtherUser
+      ? `this port answers user ${me} and root, not user ${user}: ${fix}`
+      : `this port answers no containers without credentials, as user ${user} neither: ${fix}`;
+    onRefusedUser?.(reason);
+    return reason;
   };
 }
 

@@ -13,6 +13,8 @@ export interface CallContext {
   readonly commonName?: string;
   /** @internal The client's User-Agent, if the server is configured to record it. */
   readonly userAgent?: string;
+  /** @internal The call came through the JSON gateway. This is recorded together with the User-Agent. */
+  readonly isOverHttp?: true;
   /** On the host's monotonic clock. */
   readonly deadlineMonotonicMs?: number;
   readonly signal?: AbortSignal;

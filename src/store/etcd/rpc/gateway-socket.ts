@@ -47,9 +47,8 @@ export function gatewayUpgrades(gateway: Serve, pages: PagePolicy, messageBytesM
     socket.write(headBytes("HTTP/1.1 101 Switching Protocols", [["Connection", "Upgrade"], ...Object.entries(accepted)]));
     const stream = new WebSocketStream(socket, head, { text: true, bytesMax: messageBytesMax });
     const keep = (bytes: number): void => chargeConnectionMemory(socket, bytes);
-    void converse(gateway, { path, token: tokenOf(request, protocol), stream, bytesMax: messageBytesMax, keep }).catch(() =>
-      stream.destroy(),
-    );
+    const headers = { authorization: tokenOf(request, protocol), "user-agent": header("user-agent") };
+    void converse(gateway, { path, headers, stream, bytesMax: messageBytesMax, keep }).catch(() => stream.destroy());
     return true;
   };
 }
@@ -64,12 +63,12 @@ function tokenOf({ headers }: IncomingMessage, protocol: string): string | undef
 
 interface Talk {
   readonly path: string;
-  readonly token: string | undefined;
+  readonly headers: Readonly<Record<string, string | undefined>>;
   readonly stream: WebSocketStream;
   readonly bytesMax: number;
   readonly keep: (bytes: number) => void;
 }
-async function converse(gateway: Serve, { path, token, stream, bytesMax, keep }: Talk): Promise<void> {
+async function converse(gateway: Serve, { path, headers, stream, bytesMax, keep }: Talk): Promise<void> {
   const abort = new AbortController();
   // A client that closes its side wants no more answers.
   for (const event of ["end", "close"]) stream.once(event, () => abort.abort());
@@ -81,7 +80,6 @@ async function converse(gateway: Serve, { path, token, stream, bytesMax, keep }:
       stream.once("close", () => reader.ended());
     },
   };
-  const headers = { authorization: token };
   // Whatever the client's request says: its WebSocket began with a GET.
   const answer = await gateway({ method: "POST", path, headers, body, signal: abort.signal, keep });
   for await (const text of typeof answer?.body === "string" ? [answer.body] : (answer?.body ?? [])) {

@@ -141,6 +141,8 @@ const JSON_HEADERS = { "content-type": "application/json" } as const;
 export interface GatewayOptions {
   readonly methods: readonly RpcMethod[];
   readonly nowMs: () => number;
+  /** @internal Puts the User-Agent into each call's context, as the gRPC servers do. */
+  readonly keepsUserAgent?: boolean;
   /** Called at the end of each call, as for those over gRPC. */
   readonly observe?: (path: string, code: number, tookMs?: number) => void;
 }
@@ -272,6 +274,7 @@ function contextOf(options: GatewayOptions, request: GatewayRequest): CallContex
   if (timeout !== undefined && ms === undefined) throw new BadRequest(`invalid grpc-timeout: ${timeout}`);
   return {
     signal: request.signal,
+    ...(options.keepsUserAgent && { userAgent: request.headers["user-agent"] ?? "", isOverHttp: true }),
     ...(metadata("hasleader") === "true" ? { requireLeader: true } : {}),
     ...(token === undefined ? {} : { token }),
     ...(ms === undefined ? {} : { deadlineMonotonicMs: options.nowMs() + ms }),

@@ -1,0 +1,97 @@
+import { formatShortDuration, isReplicaUser, isSameResource } from "../table/index.js";
+import { type Entry, type EntryOf, type Report, toClientKey } from "./entries.js";
+import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
+
+// Detects a lock in the store that expired and was taken again while its former holder still believed in it. The work under a lock is
+// usually invisible to the masters, but a holder that releases the lock long after the takeover has probably worked until then.
+
+type Claim = EntryOf<"stored">;
+
+interface LostLock {
+  readonly claim: Claim;
+  takeover: { readonly user: string; readonly atMs: number } | undefined;
+}
+
+/** In etcd's lock recipe, each contender has a key that ends with its lease's ID, and the oldest key holds the lock. */
+function toLockName({ resource, lease = "" }: Claim): string {
+  const slash = resource.lastIndexOf("/");
+  return resource.slice(slash + 1).padStart(lease.length, "0") === lease ? resource.slice(0, slash) : resource;
+}
+
+export class TakeoverCheck {
+  readonly #report: Report;
+  /** Maps each lock's name to its holder, followed by the clients that wait for it. */
+  readonly #queues = new Map<string, readonly Claim[]>();
+  #lostLocks: LostLock[] = [];
+
+  constructor(report: Report) {
+    this.#report = report;
+  }
+
+  /** Lists the leases of the clients that hold a lock, rather than wait for one. */
+  get holdingLeases(): ReadonlySet<string | undefined> {
+    return new Set([...this.#queues.values()].map(([holder]) => holder?.lease));
+  }
+
+  add(entry: Entry): void {
+    if (entry.kind === "stored" && entry.isGuarded && entry.lease !== undefined) this.#addClaim(entry);
+    if (entry.kind === "deletion") this.#addDeletion(entry);
+    if (entry.kind !== "lease revocation") return;
+    this.#removeClaims(({ lease }) => lease === entry.lease);
+    this.#release(entry, ({ lease }) => lease === entry.lease);
+  }
+
+  endLeases(ids: readonly string[], atMs: number): void {
+    for (const claim of this.#removeClaims(({ lease = "" }) => ids.includes(lease))) {
+      const [next] = this.#queues.get(toLockName(claim)) ?? [];
+      this.#addLoss({ claim, takeover: next && { user: next.user, atMs } });
+    }
+  }
+
+  #addClaim(claim: Claim): void {
+    const name = toLockName(claim);
+    const queue = this.#queues.get(name) ?? [];
+    const existing = queue.find(({ resource }) => resource === claim.resource);
+    if (existing?.lease === claim.lease) return;
+    // A rival can take the key before a poll has shown that the lease is gone.
+    if (existing !== undefined) this.#addLoss({ claim: existing, takeover: undefined });
+    this.#queues.set(name, [...queue.filter((other) => other !== existing), claim]);
+
+    const isSameLock = (lost: LostLock): boolean => toLockName(lost.claim) === name;
+    // A replica is one process, so by contending again it shows that it knows of its loss.
+    if (isReplicaUser(claim.user)) this.#lostLocks = this.#lostLocks.filter((lost) => !isSameLock(lost) || lost.claim.user !== claim.user);
+    for (const lost of this.#lostLocks.filter(isSameLock)) lost.takeover ??= claim;
+  }
+
+  #addDeletion(deletion: EntryOf<"deletion">): void {
+    const isOwn = (claim: Claim): boolean => toClientKey(claim) === toClientKey(deletion);
+    const holders = deletion.isStored ? this.#removeClaims(({ resource }) => isSameResource("store", resource, deletion.resource)) : [];
+    if (!holders.some(isOwn)) this.#release(deletion, (claim) => isOwn(claim) && claim.resource === deletion.resource);
+  }
+
+  #addLoss(lost: LostLock): void {
+    if (this.#lostLocks.push(lost) > LOST_LOCKS_MAX) this.#lostLocks.shift();
+  }
+
+  /** Returns those of the removed claims that held their lock. */
+  #removeClaims(matches: (claim: Claim) => boolean): readonly Claim[] {
+    const holders: Claim[] = [];
+    for (const [name, queue] of this.#queues) {
+      if (!queue.some(matches)) continue;
+      holders.push(...queue.slice(0, 1).filter(matches));
+      const remaining = queue.filter((claim) => !matches(claim));
+      if (remaining.length > 0) this.#queues.set(name, remaining);
+      else this.#queues.delete(name);
+    }
+    return holders;
+  }
+
+  #release({ atMs }: Entry, matches: (claim: Claim) => boolean): void {
+    const lost = this.#lostLocks.findLast(({ claim }) => matches(claim));
+    this.#lostLocks = this.#lostLocks.filter(({ claim }) => !matches(claim));
+    if (lost?.takeover === undefined || atMs - lost.takeover.atMs <= LEASE_GRACE_MS) return;
+    const { claim, takeover } = lost;
+    const text = `released its expired lock ${toLockName(claim)} ${formatShortDuration(atMs - takeover.atMs)} after ${takeover.user} had taken it`;
+    this.#report({ kind: "two holders", level: "warning", client: claim, text });
+  }
+}

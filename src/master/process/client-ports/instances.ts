@@ -1,0 +1,35 @@
+import type { ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
+import { readInstancePorts, toInstanceUrls } from "../../../faults/journal/index.js";
+import type { EtcdApi } from "../../../store/etcd/api/index.js";
+
+// Under `trimast run --chaos`, a master serves each replica of the application, and the user's check, on a port of its own.
+
+export interface Instance {
+  readonly name: string;
+  /** Maps each master's name to the URL at which it serves this instance. */
+  readonly urls: ReadonlyMap<string, string>;
+  /** This is the master's spec with the instance's port as its only address for clients. */
+  readonly spec: MasterSpec;
+}
+
+/** The list is empty outside a chaos run. */
+export function listInstances({ masters }: ClusterSpec, master: MasterSpec): readonly Instance[] {
+  return readInstancePorts().flatMap((instance) => {
+    const urls = toInstanceUrls(instance, masters);
+    const url = urls.get(master.name);
+    return url === undefined ? [] : { name: instance.name, urls, spec: { ...master, clientUrls: [url], httpUrls: [], metricsUrls: [] } };
+  });
+}
+
+/** Clients such as Patroni take their endpoints from the member list, and would otherwise leave the ports that identify them. */
+export const withInstanceUrls = (api: EtcdApi, { urls }: Instance): EtcdApi => ({
+  ...api,
+  memberList: async (context, request) => {
+    const result = await api.memberList(context, request);
+    const members = result.members.map((member) => {
+      const url = urls.get(member.name);
+      return url === undefined ? member : { ...member, clientUrls: [url] };
+    });
+    return { ...result, members };
+  },
+});

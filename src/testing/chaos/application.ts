@@ -1,0 +1,155 @@
+import { once, setMaxListeners } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Child, waitForEnd } from "../../lib/host/programs/index.js";
+import { exitCodeOf, spawnCommand } from "../keeper/index.js";
+import { type Hook, runUntilPassed } from "./hook.js";
+import { type Cleanup, stopProcessTree } from "./process-tree.js";
+
+// Runs the user's command as a service manager would: it starts the replicas, restarts them, checks them and stops them.
+
+const RESTART_DELAY_MS = 2_000;
+/** This many restarts of one replica outlast the longest fault. */
+const RESTARTS_PER_FAULT_MAX = 60;
+const RESTARTS_BEFORE_FAULTS_MAX = 3;
+const STOP_GRACE_MS = 10_000;
+/** This is the default of `--patience`, as in `trimast try`. */
+export const PATIENCE_MS = 90_000;
+
+export interface ApplicationOptions {
+  readonly command: readonly string[];
+  /** Each replica has its own environment. */
+  readonly replicaEnvs: readonly NodeJS.ProcessEnv[];
+  readonly hooks: readonly Hook[];
+  readonly hookEnv: NodeJS.ProcessEnv;
+  readonly patienceMs: number;
+  /** The run ends when each fault was tried. Until then, a replica that exits is started again. */
+  readonly endsWhenCovered: boolean;
+  /** The replicas' standard output goes to this file descriptor. */
+  readonly stdout: number;
+  readonly cleanup: Cleanup;
+}
+
+export type ApplicationEnd =
+  | { readonly kind: "covered" }
+  | { readonly kind: "exited"; readonly code: number }
+  | { readonly kind: "interrupted"; readonly signal: NodeJS.Signals }
+  | { readonly kind: "failed"; readonly fault: string; readonly text: string; readonly output: string }
+  /** The setup or the cluster failed, so nothing is known about the application. */
+  | { readonly kind: "no verdict"; readonly text: string; readonly output: string };
+
+export interface Restart {
+  readonly replica: number;
+  readonly code: number;
+  /** This is the latest fault that had begun. */
+  readonly fault: string | undefined;
+}
+
+export interface ApplicationSummary {
+  readonly end: ApplicationEnd;
+  readonly replicas: number;
+  readonly hooks: readonly Hook["flag"][];
+  /** The hooks passed after this many faults. */
+  readonly checkedFaults: number;
+  readonly restarts: readonly Restart[];
+}
+
+export class Application {
+  /** Resolves when the outcome is decided. The replicas may still be running. */
+  readonly ended: Promise<ApplicationEnd>;
+  readonly endsWhenCovered: boolean;
+  onRestart: ((restart: Restart) => void) | undefined;
+  readonly #options: ApplicationOptions;
+  readonly #ending = new AbortController();
+  readonly #restarts: Restart[] = [];
+  readonly #supervisors: Promise<number>[] = [];
+  readonly #faults: string[] = [];
+  #restartsBeforeFault = 0;
+  /** This is undefined until the hooks have passed for the first time. */
+  #checkedFaults: number | undefined;
+
+  constructor(options: ApplicationOptions) {
+    const { signal } = this.#ending;
+    setMaxListeners(0, signal);
+    this.#options = options;
+    this.endsWhenCovered = options.endsWhenCovered;
+    this.ended = once(signal, "abort").then(() => signal.reason as ApplicationEnd);
+  }
+
+  async start(): Promise<void> {
+    for (const [i, env] of this.#options.replicaEnvs.entries()) this.#supervisors.push(this.#supervise(i + 1, env, await this.#spawn(env)));
+    void Promise.all(this.#supervisors).then((codes) => {
+      const code = codes.find((one) => one !== 0) ?? 0;
+      const isUnchecked = code === 0 && this.#options.hooks.length > 0 && this.#checkedFaults === undefined;
+      if (isUnchecked) this.#fail("the command exited without a passed check");
+      else this.end({ kind: "exited", code });
+    });
+  }
+
+  /** Only the first call decides the outcome. */
+  end(end: ApplicationEnd): void {
+    this.#ending.abort(end);
+  }
+
+  beginFault(name: string): void {
+    this.#faults.push(name);
+    this.#restartsBeforeFault = this.#restarts.length;
+  }
+
+  /** Runs the hooks until they pass, and ends the run if one never does. */
+  async check(): Promise<void> {
+    const { hooks, hookEnv, patienceMs, cleanup } = this.#options;
+    const { signal } = this.#ending;
+    const env = { ...hookEnv, TRIMAST_FAULT: this.#faults.at(-1) ?? "" };
+    for (const hook of hooks) {
+      if (signal.aborted) return;
+      const failure = await runUntilPassed(hook, { env, patienceMs, cleanup, signal });
+      if (failure !== undefined) return this.#fail(failure.text, failure.output);
+    }
+    this.#checkedFaults = this.#faults.length;
+  }
+
+  /** Resolves when the run has ended and all replicas have stopped. */
+  async summarize(): Promise<ApplicationSummary> {
+    const { replicaEnvs, hooks } = this.#options;
+    const [end] = await Promise.all([this.ended, ...this.#supervisors]);
+    const flags = hooks.map(({ flag }) => flag);
+    return { end, replicas: replicaEnvs.length, hooks: flags, checkedFaults: this.#checkedFaults ?? 0, restarts: this.#restarts };
+  }
+
+  #fail(text: string, output = ""): void {
+    const fault = this.#faults.at(-1);
+    this.end(
+      fault === undefined
+        ? { kind: "no verdict", text: `${text} before the first fault`, output }
+        : { kind: "failed", fault, text, output },
+    );
+  }
+
+  async #spawn(env: NodeJS.ProcessEnv): Promise<Child> {
+    const { command, stdout, cleanup } = this.#options;
+    const child = await spawnCommand(command, { env, stdio: ["ignore", stdout, "inherit"], detached: true });
+    cleanup.killOnExit(child, true);
+    return child;
+  }
+
+  /** Resolves to the replica's last exit code. */
+  async #supervise(replica: number, env: NodeJS.ProcessEnv, child: Child): Promise<number> {
+    const { signal } = this.#ending;
+    await Promise.race([waitForEnd(child), this.ended]);
+    const shouldRestart = this.endsWhenCovered && !signal.aborted;
+    const fault = this.#faults.at(-1);
+    await stopProcessTree(child, env, STOP_GRACE_MS);
+    const code = exitCodeOf(child);
+    if (!shouldRestart) return code;
+
+    const count = this.#restarts.slice(this.#restartsBeforeFault).filter((other) => other.replica === replica).length;
+    const restart = { replica, code, fault };
+    if (count < (fault === undefined ? RESTARTS_BEFORE_FAULTS_MAX : RESTARTS_PER_FAULT_MAX)) this.#restarts.push(restart);
+    else this.#fail(`replica ${replica} kept exiting with ${code}`);
+    await sleep(RESTART_DELAY_MS, undefined, { signal }).catch(() => {});
+    if (signal.aborted) return code;
+    this.onRestart?.(restart);
+    const next = await this.#spawn(env).catch(({ message }: Error) => this.end({ kind: "no verdict", text: message, output: "" }));
+    return next ? this.#supervise(replica, env, next) : code;
+  }
+}

@@ -1,0 +1,59 @@
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { type Cleanup, stopProcessTree } from "./process-tree.js";
+
+// Runs the user's `--ready` and `--check` shell commands.
+
+const RETRY_MS = 1_000;
+const OUTPUT_CHARS_MAX = 4_000;
+/** A process that has escaped the hook's group may keep its output open. */
+const OUTPUT_WAIT_MS = 1_000;
+
+export interface Hook {
+  readonly flag: "--ready" | "--check";
+  readonly commandLine: string;
+}
+
+export interface HookFailure {
+  readonly text: string;
+  readonly output: string;
+}
+
+interface HookOptions {
+  readonly env: NodeJS.ProcessEnv;
+  readonly patienceMs: number;
+  readonly cleanup: Cleanup;
+  readonly signal: AbortSignal;
+}
+
+async function runOnce({ flag, commandLine }: Hook, { env, patienceMs, cleanup, signal }: HookOptions): Promise<HookFailure | undefined> {
+  const child = await startProgram("/bin/sh", ["-c", commandLine], { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+  cleanup.killOnExit(child, true);
+  const closed = once(child, "close");
+  const streams = [child.stdout, child.stderr];
+  let output = "";
+  const record = (text: string): void => {
+    output = (output + text).slice(-OUTPUT_CHARS_MAX);
+  };
+  for (const stream of streams) stream?.setEncoding("utf8").on("data", record);
+
+  await Promise.race([waitForEnd(child), sleep(patienceMs, undefined, { signal }).catch(() => {})]);
+  const how = hasEnded(child) ? `exited with ${child.exitCode ?? child.signalCode}` : "did not end";
+  await stopProcessTree(child, env, 0);
+  await Promise.race([closed, sleep(OUTPUT_WAIT_MS, undefined, { ref: false })]);
+  for (const stream of streams) stream?.destroy();
+  return child.exitCode === 0 ? undefined : { text: `${flag} ${how}`, output: output.trimEnd() };
+}
+
+/** Repeats the hook until it passes, because the application may still be recovering. Returns its last failure if it never does. */
+export async function runUntilPassed(hook: Hook, options: HookOptions): Promise<HookFailure | undefined> {
+  const { signal, patienceMs } = options;
+  const deadlineMs = performance.now() + patienceMs;
+  for (;;) {
+    const failure = await runOnce(hook, options);
+    if (failure === undefined || performance.now() >= deadlineMs) return failure;
+    await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
+    if (signal.aborted) return failure;
+  }
+}

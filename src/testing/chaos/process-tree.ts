@@ -1,0 +1,33 @@
+import { pollUntil } from "../../cluster/members/index.js";
+import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
+import { type Child, hasEnded, waitForEnd } from "../../lib/host/programs/index.js";
+
+/** The cleanup process kills the children that are registered with it if this process dies. */
+export interface Cleanup {
+  killOnExit(child: Child, isGroup: boolean): void;
+}
+
+/** Returns whether the child's process group still had a member. */
+function trySignalGroup({ pid }: Child, name: NodeJS.Signals): boolean {
+  try {
+    return pid !== undefined && signalGroup(pid, name);
+  } catch {
+    // macOS returns an error when all processes of the group have already exited.
+    return false;
+  }
+}
+
+/**
+ * Stops a child that leads a process group, and everything that it has started. A daemon leaves both its group and its parent, so it is
+ * recognized by KUBECACHEDIR in `env`, whose value no other instance shares.
+ */
+export async function stopProcessTree(child: Child, env: NodeJS.ProcessEnv, graceMs: number): Promise<void> {
+  const descendants = child.pid === undefined || hasEnded(child) ? [] : descendantsOf(child.pid);
+  const listMarked = () => startedWith(`KUBECACHEDIR=${env["KUBECACHEDIR"]}`);
+  const members = [...descendants, ...listMarked()];
+  const isOver = (): true | undefined => (hasEnded(child) && !members.some((member) => isAlive(member))) || undefined;
+  if (graceMs > 0 && trySignalGroup(child, "SIGTERM")) await pollUntil(graceMs, isOver);
+  trySignalGroup(child, "SIGKILL");
+  for (const member of [...members, ...listMarked()]) signal(member, "SIGKILL");
+  await waitForEnd(child);
+}
