@@ -228,10 +228,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/table": { may: [], pure: true },
   "faults/injector": { may: ["lib/base", "lib/host", "faults/table"] },
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
-  "faults/findings": { may: ["faults/table", "faults/injector"], pure: true },
+  "faults/findings": { may: ["faults/conduct", "faults/table", "faults/injector"], pure: true },
   "faults/chaos": { may: ["faults/findings", "faults/table", "lib/base", "store/etcd/api"] },
   "faults/conduct": { may: ["faults/table"], pure: true },
-  "faults/resumption": { may: ["faults/table", "kube/meta", "lib/base"], pure: true },
+  "faults/resumption": { may: ["faults/conduct", "faults/table", "kube/meta", "lib/base"], pure: true },
   "faults/search": { may: ["faults/table", "kube/cel", "kube/meta", "lib/base"], pure: true },
   // The API's end of them.
   "control-plane/apiserver/faults": {

@@ -61,7 +61,7 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
   const verdicts = ledger
     .review(resumptions)
     .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
-  return { verdicts, resumptions, gapMs: ledger.maxDelayMsByFault.get(0) };
+  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: ledger.maxDelayMsByFault.get(0) };
 }
 
 describe("after its master was killed, a client", () => {
@@ -271,4 +271,21 @@ test("a resumption is awaited until the watch counts as never reopened", () => {
   const ledger = new WatchResumptionTracker(() => [FAULT]);
   for (const step of KILLED) step(ledger);
   expect([39_000, 40_000].map((nowMs) => ledger.isAwaitingResumption(nowMs))).toEqual([true, false]);
+});
+
+test.each([
+  ["always resumes at its last event", [4, 8, 9], 1],
+  ["did not receive one last event", [4, 9, 10], 0],
+])("a client that %s", (_, starts, count) => {
+  const steps = starts.flatMap((after, i) => [
+    send(10 + i, `m${i}`, REVISIONS[i] ?? 0),
+    kill(10.5 + i, `m${i}`),
+    open(10.7 + i, `m${i + 1}`, { after }),
+  ]);
+  expect(judge([open(1, "m0", { present: 4 }), ...steps]).earlyResumers).toHaveLength(count);
+});
+
+test("the watch of a suite's next test is not taken for a resumption that would skip events", () => {
+  const nextTests = [open(12, "m2", { present: 12 }), end(30, "m2", "by the client"), open(40, "m2", {}, 2)];
+  expect(judge([...KILLED, ...nextTests]).verdicts).toEqual(["not judged"]);
 });

@@ -1,4 +1,5 @@
 import type { ClientEvent } from "../table/index.js";
+import { BackoffJudge, RETRIES_MAX } from "./backoff.js";
 import { LeaderElectionCheck, type LeaseState } from "./leader-election.js";
 import { type EventOf, formatObjectPath, type Misconduct, type MisconductDetails } from "./misconduct.js";
 import { StaleWriteCheck } from "./stale-writes.js";
@@ -6,13 +7,6 @@ import { WatchResumptionCheck } from "./watch-resumption.js";
 
 // Detects misconduct: common bugs of Kubernetes and etcd clients, such as overwriting a version that the client never read, or retrying
 // without backoff. The input is the journal in which the servers record each client's requests and the watch events sent to it.
-
-/**
- * This many failures of one write within `RETRY_WINDOW_MS` are misconduct. client-go's work queue, whose backoff starts
- * at 5 ms, makes eight attempts in that time.
- */
-export const RETRIES_MAX = 20;
-export const RETRY_WINDOW_MS = 1_000;
 
 /** Checks the recorded events of all clients, in order. Misconduct is reported only if the events prove it. */
 export class MisconductDetector {
@@ -36,7 +30,7 @@ class ClientChecks {
   readonly #staleWrites = new StaleWriteCheck();
   readonly #watchResumption = new WatchResumptionCheck();
   readonly #leaderElection: LeaderElectionCheck;
-  readonly #failureTimesByRequest = new Map<string, number[]>();
+  readonly #backoff = new BackoffJudge();
 
   constructor(leases: Map<string, LeaseState>) {
     this.#leaderElection = new LeaderElectionCheck(leases);
@@ -64,14 +58,8 @@ class ClientChecks {
 
     const request = `${write.verb} ${formatObjectPath(write)}`;
     const key = `${request} ${write.subresource}`;
-    const earlierTimes = this.#failureTimesByRequest.get(key) ?? [];
-    const times = [...earlierTimes.filter((atMs) => atMs > write.atMs - RETRY_WINDOW_MS), write.atMs];
-    if (times.length < RETRIES_MAX) {
-      this.#failureTimesByRequest.set(key, times);
-      return undefined;
-    }
-
-    this.#failureTimesByRequest.delete(key);
+    if (!this.#backoff.addFailure(key, write.atMs)?.isProven) return undefined;
+    this.#backoff.forget(key);
     return { rule: "retried without waiting", text: `repeated "${request}" ${RETRIES_MAX} times within a second while it failed` };
   }
 }

@@ -1,3 +1,6 @@
+export { BackoffJudge, RETRIES_MAX } from "./backoff.js";
 export { type ClientsView, type ClientView, type MasterReport, mergeFaults, summarizeClients, summarizeMisconduct } from "./clients.js";
-export { MisconductDetector, RETRIES_MAX } from "./conduct.js";
+export { MisconductDetector } from "./conduct.js";
+export { FencingJudge } from "./fencing.js";
 export type { Misconduct, MisconductRule } from "./misconduct.js";
+export { locateResumption } from "./resume-point.js";

@@ -1,4 +1,5 @@
-import { concernsLeaseOrEvent, LEASES, toRequestKey } from "../table/index.js";
+import { LEASES } from "../table/index.js";
+import { FencingJudge } from "./fencing.js";
 import { type EventOf, formatObjectPath, type MisconductDetails } from "./misconduct.js";
 
 /** The current `holderIdentity` of a Lease, the user that last wrote it, and when that holder acquired it. */
@@ -15,10 +16,8 @@ const NO_HOLDER = "";
 export class LeaderElectionCheck {
   /** The checks of all clients share and update this map, which is keyed by the Lease's name. */
   readonly #leases: Map<string, LeaseState>;
-  /** The `holderIdentity` that this client wrote into each Lease that it has acquired and not released. */
-  readonly #ownIdentityByLease = new Map<string, string>();
-  /** The writes that the client has attempted without being the leader, such as creating its namespace. */
-  readonly #standbyWrites = new Set<string>();
+  /** Each of its locks is the `holderIdentity` that this client wrote into a Lease. */
+  readonly #fencing = new FencingJudge<string>();
 
   constructor(leases: Map<string, LeaseState>) {
     this.#leases = leases;
@@ -26,13 +25,10 @@ export class LeaderElectionCheck {
 
   /** A failed write counts too, because it could have succeeded. */
   check(write: EventOf<"write">): MisconductDetails | undefined {
-    if (this.#ownIdentityByLease.size === 0 || this.#isAllowedForNonLeader(write)) return undefined;
+    const findLoss = (identity: string, lease: string) => (this.#hadLostLease(lease, identity, write) ? "taken" : undefined);
+    const name = this.#fencing.judge({ ...write, isStored: write.outcome === "stored" }, findLoss);
+    if (name === undefined) return undefined;
 
-    // A client with several Leases, one for each shard, may write as long as it holds any of them.
-    const names = [...this.#ownIdentityByLease.keys()];
-    if (!names.every((name) => this.#hadLostLease(name, write))) return undefined;
-
-    const [name = ""] = names;
     const action = write.outcome === "stored" ? "wrote" : "tried to write";
     const text = `${action} ${formatObjectPath(write)} while ${this.#leases.get(name)?.holder} held its Lease ${name}`;
     return { rule: "wrote without its Lease", text };
@@ -41,27 +37,20 @@ export class LeaderElectionCheck {
   /** Tracks the holder of each Lease. Only a successful write of a Lease has a `holder`. */
   record(write: EventOf<"write">): void {
     const { resource, holder, user, atMs } = write;
-    if (this.#ownIdentityByLease.size === 0) this.#standbyWrites.add(toRequestKey(write));
     if (resource !== LEASES || holder === undefined) return;
 
     const name = write.changed[0]?.name ?? write.name;
     const existing = this.#leases.get(name);
     this.#leases.set(name, { holder, user, sinceMs: existing?.holder === holder ? existing.sinceMs : atMs });
-    if (holder === NO_HOLDER) this.#ownIdentityByLease.delete(name);
-    else this.#ownIdentityByLease.set(name, holder);
+    if (holder === NO_HOLDER) this.#fencing.locks.delete(name);
+    else this.#fencing.locks.set(name, holder);
   }
 
-  #isAllowedForNonLeader(write: EventOf<"write">): boolean {
-    if (concernsLeaseOrEvent(write) || write.isDryRun) return true;
-    // For example, every replica tries to create the namespace at startup. Repeating that is harmless as long as nothing is stored.
-    return write.outcome !== "stored" && this.#standbyWrites.has(toRequestKey(write));
-  }
-
-  #hadLostLease(name: string, write: EventOf<"write">): boolean {
+  #hadLostLease(name: string, ownIdentity: string, write: EventOf<"write">): boolean {
     const lease = this.#leases.get(name);
     if (lease === undefined || lease.holder === NO_HOLDER) return false;
     // Writes are attributed by user, so replicas that share a user cannot be told apart and are never reported.
-    const isHeldByThisClient = lease.holder === this.#ownIdentityByLease.get(name) || lease.user === write.user;
+    const isHeldByThisClient = lease.holder === ownIdentity || lease.user === write.user;
     if (isHeldByThisClient) return false;
     if (write.outcome === "stored") return true;
 

@@ -1,17 +1,14 @@
-import { concernsLeaseOrEvent, toRequestKey } from "../table/index.js";
+import { FencingJudge } from "../conduct/index.js";
 import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
 import type { HeldLease } from "./leases.js";
-import { LEASE_GRACE_MS, UNLOCKED_KEYS_MAX } from "./limits.js";
+import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.js";
 
-// Detects clients that write on after they have lost their lock. In the store, a lock is a key that a transaction with a comparison
+// Shows the judge of fencing which locks have expired. In the store, a lock is a key that a transaction with a comparison
 // attached to a lease. In the API, it is a Lease with a holder. Masters cannot know what a lock protects, so this is only a warning.
 
-interface Holder {
-  /** Maps each lock's key or name to the write that last took or renewed it. */
-  readonly locks: Map<string, EntryOf<"stored"> & { goneByRevision?: number }>;
-  /** The client made these writes while it claimed no lock, so they need none. */
-  readonly unlockedWrites: Set<string>;
-}
+/** A lock is represented by the write that last took or renewed it. The client wrote `protectedPaths` while it held the lock. */
+type Lock = EntryOf<"stored"> & { goneByRevision?: number; wasRenewed?: boolean; readonly protectedPaths: Set<string> };
+type Holder = FencingJudge<Lock>;
 
 export class FencingCheck {
   readonly #report: Report;
@@ -29,13 +26,16 @@ export class FencingCheck {
   }
 
   /** Records that these etcd leases no longer existed at `revision`. */
-  endLeases(ids: readonly string[], revision: number): void {
-    for (const lock of this.#locks) if (ids.includes(lock.lease ?? "")) lock.goneByRevision = revision;
+  endLeases(ids: readonly string[], renewedIds: ReadonlySet<string | undefined>, revision: number): void {
+    for (const lock of this.#locks.filter(({ lease = "" }) => ids.includes(lease))) {
+      lock.goneByRevision = revision;
+      lock.wasRenewed = renewedIds.has(lock.lease);
+    }
   }
 
   add(entry: Entry): void {
     if (entry.kind !== "stored" && entry.kind !== "lease revocation") return;
-    const holder: Holder = this.#holders.get(toClientKey(entry)) ?? { locks: new Map(), unlockedWrites: new Set() };
+    const holder: Holder = this.#holders.get(toClientKey(entry)) ?? new FencingJudge();
     this.#holders.set(toClientKey(entry), holder);
     if (entry.kind === "stored") return this.#addWrite(holder, entry);
     for (const [path, lock] of holder.locks) if (lock.lease === entry.lease) holder.locks.delete(path);
@@ -45,29 +45,28 @@ export class FencingCheck {
     return [...this.#holders.values()].flatMap(({ locks }) => [...locks.values()]);
   }
 
-  #addWrite({ locks, unlockedWrites }: Holder, write: EntryOf<"stored">): void {
+  #addWrite(holder: Holder, write: EntryOf<"stored">): void {
+    const { locks } = holder;
     const path = [write.resource, write.name].filter(Boolean).join("/");
-    const lostPaths = [...locks]
-      .filter(([, lock]) => (lock.side === "api" ? hasRunOut(lock, write.atMs) : write.revision > (lock.goneByRevision ?? write.revision)))
-      .map(([lockPath]) => lockPath);
+    const hasExpired = (lock: Lock): boolean =>
+      lock.side === "api" ? hasRunOut(lock, write.atMs) : write.revision > (lock.goneByRevision ?? write.revision);
     const takesLock = (write.isGuarded && write.lease !== undefined) || (write.leaseSeconds ?? 0) > 0;
     if (takesLock) {
-      for (const lostPath of lostPaths) locks.delete(lostPath);
-      locks.set(path, { ...write });
+      for (const [lockPath, lock] of locks) if (hasExpired(lock)) locks.delete(lockPath);
+      locks.set(path, { ...write, protectedPaths: new Set() });
       return;
     }
     if (write.lease !== undefined) return;
     const releasesLock = locks.delete(path);
-    if (releasesLock || write.isGuarded || concernsLeaseOrEvent(write) || unlockedWrites.has(toRequestKey(write))) return;
+    if (releasesLock) return;
 
-    if (locks.size === 0 && unlockedWrites.size < UNLOCKED_KEYS_MAX) unlockedWrites.add(toRequestKey(write));
-    if (locks.size > 0 && lostPaths.length === locks.size)
-      this.#report({
-        kind: "unfenced write",
-        level: "warning",
-        client: write,
-        text: `wrote ${path} after its lock ${lostPaths[0]} had expired`,
-      });
+    for (const lock of locks.values())
+      if (!hasExpired(lock) && lock.protectedPaths.size < PROTECTED_KEYS_MAX) lock.protectedPaths.add(path);
+    const lostPath = holder.judge({ ...write, isStored: true }, (lock) => (hasExpired(lock) ? "expired" : undefined));
+    // A key that was never renewed may be meant to expire, as in a test of leases. It then concerns only what was written while it lived.
+    const concernsWrite = (lock: Lock): boolean => lock.wasRenewed !== false || lock.protectedPaths.has(path);
+    if (lostPath === undefined || ![...locks.values()].some(concernsWrite)) return;
+    this.#report({ kind: "unfenced write", level: "warning", client: write, text: `wrote ${path} after its lock ${lostPath} had expired` });
   }
 }
 

@@ -10,9 +10,6 @@ export const WAKE_MS = 3_000;
 export const RETURN_MS = 30_000;
 /** A serializable read is stale if it lacks a write that was acknowledged at least this long before. */
 export const STALE_MS = 1_000;
-/** This many errors within `ERROR_WINDOW_MS` suggest retries without a pause. A pause of 100 ms stays below that. */
-export const ERRORS_MAX = 32;
-export const ERROR_WINDOW_MS = 3_000;
 /** Errors that are closer together belong to concurrent calls, and count as one. */
 export const ERROR_SPACING_MS = 2;
 /** A client ignores a compaction if the same revision is refused this often, over at least `REFUSALS_MS`. */
@@ -22,10 +19,8 @@ export const REFUSALS_MS = 10_000;
 export const RETRY_MS = 10_000;
 /** A write that is stored this soon after a Kubernetes Lease has run out may have been sent in time. */
 export const LEASE_GRACE_MS = 1_000;
-/** For each client, at most this many keys are remembered as being written without a lock. */
-export const UNLOCKED_KEYS_MAX = 10_000;
-/** A client is suspected of an off-by-one error after this many resumptions that repeat its last event. */
-export const EARLY_RESUMPTIONS_MIN = 3;
+/** At most this many keys are remembered as having been written under one lock. */
+export const PROTECTED_KEYS_MAX = 100;
 /** A client spreads its calls if it changed masters this often, within `ACTIVE_MS` or within its last `SPREAD_CALLS` calls. */
 export const SPREAD_SWITCHES = 4;
 export const SPREAD_CALLS = 6;

@@ -1,6 +1,5 @@
 import { type FaultKind, formatShortDuration } from "../table/index.js";
 import { ClientActivity, toUseKey, type Use } from "./activity.js";
-import { EarlyResumptionCheck } from "./early-resumptions.js";
 import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
 import { FailoverCheck, type FailoverOptions } from "./failover.js";
 import { FencingCheck } from "./fencing.js";
@@ -27,7 +26,6 @@ export class ClientObserver {
   readonly #fencing = new FencingCheck(this.#report);
   readonly #takeovers = new TakeoverCheck(this.#report);
   readonly #retries = new RetryChecks(this.#report);
-  readonly #earlyResumptions = new EarlyResumptionCheck();
   readonly #lastHitMs = new Map<string, number>();
   readonly #expectedCallers = new Map<string, { readonly use: Use; readonly sinceMs: number }>();
   readonly #estimateCommitMs: (revision: number) => number;
@@ -64,7 +62,6 @@ export class ClientObserver {
   add(entry: Entry): void {
     this.#failover?.add(entry);
     this.#checkRetries(entry);
-    this.#checkResumptions(entry);
     if (entry.kind === "serializable read") this.#checkStaleness(entry);
     if (entry.kind === "fault") this.#lastHitMs.set(entry.fault, entry.atMs);
     this.#leases.add(entry);
@@ -77,8 +74,9 @@ export class ClientObserver {
     this.#leases.endJournal(source, atMs);
   }
   addStoreState(state: StoreState, requestedMs: number): void {
+    const renewedIds = new Set(this.#leases.held.map(({ id }) => id));
     const ended = this.#leases.addState(state, requestedMs);
-    this.#fencing.endLeases(ended, state.revision);
+    this.#fencing.endLeases(ended, renewedIds, state.revision);
     this.#takeovers.endLeases(ended, requestedMs);
   }
   countReaction(): void {
@@ -101,7 +99,6 @@ export class ClientObserver {
 
   /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
   finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
-    this.#earlyResumptions.conclude(this.#report);
     this.#leases.conclude(endMs, findFaults, this.#report);
     for (const { use, sinceMs } of this.#expectedCallers.values()) {
       const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;
@@ -118,13 +115,6 @@ export class ClientObserver {
     const expiredWatch = entry.kind === "watch ended" && entry.how === "expired" ? this.activity.findOpening(entry) : undefined;
     if (expiredWatch !== undefined)
       this.#retries.addExpiredWatch(expiredWatch, entry.atMs, (sinceMs) => this.wasHit("watch-expire", entry, sinceMs));
-  }
-
-  #checkResumptions(entry: Entry): void {
-    if (entry.kind === "watch opened") this.#earlyResumptions.addOpening(entry);
-    if (entry.kind !== "sent" || entry.isInitial) return;
-    const watch = this.activity.findOpening(entry);
-    if (watch !== undefined) this.#earlyResumptions.addDelivery(watch, entry);
   }
 
   #checkStaleness(read: EntryOf<"serializable read">): void {

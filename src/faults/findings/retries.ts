@@ -1,6 +1,7 @@
+import { BackoffJudge, RETRIES_MAX } from "../conduct/index.js";
 import { formatShortDuration } from "../table/index.js";
 import { type EntryOf, type Report, toClientKey, toScopeKey } from "./entries.js";
-import { ERROR_SPACING_MS, ERROR_WINDOW_MS, ERRORS_MAX, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
+import { ERROR_SPACING_MS, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
 
 interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
   readonly path: string;
@@ -12,7 +13,7 @@ interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
 /** Detects retries that come too fast, that cannot succeed, or that store a write twice. */
 export class RetryChecks {
   readonly #report: Report;
-  readonly #errorTimes = new Map<string, readonly number[]>();
+  readonly #backoff = new BackoffJudge();
   readonly #refusals = new Map<string, { readonly after: number; readonly firstMs: number; count: number }>();
   readonly #lastWrites = new Map<string, StoredWrite>();
   readonly #unansweredWrites = new Map<string, StoredWrite>();
@@ -21,17 +22,17 @@ export class RetryChecks {
     this.#report = report;
   }
 
+  /** The failed requests need not be the same one, so even a fast burst is only a warning. */
   addError(client: EntryOf<"call" | "watch opened">): void {
     const key = toClientKey(client);
-    const times = this.#errorTimes.get(key)?.filter((atMs) => atMs > client.atMs - ERROR_WINDOW_MS) ?? [];
-    if (client.atMs - (times.at(-1) ?? 0) >= ERROR_SPACING_MS) times.push(client.atMs);
-    this.#errorTimes.set(key, times.length < ERRORS_MAX ? times : []);
-    if (times.length < ERRORS_MAX) return;
+    const burst = this.#backoff.addFailure(key, client.atMs, ERROR_SPACING_MS);
+    if (burst === undefined) return;
+    this.#backoff.forget(key);
     this.#report({
       kind: "no backoff",
       level: "warning",
       client,
-      text: `sent ${ERRORS_MAX} failing requests within ${formatShortDuration(ERROR_WINDOW_MS)}`,
+      text: `sent ${RETRIES_MAX} failing requests within ${formatShortDuration(burst.durationMs)}`,
     });
   }
 

@@ -1,4 +1,4 @@
 export { EventCounter, EventCounters, type EventsQuery, type MatchingEvents } from "./matching.js";
 export type { Verdict } from "./rules.js";
-export { hasMissedEvents, type PendingResumption, type Resumption, WatchResumptionTracker } from "./tracker.js";
+export { needsReview, type PendingResumption, type Resumption, WatchResumptionTracker } from "./tracker.js";
 export type { FaultSpan } from "./watch.js";

@@ -1,3 +1,4 @@
+import { locateResumption } from "../conduct/index.js";
 import type { CommitTimes } from "./commit-times.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
 import { OVERDUE_MS, READ_AFTER_OPEN_MS } from "./limits.js";
@@ -81,8 +82,8 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   const reads = findRelatedReads(group, pair);
   const completeReadRevisions = reads.filter(({ isPartial }) => !isPartial).map(({ revision }) => revision);
 
-  const leavesNoGap = requestedRevision !== undefined && requestedRevision <= caughtUpRevision;
-  if (leavesNoGap) {
+  const position = locateResumption(requestedRevision, { lastEventRevision, caughtUpRevision });
+  if (requestedRevision !== undefined && position !== "gap") {
     const hasStartedOverFromRead = completeReadRevisions.includes(requestedRevision);
     if (hasStartedOverFromRead) return fixedVerdict(FINE);
     // A real compaction would never have let this watch through.

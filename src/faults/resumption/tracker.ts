@@ -2,7 +2,7 @@ import type { ClientEvent, ObjectVersion } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { DeliveryDelays } from "./delivery-delays.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
-import { WatchHabits } from "./habits.js";
+import { type ResumeCounts, WatchHabits } from "./habits.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
 import {
@@ -67,7 +67,10 @@ interface MasterDeath {
   readonly noticedMs: number;
 }
 
-export const hasMissedEvents = ({ verdict }: Resumption): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
+const hasMissedEvents = ({ verdict }: Resumption): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
+const wouldSkipEvents = ({ verdict }: Resumption): boolean => verdict.kind === "would skip";
+/** The habits that a client shows later may explain such a resumption, so its verdict is final only after `review`. */
+export const needsReview = (resumption: Resumption): boolean => hasMissedEvents(resumption) || wouldSkipEvents(resumption);
 
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 
@@ -106,6 +109,10 @@ export class WatchResumptionTracker {
     return this.#delays.maxMsByFault;
   }
 
+  get earlyResumers(): readonly ResumeCounts[] {
+    return this.#habits.earlyResumers;
+  }
+
   /** Returns whether a watch that a fault ended has not been resumed, and still has time for that. */
   isAwaitingResumption(nowMs: number): boolean {
     const hasTime = (watch: EndedWatch): boolean => isEndedByFault(watch) && findReopenDeadlineMs(watch, this.#faults()) > nowMs;
@@ -121,7 +128,9 @@ export class WatchResumptionTracker {
   }
   /** Withdraws the blame for missed events if the client's habits explain them. Call it at the end of the run, when those are known. */
   review(resumptions: readonly Resumption[]): readonly Resumption[] {
-    const explained = this.#habits.findExplained(resumptions.filter(hasMissedEvents));
+    const explained = new Set(
+      [hasMissedEvents, wouldSkipEvents].flatMap((isKind) => [...this.#habits.findExplained(resumptions.filter(isKind))]),
+    );
     return resumptions.map((resumption) => (explained.has(resumption) ? { ...resumption, verdict: MAY_HAVE_FINISHED } : resumption));
   }
   /** Adds one journal entry. `journal` is the name of the journal, which identifies the master process that wrote it. */
@@ -218,7 +227,8 @@ export class WatchResumptionTracker {
   /** Evaluates a pair, and carries the client's progress over to the successor. Returns undefined if no fault was involved. */
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, successor } = pair;
-    const { caughtUpRevision } = ended.progressAt(successor.opening.atMs);
+    const { caughtUpRevision, lastEventRevision } = ended.progressAt(successor.opening.atMs);
+    this.#habits.addResumption(successor.opening, lastEventRevision);
     const verdict = evaluateResumption(group, pair, this.#commits);
 
     // The successor inherits the client's progress, in case it ends too. That progress came from the ended watch, or from a read of all

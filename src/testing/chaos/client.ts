@@ -74,7 +74,7 @@ export class ClientStats {
       misconduct: [...this.#misconductByClient.values()].flatMap(({ client, items }) =>
         summarizeMisconduct(items).map((item) => ({ ...item, client })),
       ),
-      findings: this.observer.findings,
+      findings: this.#listFindings(),
       reactionCount: this.observer.reactionCount,
       users: [...this.#users],
       refusals: [...this.#refusals],
@@ -137,6 +137,14 @@ export class ClientStats {
   /** Checks all remaining watches, after the command has exited at `endMs`. */
   evaluateRemainingWatches(endMs: number): Promise<void> {
     return this.#watches.finish(endMs);
+  }
+
+  #listFindings(): readonly CountedFinding[] {
+    const ofWatches = this.#watches.tracker.earlyResumers.map(({ watch, early }): CountedFinding => {
+      const text = `asked for its last event again in ${early} resumptions of ${watch.resource}`;
+      return { kind: "resumes early", level: "warning", client: watch, text, count: 1 };
+    });
+    return [...this.observer.findings, ...ofWatches];
   }
 
   #endWatchesOfDeadMaster(entry: Extract<JournalEntry, { readonly kind: "journal ended" }>): void {

@@ -2,8 +2,8 @@ import { effectOf, type FaultRecord } from "../../faults/chaos/index.js";
 import {
   type EventsQuery,
   type FaultSpan,
-  hasMissedEvents,
   type MatchingEvents,
+  needsReview,
   type PendingResumption,
   type Resumption,
   type Verdict,
@@ -103,7 +103,7 @@ export class WatchStats {
   };
   readonly #findings = new Map<string, WatchFinding>();
   readonly #byFault = new Map<number, FaultWatchStats>();
-  /** These resumptions missed events. They are counted last, because what their clients do later may explain that. */
+  /** These resumptions left a gap. They are counted last, because what their clients do later may explain that. */
   readonly #suspects: Resumption[] = [];
   #isComplete = false;
 
@@ -162,7 +162,7 @@ export class WatchStats {
 
     for (const { query, conclude } of pending) {
       const resumption = conclude(query && getResult(query));
-      if (hasMissedEvents(resumption)) this.#suspects.push(resumption);
+      if (needsReview(resumption)) this.#suspects.push(resumption);
       else this.#count(resumption);
     }
   }
