@@ -18,6 +18,7 @@ export function addTestingCommands(
   addClusterFlags: (command: Command) => Command,
 ): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
+    .option("--keep-ports", "use the configured ports instead of free ones")
     .option("--chaos [seed]", "kill, pause, partition and slow a minority of the masters during the run; exit code 1 if a write is lost")
     .option("--faults <list>", "with --chaos: short (default), long (they outlast a client's timers), all, or names separated by commas")
     .option("--strict", "with --chaos: also exit with 1 if a client misses events, stays with a failed master or misuses the API")

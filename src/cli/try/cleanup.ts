@@ -4,14 +4,19 @@ import type { Out } from "../out.js";
 import { warn } from "../style.js";
 import type { UpFlags } from "../up/flags.js";
 
-export type Cleanup = CleanupProcess<UpFlags, ErrorCode>;
+export interface TemporaryClusterFlags extends UpFlags {
+  /** The cluster uses the configured ports instead of free ones. */
+  readonly keepPorts?: boolean;
+}
+
+export type Cleanup = CleanupProcess<TemporaryClusterFlags, ErrorCode>;
 
 /**
  * Starts the cleanup process, a child process that owns the temporary directory and cluster of `trimast run` and
  * `trimast try`, and removes them even if this process is killed. Its output is printed to standard error (`out.complain`).
  */
 export const startCleanup = (out: Out): Promise<Cleanup> =>
-  CleanupProcess.start<UpFlags, ErrorCode>({
+  CleanupProcess.start<TemporaryClusterFlags, ErrorCode>({
     report: ({ kind, text }) => out.complain(kind === "warning" ? warn(out.errorStyle, text) : text),
     toError: ({ code, message, fix }) => new CliError(code, message, { fix }),
   });

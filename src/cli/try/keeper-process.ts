@@ -7,7 +7,7 @@ import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";
 import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
-import type { UpFlags } from "../up/flags.js";
+import type { TemporaryClusterFlags } from "./cleanup.js";
 
 const silent = (): void => {};
 const out: Out = {
@@ -25,10 +25,10 @@ function reportFailure(error: unknown): void {
   sendToParent({ kind: "failed", failure: { code, message, fix: resolveFix(fix, "run") } });
 }
 
-runCleanupProcess<UpFlags>({
-  up: async (flags, dataDir, signal) => {
+runCleanupProcess<TemporaryClusterFlags>({
+  up: async ({ keepPorts, ...flags }, dataDir, signal) => {
     // `context: false` keeps the temporary cluster out of the user's kubeconfig.
-    const upFlags = { ...flags, dataDir, ports: "auto", context: false, json: true };
+    const upFlags = { ...flags, dataDir, ...(!keepPorts && { ports: "auto" }), context: false, json: true };
     // `up` calls its `joined` callback as soon as the masters are serving. `nodes` resolves later, when the nodes have joined.
     const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
     await (await import("../up/up.js")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);

@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { type ClusterSpec, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
@@ -10,15 +10,15 @@ import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
-import { checkFlags, type UpFlags } from "../up/flags.js";
+import { checkFlags } from "../up/flags.js";
 import type { RunResult } from "./chaos.js";
 import type { ChaosFlags } from "./chaos-flags.js";
-import { startCleanup } from "./cleanup.js";
+import { startCleanup, type TemporaryClusterFlags } from "./cleanup.js";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
 // the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for `trimast replay`.
 
-export interface RunFlags extends UpFlags, ChaosFlags {
+export interface RunFlags extends TemporaryClusterFlags, ChaosFlags {
   /** The file to which the recording is saved if the command fails, or false to save none. By default, the name is generated. */
   readonly recording?: string | false;
   /** Injects faults while the command runs. The value is the seed, or true for a random seed. */
@@ -39,7 +39,7 @@ const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
 
 /** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
 export async function run(command: readonly string[], { recording, chaos: seed, ...allFlags }: RunFlags, out: Out): Promise<ExitCode> {
-  const flags: UpFlags = Object.fromEntries(Object.entries(allFlags).filter(([key]) => !(key in CHAOS_FLAGS)));
+  const flags: TemporaryClusterFlags = Object.fromEntries(Object.entries(allFlags).filter(([key]) => !(key in CHAOS_FLAGS)));
   checkFlags(flags);
   for (const [key, flag] of Object.entries(CHAOS_FLAGS))
     if (key in allFlags && seed === undefined)
@@ -53,6 +53,9 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     const { spec } = requireClusterFile(dataDir);
     // Messages go to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
+    const config = readFlagOrEnv(flags.config, "config", process.env);
+    if (config !== undefined && !flags.keepPorts)
+      out.complain(warn(out.errorStyle, `free ports replace those in ${config.value}; to use the file's, add --keep-ports`));
 
     const env = buildCommandEnv(spec, dataDir, cleanup.directory);
     // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
