@@ -68,6 +68,7 @@ jobs:
           - npm run chaos -- planted
           - npm run chaos -- libraries
           - npm run chaos -- bugs
+          - npm run chaos -- applications
           - npm run chaos -- commands --faults 1000
           - npm run chaos -- parity --repeats 20
           - npm run chaos -- tools
@@ -109,6 +110,14 @@ jobs:
           npm install --global --force pnpm @yarnpkg/cli-dist bun deno
           sudo apt-get update
           sudo apt-get install -y python3-pytest
+      - name: Patroni and tooz
+        if: endsWith(matrix.command, 'applications')
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y postgresql python3-venv
+          sudo python3 -m venv /opt/applications
+          sudo /opt/applications/bin/pip install 'patroni[etcd3]' psycopg2-binary tooz etcd3gw
+          echo /opt/applications/bin >>"$GITHUB_PATH"
       - name: Wine
         if: matrix.command == 'npm run windows'
         run: |

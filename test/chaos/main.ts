@@ -3,6 +3,7 @@ import "../kit/home.js";
 import { parseArgs } from "node:util";
 import { runTools } from "../journey/tools/run.js";
 import { RUN_SEED } from "../kit/seeds.js";
+import { runApplications } from "../libraries/applications/run.js";
 import { runBugs } from "../libraries/bugs/run.js";
 import { runLibraries } from "../libraries/run.js";
 import { runPlanted } from "../planted/run.js";
@@ -40,7 +41,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|year|pairs|parity|tools|commands] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -217,6 +218,11 @@ async function bugs(): Promise<void> {
   process.stdout.write(`${text}\n${wrong.join("\n") || "enough bugs are named, and no correct client fails"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+async function applications(): Promise<void> {
+  const wrong = await runApplications({ ...common, names: positionals.slice(1), faults: values.only ?? "all" });
+  process.stdout.write(`${wrong.join("\n") || "each known harm is reported, and each failure is confirmed"}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 async function year(): Promise<void> {
   const report = await runYear({ progress: common.progress, only: values.only?.split(",") });
   process.stdout.write(`${yearText(report)}\n`);
@@ -275,6 +281,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   planted,
   libraries,
   bugs,
+  applications,
   year,
   pairs,
   parity,

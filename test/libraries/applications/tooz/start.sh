@@ -1,0 +1,1 @@
+exec python3 -u "$(dirname "$0")/worker.py"
