@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { createAttacks, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
+import { createAttacks, listUntriedFaults, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
 import type { Entry } from "../../src/faults/findings/entries.js";
 import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
-import { LEASES, validateFault } from "../../src/faults/table/index.js";
+import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 
 const CLIENT = { side: "store", user: "app", agent: "a" } as const;
@@ -23,7 +23,7 @@ const WATCH = open(1, "m1");
 const REVISION = 100;
 
 /** Plays one kind of fault from second 10 on, in virtual time, until it has met every client in the journal. */
-async function play(name: string, journal: readonly Entry[], exitSecond = 300) {
+async function play(name: string, journal: readonly Entry[], exitSecond = 300, attemptsMax = 1) {
   const observer = new ClientObserver(() => Number.POSITIVE_INFINITY);
   const pending = journal.toSorted((a, b) => a.atMs - b.atMs);
   const actions: string[] = [];
@@ -64,12 +64,16 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300) {
     attacks: createAttacks([name], stage),
     random: seededRandom(1),
     ...timing,
+    attemptsMax,
     onCovered: async () => nemesis.stop(),
   });
   await wait(9_000);
   await nemesis.run();
   observer.finish(exitSecond * 1_000, () => []);
-  return { actions: actions.join(", "), findings: listFindings(observer) };
+  const untried = listUntriedFaults({ faults: nemesis.faults, faultNames: [name], endMs: exitSecond * 1_000, isCovered: true })
+    .filter((fault) => fault.name === name)
+    .map(({ why, client }) => (client ? `${client.agent}: ${why}` : why));
+  return { actions: actions.join(", "), findings: listFindings(observer), text: observer.findings[0]?.text, untried: untried.join() };
 }
 
 describe("a long fault", () => {
@@ -93,6 +97,7 @@ describe("a long fault", () => {
       [...CALLS, call(101, "m1")].map((entry) => ({ ...entry, side: "api" as const })),
       "warning: no deadline",
     ],
+    ["long-pause", "a call over HTTP waits", [...CALLS, call(71, "m1", { isOverHttp: true })], "warning: no deadline"],
     ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],
     ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
     ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],
@@ -131,6 +136,58 @@ describe("a long fault", () => {
     ["lease-loss", CALLS, ""],
   ])("%s aims at each client, and ends with its answer", async (name, journal, actions) => {
     expect((await play(name, journal)).actions).toBe(actions);
+  });
+});
+
+const asReplica = (number: number, entries: readonly Entry[]) => entries.map((entry) => ({ ...entry, user: `replica-${number}` }));
+
+describe("a client whose calls alternate between masters", () => {
+  const TURNS = [
+    ...[5, 6, 7, 8, 9].map((second) => call(second, second % 2 === 0 ? "m2" : "m1")),
+    ...[14, 41, 71].map((second) => call(second, "m2")),
+  ];
+  const fail = (seconds: readonly number[], tookMs: number) => seconds.map((second) => call(second, "m1", { isError: true, tookMs }));
+
+  test("has not left while some stall, so the fault is held and their share is reported", async () => {
+    expect(await play("long-cut", [...TURNS, ...fail([21, 28, 35], 7_000)])).toMatchObject({
+      actions: "10 m1, 40 heal",
+      findings: "failure: stalled calls",
+      text: expect.stringContaining("3 of 4 calls (75%)"),
+    });
+  });
+
+  test.each([
+    ["long-cut", "stalls only at first", asReplica(1, [...TURNS, ...fail([17, 18, 19], 7_000)]), "warning: stalled calls"],
+    ["long-cut", "requires a leader", asReplica(1, [...TURNS, ...fail([21, 28, 35], 0)]), ""],
+    ["long-pause", "has left calls behind", asReplica(1, [...TURNS, ...fail([71, 71, 71], 0)]), "warning: stalled calls"],
+    ["long-kill", "may be two processes", TURNS, "warning: not told apart"],
+    ["long-kill", "is one replica", asReplica(1, TURNS), ""],
+  ])("%s: %s", async (name, _, journal, findings) => {
+    expect((await play(name, journal)).findings).toBe(findings);
+  });
+});
+
+describe("a fault counts only with its effect", () => {
+  const hit = (second: number, kind: FaultKind) => at(second, "m1", { kind: "fault", fault: toFaultId(kind, CLIENT) });
+
+  test.each([
+    ["lease-loss", [grant(1, "1"), renew(9, "m1"), hit(12, "renewals-withheld")], "no lease ended for lack of a renewal"],
+    ["lease-loss", CALLS, "the command gave them no target"],
+    ["compaction", [WATCH, end(11, "by the client")], "no revision was refused"],
+    ["compaction", [WATCH, hit(13, "watch-expire")], ""],
+    ["lost-response", [store(9)], "no write was stored"],
+    ["overload", [...CALLS, call(9, "m1", { agent: "b" }), hit(12, "read-error")], "b: no call was refused"],
+    ["long-pause", [call(9, "m1")], "no call needed that master"],
+    ["long-pause", [...CALLS, call(15, "m2")], ""],
+    ["kill-leader", [], "no client used those masters"],
+    ["kill-leader", CALLS, ""],
+  ])("%s, case %#", async (name, journal, untried) => {
+    expect((await play(name, journal)).untried).toBe(untried);
+  });
+
+  test("and can be repeated until it has one", async () => {
+    const { actions, untried } = await play("overload", [...CALLS, call(15, "m1"), hit(17, "read-error")], 300, 3);
+    expect([actions.match(/heal/g)?.length, untried]).toEqual([2, ""]);
   });
 });
 
@@ -205,4 +262,22 @@ describe("a client that", () => {
       expect(observe([...RENEWED, store(25)], options)).toBe("warning: keep-alive not reopened");
     },
   );
+});
+
+describe("a lock that expires at second 20", () => {
+  const claim = (second: number, replica: number, resource: string) =>
+    asReplica(replica, [grant(second, `0${replica}`), store(second, { resource, lease: `0${replica}`, isGuarded: true })]);
+  const release = (second: number, replica: number, resource: string) =>
+    asReplica(replica, [at(second, "m2", { kind: "deletion", resource, isStored: false })]);
+
+  test.each([
+    ["is released long after its takeover", [claim(2, 1, "job"), claim(21, 2, "job"), release(30, 1, "job")], true],
+    ["is taken before the expiry is noticed", [claim(2, 1, "job"), claim(19, 2, "job"), release(30, 1, "job")], true],
+    ["follows etcd's recipe", [claim(2, 1, "job/1"), claim(21, 2, "job/2"), release(30, 1, "job/1")], true],
+    ["is released in time", [claim(2, 1, "job"), claim(21, 2, "job"), release(21, 1, "job")], false],
+    ["is not taken again", [claim(2, 1, "job"), claim(21, 2, "other"), release(30, 1, "job")], false],
+    ["was only awaited", [claim(2, 3, "job/3"), claim(3, 1, "job/1"), claim(21, 2, "job/2"), release(30, 1, "job/1")], false],
+  ])("%s", (_, journal, isReported) => {
+    expect(observe(journal.flat())).toBe(isReported ? "warning: two holders" : "");
+  });
 });

@@ -62,7 +62,14 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
   expect(text).toMatch(new RegExp(`watches could not be checked\n.*not all acknowledged writes could be checked.*\n.*${state}`));
 });
 
-const CUT = { name: "cut", victims: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
+const CUT = {
+  name: "cut",
+  victims: ["m1"],
+  startMs: 1_100,
+  endMs: 3_900,
+  healedMs: 4_100,
+  outcome: { hadEffect: true, whyNot: "", targets: [] },
+};
 async function reportOf(tally: ClientStats, faults: readonly FaultRecord[]): Promise<string> {
   await tally.evaluateRemainingWatches(REPORT.endMs);
   return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
@@ -74,7 +81,7 @@ test.each([
 ])("a long fault that ends at %i ms is listed as not tried: %s", (endMs, isListed) => {
   const played = {
     faultNames: ["compaction"],
-    faults: [{ ...CUT, name: "compaction", endMs, outcome: { hadEffect: true, whyNot: "", targets: [] } }],
+    faults: [{ ...CUT, name: "compaction", endMs }],
   };
   const text = formatChaosReport(PLAIN, { ...REPORT, ...played, journalProblem: undefined, client: newTally().summary });
   expect(text.includes("not tried: compaction (the command ended first")).toBe(isListed);

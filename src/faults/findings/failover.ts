@@ -111,7 +111,7 @@ export class FailoverCheck {
     const { use, stalls } = observation;
     if (mayStillCall(observation) && stalls.stalled >= STALLS_MIN) {
       const isProven = !isCutShort && use.client.side === "store" && stalls.lastStallMs >= this.#options.startMs + LATE_STALL_MS;
-      const text = `had ${stalls.formatShare(use.kind)} stall there while ${this.#describeFault(use)}`;
+      const text = `had ${stalls.formatShare(use.kind)} stall while ${this.#describeFault(use)}`;
       return { kind: "stalled calls", client: use.client, level: isProven ? "failure" : "warning", text };
     }
     if (!mayBeSeveral(observation)) return undefined;

@@ -1,0 +1,89 @@
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import type { ChaosJson } from "../../src/cli/try/chaos-json.js";
+import { freePorts } from "../../src/cluster/processes/index.js";
+import { getProcessRef, isAlive } from "../../src/lib/host/process/index.js";
+import { PROGRAM } from "../kit/api.js";
+import { Workshop } from "../kit/command-line.js";
+import { missingLinux, missingRoot } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+
+const at = new Workshop();
+afterAll(() => at.close());
+
+const SERVER = [process.execPath, join(import.meta.dirname, "gateway-server.mjs")];
+
+async function run(flags: readonly string[], command: readonly string[]) {
+  const state = mkdtempSync(join(at.directory, "state-"));
+  const args = ["run", "--roles", "store", "--no-recording", "--chaos", "1", "-o", "json", ...flags, "--", ...command];
+  const ended = await at.run(args, { env: { TMPDIR: at.directory, STATE: state } });
+  expect(ended.stdout, ended.stderr).not.toBe("");
+  const readLines = (file: string): string[] => readFileSync(join(state, file), "utf8").trimEnd().split("\n");
+  return { ...ended, report: JSON.parse(ended.stdout) as ChaosJson, readLines };
+}
+
+describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
+  test("expires each replica's lease in turn, restarts it, checks after each fault, and stops all children", async () => {
+    const check = 'echo "after $TRIMAST_FAULT" >>"$STATE/checks"';
+    const hooks = ["--ready", 'cat "$STATE/ready-1" "$STATE/ready-2"', "--check", check];
+    const { code, stderr, report, readLines } = await run(
+      ["--faults", "lease-loss", "--replicas", "2", "--until-covered", ...hooks],
+      SERVER,
+    );
+    expect([code, report.problems, report.application?.end], stderr).toEqual([0, [], { kind: "covered" }]);
+    expect(report.faults, stderr).toMatchObject([{ hadEffect: true }, { hadEffect: true }]);
+    for (const replica of [1, 2]) expect(report.application?.restarts).toContainEqual({ replica, code: 9, fault: "lease-loss" });
+    expect(readLines("checks").slice(0, 3)).toEqual(["after ", "after lease-loss", "after lease-loss"]);
+    await expect.poll(() => readLines("pids").filter((pid) => isAlive(getProcessRef(Number(pid))))).toEqual([]);
+  });
+
+  test("names the fault after which the check fails, with its output and a command that plays it alone", async () => {
+    const check = 'echo "a row is missing"; test "$TRIMAST_FAULT" != slow';
+    const { code, stderr } = await run(["--faults=slow,compaction", "--until-covered", "--patience", "3s", "--check", check], SERVER);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/--check exited with 1 after slow\n +\| a row is missing\n/)]);
+    expect(stderr).toContain(
+      `run --chaos 1 --faults slow --roles store --no-recording -o json --until-covered --patience 3s --check '${check}' -- `,
+    );
+  });
+
+  test("plays no fault and gives no verdict if the server never becomes ready", async () => {
+    const { code, stderr, report } = await run(["--ready", "sleep 600", "--patience", "1s"], ["sleep", "600"]);
+    expect([code, report.faults, stderr]).toEqual([3, [], expect.stringContaining("--ready did not end before the first fault")]);
+  });
+
+  test("does not count the check's requests, reports replicas that it cannot tell apart, and ends at a signal", async () => {
+    const put = `"${process.execPath}" "${PROGRAM}" kv put`;
+    const server = `unset TRIMAST_ENDPOINTS; [ $TRIMAST_REPLICA = 2 ] || { ${put} a 1 && touch "$STATE/up"; }; sleep 600`;
+    const hooks = ["--ready", 'cat "$STATE/up"', "--check", `${put} b 1 && kill -TERM $PPID`];
+    const { code, stderr, report } = await run(["--replicas", "2", ...hooks], ["sh", "-c", server]);
+    expect([code, report.writes], stderr).toEqual([143, { acknowledged: 1, lost: 0 }]);
+    expect(stderr).toMatch(/no request of replica-2 was seen.*not told apart: system:anonymous may be any replica/s);
+  });
+
+  test.skipIf(lacks(missingRoot()))("names a refused Unix user", async () => {
+    const script = 'process.setuid(4711); fetch(process.env.ETCD_ENDPOINTS.split(",")[0] + "/version").catch(() => {})';
+    const { stderr } = await run([], [process.execPath, "-e", script]);
+    expect(stderr).toMatch(/connections were refused.*not user 4711.*spec.allowedUsers/);
+    expect(stderr).not.toContain("must use KUBECONFIG");
+  });
+
+  test.each([
+    [["--check", "true"], /--check requires --chaos/],
+    [["--chaos", "--check", " "], /--check is empty/],
+    [["--chaos", "--patience", "1s"], /--patience requires --check or --ready/],
+    [["--chaos", "--replicas", "0"], /--replicas 0 is not a number from 1 to 9/],
+  ])("refuses %j", async (flags, words) => {
+    expect(await at.run(["run", ...flags, "--", "echo", "ran"])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });
+  });
+
+  test.each([true, false])("a file's ports are kept, or replaced with a warning: --keep-ports is %s", async (keepsPorts) => {
+    const [client, peer] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    const file = join(at.directory, "cluster.yaml");
+    const spec = { masters: [{ name: "m1", client, peer }] };
+    writeFileSync(file, JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", metadata: { name: "one" }, spec }));
+    const flags = ["--roles", "store", "--config", file, ...(keepsPorts ? ["--keep-ports"] : [])];
+    const { stdout, stderr } = await at.run(["run", ...flags, "--", "printenv", "ETCD_ENDPOINTS"], { env: { TMPDIR: at.directory } });
+    expect([stdout === `http://${client}\n`, stderr.includes("add --keep-ports")], stderr).toEqual([keepsPorts, !keepsPorts]);
+  });
+});
