@@ -98,6 +98,12 @@ describe("a long fault", () => {
       "warning: no deadline",
     ],
     ["long-pause", "a call over HTTP waits", [...CALLS, call(71, "m1", { isOverHttp: true })], "warning: no deadline"],
+    [
+      "long-pause",
+      "a renewal over HTTP waits",
+      [9, 71].map((second) => call(second, "m1", { verb: "renew", isOverHttp: true })),
+      "warning: no failover",
+    ],
     ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],
     ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
     ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],

@@ -172,7 +172,8 @@ export class FailoverCheck {
 
     const wasWaiting =
       state === "paused" && comeback.kind === "call" && !comeback.hasDeadline && comeback.atMs - comeback.tookMs < this.#end.atMs + WAKE_MS;
-    if (!wasWaiting) return ["no failover", false];
+    // A renewal over HTTP is a request of its own, so pings would not help it.
+    if (!wasWaiting || (comeback.isOverHttp && use.kind === "renewals")) return ["no failover", false];
     // An HTTP client need not send its deadline, and the shared address may have led its new connections to the paused master too.
     return use.kind === "calls" ? ["no deadline", use.isRegular && comeback.side === "store" && !comeback.isOverHttp] : ["no pings", false];
   }
