@@ -14,3 +14,8 @@ test("discovery in a file and beside empty wal folders makes one cluster", async
   const fault = await playSetup("discovery", { from: "Trimast", tools: findTools(), steps: ["found"] });
   expect(fault, fault).toBeUndefined();
 });
+
+test("scripts that test for member and replace it restart and restore a cluster", async () => {
+  const fault = await playSetup("hypershift", { from: "Trimast", tools: findTools(), steps: ["found", "restart", "restore"] });
+  expect(fault, fault).toBeUndefined();
+});

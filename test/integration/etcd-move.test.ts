@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { open } from "../../src/library/entries/kv.js";
 import { TRIMAST } from "../chaos/accidents/run.js";
 import { clusterFlag, type Machine, Site } from "../chaos/accidents/site.js";
 import { Workshop } from "../kit/command-line.js";
@@ -12,6 +13,7 @@ import { missingLinux, missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
+import { recordedReleases } from "../promises/upgrade/releases.js";
 
 const UTILITY = has("etcdutl", ["version"]) ? "etcdutl" : "etcdctl";
 const run = (program: string, ...args: readonly string[]) => execFileSync(program, args, { stdio: "pipe" });
@@ -61,6 +63,23 @@ function followAdvice(error: string, after: string, members: readonly Machine[] 
   const [command = "false"] = error.split(after)[1]?.split("\n") ?? [];
   const [, list = ""] = clusterFlag(members);
   run("sh", "-c", command.replace("etcdutl", UTILITY).replace("FILE", join(folder, "newer")).replace("ALL-MEMBERS", list));
+}
+
+/** Starts the first member, and kills it before the file operation that `step` matches. */
+function killAt(step: string, program = TRIMAST): void {
+  const killer = join(first.disk, "killer.mjs");
+  writeFileSync(killer, KILLER);
+  const args = [
+    "--import",
+    killer,
+    ...program.slice(1),
+    "--name=m1",
+    "--data-dir=data",
+    `--listen-peer-urls=${first.peerUrl}`,
+    ...first.flags,
+  ];
+  const { signal } = spawnSync(process.execPath, args, { cwd: first.disk, env: { KILL_AT: step }, timeout: 60_000 });
+  expect([step, signal]).toEqual([step, "SIGKILL"]);
 }
 
 describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trimast etcd in etcd's directory", () => {
@@ -130,11 +149,11 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     for (const [choice, value] of Object.entries(choices)) {
       await first.stop();
       restore(first, "newer", "--data-dir", join(first.disk, value));
-      renameSync(join(first.disk, value, "member"), join(first.dataDir, "member"));
+      run("cp", "-r", join(first.disk, value, "member"), first.dataDir);
       followAdvice(await start(first), choice);
       expect(await start(first), violation("other data is served than was chosen")).toBe(value);
     }
-    expect(readFileSync(join(first.dataDir, "converted-etcd-1/member/snap/db")).equals(database)).toBe(true);
+    expect(readFileSync(join(first.dataDir, "member/converted-etcd-1/member/snap/db")).equals(database)).toBe(true);
   });
 
   test("forms a cluster only of members with their own restore of one snapshot", async () => {
@@ -157,30 +176,76 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     onTestFinished(() => rmSync(otherDisk, { recursive: true }));
     first.flags = [...first.flags, "--wal-dir", join(otherDisk, "log")];
     restore(first, "newer");
-    const killer = join(first.disk, "killer.mjs");
-    writeFileSync(killer, KILLER);
     const steps = [
-      "renameSync .*/member",
+      "renameSync .*/snap/db",
+      "renameSync .*\\.snap",
       "renameSync .*\\.wal",
       "renameSync .*/identity.json",
       "rmSync .*/restoring.new/wal/.*",
       "renameSync .*/converted-etcd-1",
     ];
     for (const step of steps) {
-      const args = [
-        "--import",
-        killer,
-        ...TRIMAST.slice(1),
-        "--name=m1",
-        "--data-dir=data",
-        `--listen-peer-urls=${first.peerUrl}`,
-        ...first.flags,
-      ];
-      const { signal } = spawnSync(process.execPath, args, { cwd: first.disk, env: { KILL_AT: step }, timeout: 60_000 });
-      expect([step, signal]).toEqual([step, "SIGKILL"]);
+      killAt(step);
+      expect(first.files(/^member\/snap\/db$/), step).toHaveLength(1);
     }
+    await expect(open({ dataDir: first.dataDir })).rejects.toThrow("did not finish");
     expect(await start(first), violation("the restored data is lost")).toBe("newer");
-    expect(first.files(/^converted-etcd-1\/member\/wal\/.*\.wal$/)).toHaveLength(1);
-    expect(existsSync(join(first.dataDir, "converting"))).toBe(false);
+    expect(first.files(/^member\/converted-etcd-1\/member\/wal\/.*\.wal$/)).toHaveLength(1);
+    expect(first.files(/converting/)).toEqual([]);
+    expect(readdirSync(first.dataDir)).toEqual(["member"]);
+  });
+
+  test.for([
+    ["renameSync .*/member", "member/wal", "member/backend"],
+    ["renameSync .*/backend", "member/wal", "backend"],
+    ["renameSync .*/identity.json", "", "backend"],
+    ["renameSync .*/converted-etcd-1", "member/wal", "backend"],
+  ] as const)("finishes a conversion of 0.7.0 that was killed at %s", { timeout: 900_000 }, async ([step, log, backend], { skip }) => {
+    const releases = recordedReleases();
+    if (typeof releases === "string") return skip(releases);
+    restore(first, "newer");
+    if (log !== "") first.flags = [...first.flags, "--wal-dir", join(first.dataDir, log)];
+    killAt(step, [process.execPath, releases.find(({ version }) => version === "0.7.0")?.program ?? "", "etcd"]);
+    for (const attempt of ["first", "second"]) {
+      expect(await start(first), violation(`the restored data is lost at the ${attempt} start`)).toBe("newer");
+      await first.stop();
+    }
+    expect(existsSync(join(first.dataDir, backend))).toBe(true);
+    expect(first.files(/converting/)).toEqual([]);
+  });
+
+  test("does not ignore a restore beside the flat layout", async () => {
+    restore(first, "older", "--data-dir", join(first.disk, "flat"));
+    first.flags = [...first.flags, "--data-dir", join(first.disk, "flat")];
+    await start(first);
+    first.flags = clusterFlag([first]);
+    await first.stop();
+    renameSync(join(first.disk, "flat/member"), first.dataDir);
+    for (const [choice, value] of Object.entries({ "to keep Trimast's: ": "older", "were restored: ": "newer" })) {
+      restore(first, "newer", "--data-dir", join(first.disk, value));
+      renameSync(join(first.disk, value, "member"), join(first.dataDir, "member"));
+      followAdvice(await start(first), choice);
+      expect(await start(first), violation("other data is served than was chosen")).toBe(value);
+      await first.stop();
+    }
+  });
+
+  test("keeps etcd from starting, and a copy of snap/db from being restored", async () => {
+    await site.start([first]);
+    await first.stop();
+    const copy = [
+      "snapshot",
+      "restore",
+      join(first.dataDir, "member/snap/db"),
+      "--skip-hash-check",
+      "--data-dir",
+      join(first.disk, "copy"),
+    ];
+    expect(() => run(UTILITY, ...copy)).toThrow("invalid database");
+    first.program = ["etcd"];
+    expect(await start(first), violation("etcd starts in Trimast's directory")).toContain("invalid database");
+    first.program = TRIMAST;
+    first.start();
+    expect(await site.missingAt(first)).toEqual([]);
   });
 });

@@ -186,7 +186,7 @@ some-day: soon
       expect(await roundTrip({ endpoints: [`http://127.0.0.1:${client}`] })).toBe("v");
       expect(await end(child)).toBe(0);
     }
-    expect(readlinkSync(join(directory, "data", "wal"))).toBe(join(directory, "fast", "log"));
+    expect(readlinkSync(join(directory, "data", "member", "wal"))).toBe(join(directory, "fast", "log"));
     expect(readdirSync(join(directory, "fast", "log")).some((name) => name.endsWith(".wal"))).toBe(true);
     const { child, said } = etcd([...flags, "--data-dir", "data", "--wal-dir", "slow"]);
     await until("it refuses", () => child.exitCode !== null);

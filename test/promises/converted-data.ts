@@ -32,7 +32,7 @@ export async function recordConverted(root: string): Promise<Readonly<Record<str
     await machine.stop();
     return {
       // Nothing reads etcd's own files after the conversion, and its log alone has 64 MB.
-      "converted.gz": packDirectory(machine.dataDir, (path) => path !== "LOCK" && !/^converted-etcd-1\/member\/\w+\//.test(path)),
+      "converted.gz": packDirectory(machine.dataDir, (path) => !/^(member\/)?(LOCK$|converted-etcd-1\/member\/\w+\/)/.test(path)),
       "converted.json": Buffer.from(`${JSON.stringify(content, null, 2)}\n`),
     };
   } finally {

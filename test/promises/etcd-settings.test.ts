@@ -50,7 +50,8 @@ async function runMember(program: string, cwd: string, settings: Settings): Prom
   return { starts, log: chunks.join("") };
 }
 
-const dataDirsIn = (cwd: string): string => [".", ...readdirSync(cwd)].filter((name) => existsSync(join(cwd, name, "wal"))).join();
+const dataDirsIn = (cwd: string): string =>
+  [".", ...readdirSync(cwd)].filter((name) => ["wal", "member/wal"].some((log) => existsSync(join(cwd, name, log)))).join();
 
 function followAdvice(log: string, after: string): void {
   expect(log).toContain(after);
@@ -114,7 +115,7 @@ describe.skipIf(lacks(missingLinux()))("trimast etcd", () => {
     expect(readdirSync(cwd)).not.toContain("data");
     followAdvice(log, "to start empty: ");
     expect((await runMember(TODAY, cwd, MERGED)).starts).toBe(1);
-    expect(readdirSync(join(cwd, "default.etcd/set-aside-1"))).toContain("backend");
+    expect(readdirSync(join(cwd, "default.etcd/set-aside-1/member"))).toContain("backend");
   });
 
   test("keeps today's directory and warns if both hold data", async () => {

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readClusterFile, readMachineFile } from "../../src/cluster/directory/index.js";
+import { findStoreFolder, readClusterFile, readMachineFile } from "../../src/cluster/directory/index.js";
 import { statusOf } from "../../src/cluster/members/index.js";
 import { volumesIn } from "../../src/node/kubelet/claims/folder/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
@@ -265,7 +265,7 @@ describe.each(VERSIONS)("release %s", (release) => {
           machine.start();
           expect(await readConverted(machine), LOST).toEqual(JSON.parse(recorded("converted.json").toString("utf8")));
           await site.write(machine);
-          expect(readdirSync(machine.dataDir).filter((name) => name.startsWith("convert"))).toEqual(["converted-etcd-1"]);
+          expect(readdirSync(findStoreFolder(machine.dataDir)).filter((name) => name.startsWith("convert"))).toEqual(["converted-etcd-1"]);
         } finally {
           await site.close();
         }

@@ -6,8 +6,8 @@ import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WA
 import { withDirectory, withoutOriginalProcesses } from "./copied-directory.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
+import { hasTrimastWal } from "./member-layout.js";
 import type { NodeRange } from "./node-groups.js";
-import { hasTrimastWal } from "./owned.js";
 import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { isAlive } from "./process-state.js";
 import { rebuildClusterFile } from "./rebuild.js";

@@ -39,6 +39,24 @@ export {
 } from "./machine-file.js";
 export { hasRemoteMasters, isEverywhere, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.js";
 export {
+  adviseSetAside,
+  CONVERSION_FOLDER,
+  etcdDatabasePath,
+  findFreePath,
+  findStoreFolder,
+  hasPlaceholder,
+  hasStagedConversion,
+  hasTrimastWal,
+  holdsEtcdData,
+  listFlatData,
+  listFolder,
+  listNestedData,
+  nestedStoreFolder,
+  requireStoreFolder,
+  throwIfBothLayouts,
+  writePlaceholder,
+} from "./member-layout.js";
+export {
   ANY,
   claimName,
   clustersFolder,
@@ -52,9 +70,8 @@ export { formatNodeRange, lowestFree, type NodeGroup, type NodeRange, nextFirst,
 export {
   BACKUP_FILE,
   clusterFolder,
-  hasTrimastWal,
-  holdsEtcdData,
   isIgnoredFile,
+  isLogFile,
   isMemberData,
   listUnrelatedFiles,
   MEMBER_FOLDER,

@@ -4,7 +4,7 @@ import { readClusterFile } from "./cluster-file.js";
 import type { ClusterFile } from "./formats.js";
 import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.js";
 import { isNetworkedCluster } from "./machines.js";
-import { hasTrimastWal } from "./owned.js";
+import { hasTrimastWal } from "./member-layout.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
 // The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error

@@ -2,7 +2,7 @@ import { networkInterfaces } from "node:os";
 import { endpointOf } from "../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
 import { isLoopback } from "../settings/index.js";
-import { hasTrimastWal } from "./owned.js";
+import { hasTrimastWal } from "./member-layout.js";
 import { masterDirectory } from "./paths.js";
 
 /** 0.0.0.0 and ::, on which a server can listen but to which no client can connect. */

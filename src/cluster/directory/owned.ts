@@ -1,4 +1,4 @@
-import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmdirSync, rmSync, statSync } from "node:fs";
+import { type Dirent, fstatSync, readdirSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { OWN_PROCESSES, processName } from "../settings/index.js";
 
@@ -44,6 +44,8 @@ const MEMBER_DATA: OwnedFolder = {
   ],
 };
 
+export const isLogFile = (name: string): boolean => SEGMENTS.test(name);
+
 export const isMemberData = (name: string): boolean =>
   MEMBER_DATA.files.test(name) || (MEMBER_DATA.folders ?? []).some(([pattern]) => pattern.test(name));
 
@@ -54,6 +56,8 @@ export const MEMBER_FOLDER: OwnedFolder = {
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
+    // The placeholder `snap/db` is not listed, because etcd's database has the same name.
+    [/^member$/, { ...MEMBER_DATA, files: new RegExp(`^LOCK$|${MEMBER_DATA.files.source}`) }],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
     [/^(restoring\.new|before-rejoin-\d+)$/, MEMBER_DATA],
@@ -173,37 +177,11 @@ function fileId(path: string): string | undefined {
   return stats && `${stats.dev} ${stats.ino}`;
 }
 
-// ---------------------------------------------------------------- whether the data is ours
-
-const SEGMENT_MAGIC = "TWAL";
-
-/** A member's directory with a log that Trimast wrote. */
-export function hasTrimastWal(memberDirectory: string): boolean {
-  const log = join(memberDirectory, "wal");
-  const names = isFolder(log) ? entriesOf(log).map((entry) => entry.name) : [];
-  return names.some((name) => /^[0-9a-f]{16}\.wal$/.test(name) && headOf(join(log, name)) === SEGMENT_MAGIC);
-}
-
-/** The directory of a real etcd: it keeps everything in `member`. */
-export const holdsEtcdData = (directory: string): boolean =>
-  isFolder(join(directory, "member", "wal")) || isFolder(join(directory, "member", "snap"));
-
-function isFolder(path: string): boolean {
+export function isFolder(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch {
     // Not there, or below a file.
     return false;
-  }
-}
-
-function headOf(file: string): string {
-  const head = Buffer.alloc(SEGMENT_MAGIC.length);
-  const fd = openSync(file, "r");
-  try {
-    readSync(fd, head, 0, head.length, 0);
-    return head.toString("latin1");
-  } finally {
-    closeSync(fd);
   }
 }

@@ -4,7 +4,7 @@ import { parseRef } from "../../lib/host/process/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import { isOtherDirectory } from "./copied-directory.js";
 import type { ClusterFile, MasterProcess } from "./formats.js";
-import { hasTrimastWal } from "./owned.js";
+import { findStoreFolder, hasTrimastWal } from "./member-layout.js";
 import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { isAlive } from "./process-state.js";
 
@@ -56,7 +56,8 @@ function livingMaster(dataDir: string, name: string): MasterProcess | undefined 
   }
 }
 
-const lockText = (dataDir: string, name: string): string => readFileSync(join(masterDirectory(dataDir, name), "LOCK"), "latin1");
+const lockText = (dataDir: string, name: string): string =>
+  readFileSync(join(findStoreFolder(masterDirectory(dataDir, name)), "LOCK"), "latin1");
 
 /** In a copied directory the lock names a master of the original, whose own lock then has the same text. */
 function isCopiedLock(dataDir: string, name: string): boolean {

@@ -6,7 +6,7 @@ import { advise, shellQuote } from "../settings/index.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
 import { detectClusterKind } from "./kind.js";
 import { hasRemoteMasters } from "./machines.js";
-import { hasTrimastWal } from "./owned.js";
+import { findStoreFolder, hasTrimastWal } from "./member-layout.js";
 import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
 import { StartRefused } from "./start-failures.js";
 
@@ -51,12 +51,12 @@ export function writeStartRecord(memberDirectory: string, record: StartRecord): 
 /** Returns whether any WAL or backend file exists, even a damaged one. Throws if the directory cannot be read. */
 export const hasMemberData = (memberDirectory: string): boolean =>
   ["wal", "backend"]
-    .map((name) => join(memberDirectory, name))
+    .map((name) => join(findStoreFolder(memberDirectory), name))
     .some((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && readdirSync(path).length > 0);
 
 /** With --wal-dir, `wal` in the member's directory is a symlink. */
 export const hasSeparateWalDir = (memberDirectory: string): boolean =>
-  lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  lstatSync(join(findStoreFolder(memberDirectory), "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /**
  * Returns true if the directory has neither data nor an identity file. A master that is about to join already has an
@@ -64,7 +64,7 @@ export const hasSeparateWalDir = (memberDirectory: string): boolean =>
  */
 function isEmptyMemberDirectory(memberDirectory: string): boolean {
   try {
-    return !hasMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));
+    return !hasMemberData(memberDirectory) && !existsSync(join(findStoreFolder(memberDirectory), IDENTITY_FILE));
   } catch {
     // A directory that cannot be read is not known to be empty. Its master reports the error.
     return false;
@@ -73,7 +73,7 @@ function isEmptyMemberDirectory(memberDirectory: string): boolean {
 
 export function isRemovedMaster(dataDir: string, name: string): boolean {
   const directory = masterDirectory(dataDir, name);
-  if (existsSync(join(directory, REMOVED_FILE))) return true;
+  if (existsSync(join(findStoreFolder(directory), REMOVED_FILE))) return true;
   return readStartRecord(directory)?.removed === true && isEmptyMemberDirectory(directory);
 }
 

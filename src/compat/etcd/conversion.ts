@@ -1,28 +1,39 @@
-import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, linkSync, mkdirSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import {
+  adviseSetAside,
+  CONVERSION_FOLDER,
   DirectoryLocked,
+  etcdDatabasePath,
+  findFreePath,
+  hasPlaceholder,
+  hasStagedConversion,
   hasTrimastWal,
-  isIgnoredFile,
-  isMemberData,
+  isLogFile,
+  listFlatData,
+  listFolder,
+  listNestedData,
   moveDurably,
+  nestedStoreFolder,
   STAGING_FOLDER,
   syncDirectory,
   syncTree,
+  writePlaceholder,
 } from "../../cluster/directory/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { importEtcd, readRestoredMembers, whileLocked } from "../../operations/member-data/index.js";
-import { ETCD_LOG_FILE, findFreePath, hasCommittedConversion, hasEtcdFiles, listEtcdLog, listFolder, WORK_FOLDER } from "./etcd-files.js";
+import { ETCD_LOG_FILE, listEtcdFiles, listEtcdLog, listEtcdState } from "./etcd-files.js";
 import type { EtcdMemberConfig } from "./member-config.js";
 import { linkWalDirectory } from "./wal-directory.js";
 
 // Converts a directory that `etcdutl snapshot restore` has made, in place. Each step is durable before the next begins:
 //
-// 1. Write Trimast's files into `converting`. After a crash they are discarded and written again.
-// 2. Move etcd's `member` into `converting`. This commits the conversion: after a crash, the next start goes on with step 3.
-// 3. Move Trimast's files into place, the log last.
+// 1. Write Trimast's files into `member/converting`. After a crash they are discarded and written again.
+// 2. Keep etcd's database there too, and replace it with the placeholder. This commits the conversion: after a crash, the next start goes
+//    on with step 3. `member/snap/db` exists throughout, so neither etcd nor a script can take the directory for empty.
+// 3. Move etcd's other files away, and Trimast's files into place, the log last.
 // 4. Rename `converting`, which now holds only etcd's files, to `converted-etcd-N`. Nothing reads or deletes that folder.
 
 export interface Conversion extends Pick<EtcdMemberConfig, "cluster" | "name" | "dataDir"> {
@@ -34,11 +45,14 @@ const FOLDER = { recursive: true, mode: 0o700 } as const;
 
 export async function convertRestoredDirectory(conversion: Conversion): Promise<void> {
   const { dataDir } = conversion;
+  // A conversion that release 0.7.0 has committed ends in the flat layout, because some files may be in place already.
+  const storeFolder = hasStagedConversion(dataDir) ? dataDir : nestedStoreFolder(dataDir);
+  if (storeFolder !== dataDir || listEtcdFiles(dataDir).length > 0) throwIfFlatData(dataDir);
   // Check before taking the lock too, so that a refused directory gets no lock file.
-  if (hasEtcdFiles(dataDir)) checkSource(conversion);
-  await whileLocked(dataDir, async () => {
-    if (hasEtcdFiles(dataDir)) await stageAndCommit(conversion);
-    if (hasCommittedConversion(dataDir)) publish(conversion);
+  if (needsStaging(dataDir)) checkSource(conversion);
+  await whileLocked(storeFolder, async () => {
+    if (needsStaging(dataDir)) await stageAndCommit(conversion);
+    if (hasStagedConversion(storeFolder)) publish(conversion, storeFolder);
   }).catch((error: unknown) =>
     Promise.reject(
       error instanceof DirectoryLocked ? new OperationError("locked", error.message, { fix: "wait for that process, or end it" }) : error,
@@ -46,10 +60,15 @@ export async function convertRestoredDirectory(conversion: Conversion): Promise<
   );
 }
 
+function needsStaging(dataDir: string): boolean {
+  const isCommitted = hasStagedConversion(nestedStoreFolder(dataDir)) && hasPlaceholder(dataDir);
+  return !isCommitted && listEtcdFiles(dataDir).length > 0;
+}
+
 function checkSource(conversion: Conversion) {
   const { dataDir, walDir, name } = conversion;
-  throwIfBothHaveData(dataDir);
-  if (walDir !== undefined && isOutside(walDir, dataDir)) throwIfLogFolderInUse(walDir, dataDir);
+  throwIfNestedData(dataDir);
+  if (walDir !== undefined) throwIfLogFolderInUse(walDir, dataDir);
   const hasSeparateLog = walDir !== undefined && listEtcdLog(walDir).length > 0;
   const source = { etcdDirectory: dataDir, etcdWalDirectory: hasSeparateLog ? walDir : undefined };
   const restored = readRestoredMembers(source);
@@ -95,58 +114,90 @@ function adviseRestore({ dataDir, walDir, name, cluster }: Conversion): string {
   return [...moves, `etcdutl snapshot restore FILE ${flags} --initial-cluster ALL-MEMBERS`].join(" && ");
 }
 
-/** etcd's files may be a later restore or a stale copy, and only the operator knows which. */
-function throwIfBothHaveData(dataDir: string): void {
-  const holdsOwnData = (name: string): boolean => {
-    if (name === WORK_FOLDER) return hasCommittedConversion(dataDir);
-    if (name === "wal") return listFolder(dataDir, name).some((file) => !ETCD_LOG_FILE.test(file) && !isIgnoredFile(file));
-    return isMemberData(name);
-  };
-  const ownNames = listFolder(dataDir).filter(holdsOwnData);
-  if (ownNames.length === 0) return;
+function throwIfFlatData(dataDir: string): void {
+  const names = [...listFlatData(dataDir), ...(hasStagedConversion(dataDir) ? [CONVERSION_FOLDER] : [])];
+  if (names.length === 0) return;
+  const member = nestedStoreFolder(dataDir);
   // With --wal-dir, Trimast's log may be in `member/wal`, and must stay there.
-  const etcdNames = hasTrimastWal(join(dataDir, "member")) ? [join("member", "snap")] : ["member"];
-  const aside = shellQuote(findFreePath(join(dataDir, "set-aside")));
-  const move = (names: readonly string[]): string =>
-    `mkdir ${aside} && mv ${names.map((name) => shellQuote(join(dataDir, name))).join(" ")} ${aside}`;
-  throw new OperationError("etcdData", `${dataDir} holds both Trimast's data and etcd's (${join(dataDir, "member")})`, {
-    fix: `to keep Trimast's: ${move(etcdNames)}\nto take etcd's, if all members were restored: ${move(ownNames)}`,
+  const etcdPaths = hasTrimastWal(member) ? listEtcdFiles(dataDir) : [member];
+  throw bothHaveDataError(dataDir, { etcdPaths, ownPaths: names.map((name) => join(dataDir, name)) });
+}
+
+/** If a restore was copied over `member`, the files of both logs share a folder. */
+function throwIfNestedData(dataDir: string): void {
+  const member = nestedStoreFolder(dataDir);
+  const logFiles = listFolder(member, "wal")
+    .filter(isLogFile)
+    .map((name) => join("wal", name));
+  const ownPaths = [...listNestedData(dataDir).filter((name) => name !== "wal"), ...logFiles].map((name) => join(member, name));
+  if (ownPaths.length > 0) throw bothHaveDataError(dataDir, { etcdPaths: listEtcdFiles(dataDir), ownPaths });
+}
+
+/** etcd's files may be a later restore or a stale copy, and only the operator knows which. */
+function bothHaveDataError(dataDir: string, { etcdPaths, ownPaths }: Record<"etcdPaths" | "ownPaths", readonly string[]>): OperationError {
+  return new OperationError("etcdData", `${dataDir} holds both Trimast's data and etcd's (${etcdPaths[0]})`, {
+    fix: `to keep Trimast's: ${adviseSetAside(dataDir, etcdPaths)}\nto take etcd's, if all members were restored: ${adviseSetAside(dataDir, ownPaths)}`,
   });
 }
 
 async function stageAndCommit(conversion: Conversion): Promise<void> {
   const { dataDir, cluster, name, log } = conversion;
   const { restored, ...source } = checkSource(conversion);
-  const work = join(dataDir, WORK_FOLDER);
+  const member = nestedStoreFolder(dataDir);
+  const work = join(member, CONVERSION_FOLDER);
   const staging = join(work, STAGING_FOLDER);
   log.info("converting a restored etcd directory", { "data-dir": dataDir });
-  rmSync(staging, { recursive: true, force: true });
+  // An interrupted attempt may have kept the database of another restore.
+  if (hasStagedConversion(member)) moveDurably(join(work, "member"), findFreePath(join(work, "earlier-member")));
+  // Release 0.7.0 staged its files outside of `member`.
+  for (const folder of [work, join(dataDir, CONVERSION_FOLDER)]) discardStagedFiles(folder);
   mkdirSync(staging, FOLDER);
   await importEtcd({ ...source, cluster, name, membership: restored, dataDir: work, bumpRevision: 0, stageOnly: true, log });
   syncTree(work);
-  syncDirectory(dataDir);
-  moveDurably(join(dataDir, "member"), join(work, "member"));
+  keepDatabase(etcdDatabasePath(dataDir), etcdDatabasePath(work));
+  syncTree(work);
+  syncDirectory(member);
+  writePlaceholder(dataDir);
 }
 
-function publish(conversion: Conversion): void {
+function discardStagedFiles(work: string): void {
+  if (!existsSync(work)) return;
+  for (const name of [STAGING_FOLDER, "LOCK"]) rmSync(join(work, name), { recursive: true, force: true });
+  if (listFolder(work).length === 0) rmdirSync(work);
+}
+
+/** A hard link needs no room, but some file systems have none. */
+function keepDatabase(from: string, to: string): void {
+  mkdirSync(dirname(to), FOLDER);
+  try {
+    linkSync(realpathSync(from), to);
+  } catch {
+    copyFileSync(from, to);
+  }
+}
+
+function publish(conversion: Conversion, storeFolder: string): void {
   const { dataDir, walDir, log } = conversion;
-  const work = join(dataDir, WORK_FOLDER);
+  const member = nestedStoreFolder(dataDir);
+  const work = join(storeFolder, CONVERSION_FOLDER);
   const staging = join(work, STAGING_FOLDER);
-  if (!hasTrimastWal(staging) && !hasTrimastWal(dataDir))
+  if (!hasTrimastWal(staging) && !hasTrimastWal(storeFolder))
     throw new OperationError("etcdData", `a conversion in ${work} was interrupted, and its files are gone`, {
       fix: adviseRestore(conversion),
     });
+  moveFiles(listEtcdState(dataDir), { from: join(member, "snap"), to: join(work, "member", "snap") });
+  moveFiles(listEtcdLog(member, "wal"), { from: join(member, "wal"), to: join(work, "member", "wal") });
   if (walDir !== undefined) {
     moveFiles(listEtcdLog(walDir), { from: walDir, to: join(work, "member", "wal") });
-    linkWalDirectory(dataDir, walDir);
+    linkWalDirectory(storeFolder, walDir);
     syncDirectory(dirname(resolve(walDir)));
   }
   const stagedState = listFolder(staging).filter((name) => name !== "wal");
-  moveFiles(stagedState, { from: staging, to: dataDir });
+  moveFiles(stagedState, { from: staging, to: storeFolder });
   // The log's folder may be a link or a mount point, so its files move one by one.
-  moveFiles(listFolder(staging, "wal"), { from: join(staging, "wal"), to: join(dataDir, "wal") });
+  moveFiles(listFolder(staging, "wal"), { from: join(staging, "wal"), to: join(storeFolder, "wal") });
   for (const folder of [join(staging, "wal"), staging]) if (existsSync(folder)) rmdirSync(folder);
-  const kept = findFreePath(join(dataDir, "converted-etcd"));
+  const kept = findFreePath(join(storeFolder, "converted-etcd"));
   moveDurably(work, kept);
   log.info("converted the restored etcd directory", { "etcd-files": kept });
 }

@@ -1,10 +1,9 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { hasTrimastWal, isMemberData } from "../../cluster/directory/index.js";
+import { findFreePath, findStoreFolder, hasTrimastWal, isMemberData, listFolder } from "../../cluster/directory/index.js";
 import { DEFAULT_STORE, STORE, shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { earlierDataDirOf } from "./earlier-readings.js";
-import { findFreePath, listFolder } from "./etcd-files.js";
 import { type EtcdSettings, type ParsedEtcd, readFlags } from "./flags.js";
 import { advertisedPeerUrls, nameOf, parseMembers, type StartContext } from "./initial-cluster.js";
 import { dataDirOf } from "./member-config.js";
@@ -38,7 +37,8 @@ const canonicalPath = (path: string): string => (existsSync(path) ? realpathSync
 /** The state counts without the log, which may be on a disk that is not mounted. */
 function inspectDirectory(directory: string): "data" | "empty" | "unreadable" {
   try {
-    const hasState = listFolder(directory).includes("promise.1") || listFolder(directory, "backend").includes("CURRENT");
+    const storeFolder = findStoreFolder(directory);
+    const hasState = listFolder(storeFolder).includes("promise.1") || listFolder(storeFolder, "backend").includes("CURRENT");
     return hasState || hasTrimastWal(directory) ? "data" : "empty";
   } catch {
     return "unreadable";
@@ -67,7 +67,7 @@ async function belongsToPeer(
 
 /** The advice names single files, because either directory may be a mount point or hold other files. */
 function dataElsewhereError(earlierDir: string, dataDir: string): OperationError {
-  const names = listFolder(earlierDir).filter(isMemberData);
+  const names = findStoreFolder(earlierDir) === earlierDir ? listFolder(earlierDir).filter(isMemberData) : ["member"];
   const moveTo = (target: string): string =>
     `mkdir -p -m 700 ${shellQuote(target)} && (cd ${shellQuote(earlierDir)} && mv ${names.map(shellQuote).join(" ")} ${shellQuote(target)})`;
   return new OperationError(

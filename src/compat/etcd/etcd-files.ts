@@ -1,32 +1,24 @@
-import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { hasPlaceholder, isIgnoredFile, listFolder, nestedStoreFolder } from "../../cluster/directory/index.js";
 
-/** A conversion works in this folder of the data directory. */
-export const WORK_FOLDER = "converting";
 /** This matches the segments of etcd's log, and the one that etcd allocates in advance. */
 export const ETCD_LOG_FILE = /^([0-9a-f]{16}-[0-9a-f]{16}\.wal|[01]\.tmp)$/;
-
-/** Throws if the folder exists but cannot be read, because it may then hold data. */
-export function listFolder(...path: readonly string[]): readonly string[] {
-  try {
-    return readdirSync(join(...path));
-  } catch (error) {
-    if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];
-    throw error;
-  }
-}
+const UNFINISHED_PLACEHOLDER = /^db\.\d+\.tmp$/;
 
 export const listEtcdLog = (...path: readonly string[]): readonly string[] =>
   listFolder(...path).filter((name) => ETCD_LOG_FILE.test(name));
 
-/** The folder `member` alone proves nothing, because --wal-dir may put Trimast's log there. */
-export const hasEtcdFiles = (dataDir: string): boolean =>
-  listFolder(dataDir, "member", "snap").length > 0 || listEtcdLog(dataDir, "member", "wal").length > 0;
+/** Returns the names of etcd's files in `member/snap`. */
+export const listEtcdState = (dataDir: string): readonly string[] =>
+  listFolder(nestedStoreFolder(dataDir), "snap").filter((name) =>
+    name === "db" ? !hasPlaceholder(dataDir) : !UNFINISHED_PLACEHOLDER.test(name) && !isIgnoredFile(name),
+  );
 
-export const hasCommittedConversion = (dataDir: string): boolean => listFolder(dataDir, WORK_FOLDER).includes("member");
-
-export function findFreePath(prefix: string): string {
-  let number = 1;
-  while (existsSync(`${prefix}-${number}`)) number++;
-  return `${prefix}-${number}`;
+/** Returns the paths of etcd's files below `member`, where Trimast's may be too. */
+export function listEtcdFiles(dataDir: string): readonly string[] {
+  const member = nestedStoreFolder(dataDir);
+  return [
+    ...listEtcdState(dataDir).map((name) => join(member, "snap", name)),
+    ...listEtcdLog(member, "wal").map((name) => join(member, "wal", name)),
+  ];
 }

@@ -1,15 +1,23 @@
-import { hasTrimastWal, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import {
+  findStoreFolder,
+  hasStagedConversion,
+  hasTrimastWal,
+  listFolder,
+  nestedStoreFolder,
+  throwIfBothLayouts,
+  throwIfRestoreUnfinished,
+} from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
 import { checkEarlierDirectories } from "./earlier-directory.js";
-import { hasCommittedConversion, hasEtcdFiles, listFolder } from "./etcd-files.js";
+import { listEtcdFiles } from "./etcd-files.js";
 import type { ParsedEtcd } from "./flags.js";
 import { mayHaveFormerPeers } from "./former-peers.js";
 import { adoptListedUrls } from "./initial-cluster.js";
+import { prepareLayout } from "./layout.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
 import { throwIfMembersUnclear } from "./unclear-members.js";
-import { linkWalDirectory } from "./wal-directory.js";
 
 /**
  * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
@@ -19,9 +27,10 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const dataDir = dataDirOf(parsed.settings);
   const walDir = parsed.settings.get("wal-dir") || undefined;
   throwIfRestoreUnfinished(dataDir);
-  const needsConversion = hasEtcdFiles(dataDir) || hasCommittedConversion(dataDir);
+  throwIfBothLayouts(dataDir);
+  const needsConversion = listEtcdFiles(dataDir).length > 0 || [dataDir, nestedStoreFolder(dataDir)].some(hasStagedConversion);
   // A member whose log is lost or not mounted is not a new one.
-  const hasState = ["backend", "promise.1"].every((name) => listFolder(dataDir).includes(name));
+  const hasState = ["backend", "promise.1"].every((name) => listFolder(findStoreFolder(dataDir)).includes(name));
   const hasData = needsConversion || hasTrimastWal(dataDir) || hasState;
   const context = { hasData, log };
   await checkEarlierDirectories(parsed, context);
@@ -33,6 +42,6 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   if (!hasData) checkNewDirectory(memberConfig, log);
 
   if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
-  if (walDir !== undefined) linkWalDirectory(dataDir, walDir);
+  prepareLayout(dataDir, walDir, log);
   return { ...memberConfig, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };
 }

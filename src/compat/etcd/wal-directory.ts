@@ -1,25 +1,27 @@
-import { lstatSync, mkdirSync, readdirSync, readlinkSync, rmdirSync, symlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { hasMemberData } from "../../cluster/directory/index.js";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, rmdirSync, symlinkSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { hasMemberData, syncDirectory } from "../../cluster/directory/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 
-/** `--wal-dir`: the log lies on another disk, and the data directory has a link to it. */
-export function linkWalDirectory(dataDir: string, walDir: string): void {
-  const log = resolve(dataDir, "wal");
+const SIBLING_LOG = join("..", "wal");
+
+/** `--wal-dir`: the log lies on another disk, and the store folder has a link to it. */
+export function linkWalDirectory(storeFolder: string, walDir: string): void {
+  const log = resolve(storeFolder, "wal");
   const place = resolve(walDir);
-  if (place === log) return;
+  if (resolveParents(place) === resolveParents(log)) return;
   const present = lstatSync(log, { throwIfNoEntry: false });
   if (present?.isSymbolicLink()) {
-    const known = resolve(dataDir, readlinkSync(log));
+    const known = resolve(storeFolder, readlinkSync(log));
     if (known === place) return;
-    throw new OperationError("wrongDirectory", `the log of ${dataDir} is in ${known}, not in ${place}`, {
+    throw new OperationError("wrongDirectory", `the log of ${storeFolder} is in ${known}, not in ${place}`, {
       fix: `--wal-dir ${shellQuote(known)}`,
     });
   }
-  if (present?.isDirectory() && !hasMemberData(dataDir)) rmdirSync(log);
+  if (present?.isDirectory() && !hasMemberData(storeFolder)) rmdirSync(log);
   else if (present !== undefined) {
-    throw new OperationError("wrongDirectory", `${dataDir} has its log in ${log}, not in ${place}`, {
+    throw new OperationError("wrongDirectory", `${storeFolder} has its log in ${log}, not in ${place}`, {
       fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${shellQuote(log)} ${shellQuote(place)} && ln -s ${shellQuote(place)} ${shellQuote(log)}`,
     });
   }
@@ -28,11 +30,21 @@ export function linkWalDirectory(dataDir: string, walDir: string): void {
   if (foreign.length > 0)
     throw new OperationError(
       "foreignFiles",
-      `${place} is not empty, and ${dataDir} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`,
+      `${place} is not empty, and ${storeFolder} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`,
       {
         fix: `move those files away, or use --wal-dir ${shellQuote(join(place, "trimast"))}`,
       },
     );
-  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
-  symlinkSync(place, log);
+  mkdirSync(storeFolder, { recursive: true, mode: 0o700 });
+  // A log beside `member` moves with the data directory, so a copy of that directory must not link to the original's log.
+  const isNested = basename(storeFolder) === "member" && !lstatSync(storeFolder).isSymbolicLink();
+  symlinkSync(isNested && place === resolve(storeFolder, SIBLING_LOG) ? SIBLING_LOG : place, log, "junction");
+  syncDirectory(storeFolder);
+}
+
+/** Resolves links in all parts of the path but the last. The path need not exist. */
+function resolveParents(path: string): string {
+  const parent = dirname(path);
+  if (parent === path) return path;
+  return join(existsSync(parent) ? realpathSync(parent) : resolveParents(parent), basename(path));
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import { DirectoryLocked, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import { DirectoryLocked, findStoreFolder, requireStoreFolder, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/processes/index.js";
@@ -139,9 +139,10 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   throwIfRestoreUnfinished(options.dataDir);
   checkPublishLimits(spec, options.cluster.store);
   const vip = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
-  const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
+  const storeFolder = requireStoreFolder(options.dataDir);
+  const disk = options.faults.brake.disk(await createNodeDisk(storeFolder));
   const lock = await disk.lock(".");
-  if ("heldBy" in lock) throw directoryLockedError(options.dataDir, lock);
+  if ("heldBy" in lock) throw directoryLockedError(storeFolder, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
     options.locked?.();
@@ -362,7 +363,7 @@ export async function openMember(
   { host, config, removed = () => {}, onForceNewCluster = () => {}, metrics }: MemberDependencies,
 ): Promise<StoreMember> {
   const { log, disk } = host;
-  const backendPaths = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
+  const backendPaths = { directory: "backend", nativeDirectory: join(findStoreFolder(options.dataDir), "backend") };
   let member: StoreMember | undefined;
   // The member calls this several times a second, with the time by which the event loop has delayed its timer.
   const onLateTick = (ms: number): void => {

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { hasPlaceholder } from "../../cluster/directory/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
 import { readAlarms, readDatabase } from "../../master/backups/read/index.js";
@@ -59,6 +60,8 @@ function readBeginning(file: string): Buffer {
 
 async function stageEtcd(options: ImportOptions): Promise<Imported> {
   const { database, directory } = locateFiles(options);
+  if (hasPlaceholder(options.etcdDirectory))
+    throw new BackupUnreadable(`${options.etcdDirectory} holds the data of trimast etcd, which only a snapshot can move`);
   const before = stampOf(database, directory);
   if (isLocked(database)) throw new BackupUnreadable(`an etcd runs in ${options.etcdDirectory}: stop it first`);
   const entries = readTail(database, directory);

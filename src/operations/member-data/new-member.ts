@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { findStoreFolder, RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -93,8 +93,9 @@ export async function whileMarked<T>(
 }
 
 export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
-  const lock = await (await createNodeDisk(directory)).lock(".");
-  if ("heldBy" in lock) throw directoryLockedError(directory, lock);
+  const storeFolder = findStoreFolder(directory);
+  const lock = await (await createNodeDisk(storeFolder)).lock(".");
+  if ("heldBy" in lock) throw directoryLockedError(storeFolder, lock);
   return work().finally(() => lock.release());
 }
 

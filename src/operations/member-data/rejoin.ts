@@ -1,4 +1,4 @@
-import { hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
+import { findStoreFolder, hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
@@ -46,7 +46,7 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
     const { id, clusterId, replacedMember } = (await findUnstartedMember(options)) ?? (await replaceMember(options));
     const setAsideDir = moveDataAside(dataDir);
     // A new member normally starts as a learner. This one is to promote itself to a voter once it has caught up.
-    await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
+    await writeIdentity(await createNodeDisk(findStoreFolder(dataDir)), { id, clusterId, wantsVote: true });
     return { id: hexId(id), clusterId: hexId(clusterId), removedId: replacedMember && hexId(replacedMember.id), setAside: setAsideDir };
   });
 }
@@ -76,7 +76,7 @@ async function mayHaveStarted(dataDir: string, member: Member): Promise<boolean>
 async function mayHaveWalOf(dataDir: string, { id }: Member): Promise<boolean> {
   if (!hasMemberData(dataDir)) return false;
   // If the WAL is unreadable, assume that it belongs to this member.
-  const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
+  const owner = await readMemberIdentity(await createNodeDisk(findStoreFolder(dataDir)), WAL_DIRECTORY).catch(() => undefined);
   return owner === undefined || owner.memberId === id;
 }
 

@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import {
+  findStoreFolder,
   hasMemberData,
   IDENTITY_FILE,
   isIgnoredFile,
@@ -44,13 +45,14 @@ export interface StoppedMaster {
 }
 
 /** These files are not moved with the old data, because they are not tied to a member ID. */
-const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
+const FILES_NOT_SET_ASIDE = /^(LOCK|control\.sock|images|fixtures|snap|audit\.log.*|before-rejoin-\d+)$/;
 
 /**
  * Moves a member's data into a new subfolder, and returns its path, or undefined if there is no data. The directory itself may be a
  * mount point, so it cannot be renamed.
  */
-export function moveDataAside(memberDirectory: string): string | undefined {
+export function moveDataAside(directory: string): string | undefined {
+  const memberDirectory = findStoreFolder(directory);
   const names = readdirSync(memberDirectory).filter((name) => !FILES_NOT_SET_ASIDE.test(name) && !isIgnoredFile(name));
   if (names.length === 0) return undefined;
   let suffix = 1;
@@ -66,7 +68,7 @@ export function moveDataAside(memberDirectory: string): string | undefined {
 /** Reads the member and cluster IDs from the WAL or, before a joining master's first startup, from identity.json. */
 export async function readStoredIds(memberDirectory: string): Promise<MemberAndClusterId | undefined> {
   if (!existsSync(memberDirectory)) return undefined;
-  const disk = await createNodeDisk(memberDirectory);
+  const disk = await createNodeDisk(findStoreFolder(memberDirectory));
   const walIdentity = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
   if (walIdentity !== undefined) return { id: memberId(walIdentity.memberId), clusterId: clusterId(walIdentity.clusterId) };
   const file = await readIdentityFile(disk);
@@ -83,7 +85,7 @@ export function resetToNewMember(
 ): Promise<string | undefined> {
   return whileLocked(directory, async () => {
     const setAsideDir = moveDataAside(directory);
-    await writeIdentity(await createNodeDisk(directory), {
+    await writeIdentity(await createNodeDisk(findStoreFolder(directory)), {
       id: memberId(BigInt(`0x${ids.memberId}`)),
       clusterId: clusterId(BigInt(`0x${ids.clusterId}`)),
     });
@@ -123,7 +125,7 @@ type SaveSnapshot<T> = (chunks: AsyncIterable<SnapshotChunk>, committedRevision:
  * because any of them may have been acknowledged to a client. It is taken from a copy of the data, so the original stays usable.
  */
 export function snapshotStoppedMember<T>(stoppedMaster: StoppedMaster, save: SaveSnapshot<T>): Promise<T> {
-  const directory = masterDirectory(stoppedMaster.dataDir, stoppedMaster.master.name);
+  const directory = findStoreFolder(masterDirectory(stoppedMaster.dataDir, stoppedMaster.master.name));
   const copyAndSave = async (copyDir: string): Promise<T> => {
     const ids = await readStoredIds(directory);
     if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
@@ -188,9 +190,10 @@ export function recoverMember(
     const newId = successorClusterId(clusterId(BigInt(`0x${oldClusterId}`)));
     const restored = await restoreBackup({ ...restoreOptions, file: backup, bumpRevision, clusterId: newId });
     const setAsideDir = moveDataAside(directory);
+    const storeFolder = findStoreFolder(directory);
     // Move the WAL last, because a directory with a WAL is treated as a complete member directory.
-    for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
-    syncDirectory(directory);
+    for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(storeFolder, name));
+    syncDirectory(storeFolder);
     // Record that this member has had a WAL, so that a later loss of its directory is detected.
     writeStartRecord(directory, { id: restored.memberId, clusterId: hexId(newId) });
     return { ...restored, setAside: setAsideDir };

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
+import { findStoreFolder, masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
 import { KeyRing } from "../../cluster/pki/index.js";
 import { hexId } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
@@ -82,7 +82,9 @@ async function beginRotation({ rotationStore, state }: StoreSession, kind: Rotat
 
 function checkDirectory({ dataDir, kind }: BeginOptions, keyRings: readonly KeyRing[], members: readonly Member[]): void {
   const hasLocalData = ({ name }: Member): boolean =>
-    name !== "" && existsSync(masterDirectory(dataDir, name)) && !existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
+    name !== "" &&
+    existsSync(masterDirectory(dataDir, name)) &&
+    !existsSync(join(findStoreFolder(masterDirectory(dataDir, name)), REMOVED_FILE));
   if (!members.some(hasLocalData))
     throw new RotationRejectedError(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
   if (keyRings.length === 0)

@@ -2,9 +2,11 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   detectClusterKind,
+  findStoreFolder,
   hasRemoteMasters,
   hasSeparateWalDir,
   IDENTITY_FILE,
+  requireStoreFolder,
   StartRefused,
   throwIfDataLost,
   throwIfRestoreUnfinished,
@@ -62,9 +64,10 @@ type LoadedState = NonNullable<MemberScan["state"]>;
  */
 export async function inspectStopped(memberDir: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
   const { name, directory } = memberDir;
-  const stampBefore = await modificationStamp(directory);
+  const storeFolder = findStoreFolder(directory);
+  const stampBefore = await modificationStamp(storeFolder);
   const inspected = await inspect(memberDir, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
-  if ((await modificationStamp(directory)) === stampBefore) return inspected;
+  if ((await modificationStamp(storeFolder)) === stampBefore) return inspected;
   const fix = "stop the member that uses this directory, or verify the running member: trimast verify --endpoints URL";
   return { name, findings: [unknownFinding("directory", `${directory} changed while it was read`, fix)] };
 }
@@ -89,7 +92,7 @@ async function inspect(memberDir: MemberDirectory, copies: BackendCopies): Promi
     return { name, findings: [noDataFinding(toAdviceTarget(memberDir, id))] };
   }
 
-  const disk = readOnlyDisk(await createNodeDisk(directory));
+  const disk = readOnlyDisk(await createNodeDisk(requireStoreFolder(directory)));
   const ids = await resolveIds(memberDir, disk);
   if (ids === undefined) return { name, findings: [unsoundFinding("directory", UNKNOWN_MEMBER_DETAIL, UNKNOWN_MEMBER_FIX)] };
   const scan = await readMemberDirectory(memberDir, { disk, ids, copies });
@@ -178,7 +181,7 @@ function readMemberDirectory(
       config: { ...store, ...ids, initialMembers: isBootstrapMember ? initialMembers : [], seeds, forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
-      openBackend: () => copies.open(join(memberDir.directory, "backend")),
+      openBackend: () => copies.open(join(findStoreFolder(memberDir.directory), "backend")),
       // The read-only disk rejects this removal.
       discardBackend: () => disk.remove("backend"),
       beginLoad,
@@ -218,4 +221,5 @@ function toReplica({ name, directory }: MemberDirectory, { mvcc, appliedIndex }:
 
 /** promise.1 and promise.2 are the two copies of the stored Raft term and vote. */
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"] as const;
-export const looksLikeMember = (directory: string): boolean => MEMBER_FILES.some((name) => existsSync(join(directory, name)));
+export const looksLikeMember = (directory: string): boolean =>
+  MEMBER_FILES.some((name) => existsSync(join(findStoreFolder(directory), name)));

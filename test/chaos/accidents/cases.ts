@@ -32,7 +32,7 @@ const DISK_CHECKED_MS = 6_500;
 const BAD_DISK_MS = 12_000;
 const STORE_MEGABYTES = 30;
 const QUOTA_MEGABYTES = 2;
-const STATE_FILES = /^(backend\/.*\.ldb|member\/snap\/.*db)$/;
+const STATE_FILES = /^member\/(backend\/.*\.ldb|snap\/.*db)$/;
 
 async function forceLeft(site: Site): Promise<Aftermath> {
   const [forced, ...others] = site.machines;
@@ -166,7 +166,7 @@ async function spoilingDisk(site: Site): Promise<Aftermath> {
   victim.start();
   for (const endMs = performance.now() + BAD_DISK_MS; performance.now() < endMs; await wait(10)) {
     victim.files(STATE_FILES).forEach(spoil);
-    amount = Math.max(amount, readdirSync(victim.dataDir).filter((name) => name.includes(".damaged-")).length);
+    amount = Math.max(amount, readdirSync(join(victim.dataDir, "member")).filter((name) => name.includes(".damaged-")).length);
   }
   return { cost: { amount, max: 2, unit: "damaged copies" } };
 }

@@ -16,6 +16,9 @@ const seen = { isServing: false, databases: new Set(), successor: undefined, isI
 const paths = new Map();
 let plan = { text: "", counts: new Map() };
 
+/** A step has the same name in both layouts of a member's directory. */
+const storePathOf = (path) => relative(settings.root, path).replace(/^member(\/|$)/, "");
+
 function phaseOf(operation, path) {
   if (settings.command !== undefined) return settings.command;
   if (path.includes(".damaged-")) return "repair";
@@ -24,12 +27,12 @@ function phaseOf(operation, path) {
   if (!seen.isServing) return "start";
   if (operation === "compact") return "defragment";
   if (operation === "scan") return "send";
-  return relative(settings.root, path).startsWith("backend") ? "checkpoint" : "log";
+  return storePathOf(path).startsWith("backend") ? "checkpoint" : "log";
 }
 
 /** Numbers become N. LevelDB's files count as one, since folders are removed and synced file by file. */
 function patternOf(path) {
-  const pattern = relative(settings.root, path).replace(/[0-9a-f]{16}|(?<!promise\.|m)\d+/g, "N");
+  const pattern = storePathOf(path).replace(/[0-9a-f]{16}|(?<!promise\.|m)\d+/g, "N");
   return pattern.replace(/gen-N\/.+/, "gen-N/*") || ".";
 }
 

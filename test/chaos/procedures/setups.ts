@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestCa } from "../../kit/certificates.js";
 import { until } from "../../kit/until.js";
@@ -20,7 +20,9 @@ export interface Setup {
   /** By default the member is added as a voter. `members` includes it. */
   join?(machine: Machine, members: Cluster["machines"]): Promise<void>;
   /** Runs before a member restarts while the others run. */
-  beforeRestart?(machine: Machine): Promise<void>;
+  beforeRestart?(machine: Machine, members: Cluster["machines"]): Promise<void>;
+  /** If set, wiping and restoring touch only `member`, and leave the rest of the data directory. */
+  readonly replacesOnlyMember?: boolean;
 }
 
 /** Each flag must be followed by its value. */
@@ -46,6 +48,12 @@ async function joinAsLearner(machine: Machine, members: Cluster["machines"]): Pr
   await addMember(machine, members, { isLearner: true });
   machine.start();
   await changeMember(members[0], machine.peerUrl, { verb: "promote", isDone: (member) => member !== undefined && !member.isLearner });
+}
+
+async function registerAgainIfEmpty(machine: Machine, members: Cluster["machines"]): Promise<void> {
+  if (existsSync(join(machine.dataDir, "member/snap/db"))) return;
+  await changeMember(members[0], machine.peerUrl, { verb: "remove", isDone: (member) => !member });
+  await addMember(machine, members);
 }
 
 export const SETUPS: Readonly<Record<string, Setup>> = {
@@ -107,6 +115,23 @@ export const SETUPS: Readonly<Record<string, Setup>> = {
       for (const [at, machine] of others.entries()) await joinAsLearner(machine, [first, ...others.slice(0, at + 1)]);
     },
     join: joinAsLearner,
+  },
+  // As in HyperShift, a member without a database file is taken for one that has lost its disk.
+  hypershift: { size: 3, beforeRestart: registerAgainIfEmpty, join: registerAgainIfEmpty, replacesOnlyMember: true },
+  // As in kubeasz, a restore is made elsewhere, and its `member` is copied. The log's usual place is named explicitly.
+  kubeasz: {
+    size: 3,
+    replacesOnlyMember: true,
+    configure(machine) {
+      machine.launch = (args) => ({ args: [...args, `--wal-dir=${join(machine.dataDir, "member/wal")}`] });
+    },
+  },
+  // An initializer deletes a directory that lacks etcd's folders. Gardener's begins so, but then opens the files, which cannot work.
+  initializer: {
+    size: 1,
+    async beforeRestart({ dataDir }) {
+      if (!["snap", "wal"].every((name) => existsSync(join(dataDir, "member", name)))) rmSync(dataDir, { recursive: true });
+    },
   },
   // The chart's script keeps the output of `member add` in the data directory, and reads the log of a trial start before each restart.
   bitnami: {

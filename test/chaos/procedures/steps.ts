@@ -1,6 +1,6 @@
 import { match, ok } from "node:assert";
 import { execFile } from "node:child_process";
-import { renameSync, rmSync } from "node:fs";
+import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { freePorts } from "../../kit/ports.js";
@@ -28,22 +28,25 @@ export interface Play extends Cluster {
 const run = promisify(execFile);
 const lastOf = ({ machines }: Play): Machine => machines.at(-1) ?? machines[0];
 
-function wipe({ dataDir, disk }: Machine): void {
-  for (const folder of [dataDir, join(disk, "log")]) rmSync(folder, { recursive: true, force: true });
+function wipe({ dataDir, disk }: Machine, setup?: Setup): void {
+  const data = setup?.replacesOnlyMember ? join(dataDir, "member") : dataDir;
+  for (const folder of [data, join(disk, "restored"), join(disk, "log")]) rmSync(folder, { recursive: true, force: true });
 }
 
 /** These are the steps of docs/store/replacing-etcd.md. The write after the snapshot shows if old data is served instead. */
-async function backUpAndRestore({ site, machines, tools }: Play): Promise<void> {
+async function backUpAndRestore({ site, machines, tools, setup }: Play): Promise<void> {
   const [first] = machines;
   const snapshot = join(first.disk, "snapshot.db");
   await until("a snapshot is saved", () => run(tools.etcdctl, ["--endpoints", first.clientUrl, "snapshot", "save", snapshot]));
   await site.write(first);
   await site.stop(machines);
   for (const machine of machines) {
-    wipe(machine);
-    const place = ["--name", machine.name, "--data-dir", machine.dataDir, "--initial-advertise-peer-urls", machine.peerUrl];
+    wipe(machine, setup);
+    const target = setup.replacesOnlyMember ? join(machine.disk, "restored") : machine.dataDir;
+    const place = ["--name", machine.name, "--data-dir", target, "--initial-advertise-peer-urls", machine.peerUrl];
     const log = machine.launch([]).args.includes("--wal-dir") ? ["--wal-dir", join(machine.disk, "log")] : [];
     await run(tools.etcdutl, ["snapshot", "restore", snapshot, ...place, ...log, ...clusterFlag(machines)]);
+    if (setup.replacesOnlyMember) cpSync(join(target, "member"), join(machine.dataDir, "member"), { recursive: true });
   }
 }
 
@@ -72,7 +75,7 @@ export const STEPS = {
   },
   async restart(play) {
     await lastOf(play).stop("SIGTERM");
-    await play.setup.beforeRestart?.(lastOf(play));
+    await play.setup.beforeRestart?.(lastOf(play), play.machines);
     await play.site.stop(play.machines);
   },
   async update(play) {
@@ -87,7 +90,7 @@ export const STEPS = {
     const machine = lastOf(play);
     await machine.stop();
     await changeMember(machines[0], machine.peerUrl, { verb: "remove", isDone: (member) => !member });
-    wipe(machine);
+    wipe(machine, setup);
     await (setup.join ?? addMember)(machine, machines);
   },
   unmount: startFirstMemberEmpty,

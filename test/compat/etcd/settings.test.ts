@@ -134,6 +134,8 @@ test.each<[string, Input, object]>([
   ["a check that needs certificate files", { flags: "--peer-auto-tls --peer-client-cert-auth" }, warns("not checked")],
   ["variables of a Service", { env: { ETCD_DISCOVERY_PORT: "1", ETCD_CLUSTER_DOMAIN: "d" } }, warns("unrecognized")],
   ["other files in a new directory", { paths: ["ssl/ca.pem", "new_member_envs"] }, warns("found invalid file")],
+  ["an emptied member folder", { paths: ["member/"] }, { warnings: "" }],
+  ["a placeholder that a crash left unfinished", { paths: ["member/snap/db.7.tmp"] }, { warnings: "" }],
   ["an empty wal folder beside --wal-dir", { flags: "--wal-dir FOLDER/log", paths: ["wal/"] }, { warnings: "" }],
 ])("starts with %s", async (_title, input, expected) => {
   expect(await prepare(input)).toMatchObject(expected);
@@ -174,7 +176,7 @@ test.each<[string, Input, string]>([
   ["a longer key for members", { file: `initial-cluster-members: a=${A}` }, "is not understood"],
   ["two CAs", { file: `${PEER}  ca-file: a\n  trusted-ca-file: b` }, "fix: remove one of them"],
   ["another program's log", { paths: ["wal/notes"] }, "not Trimast's"],
-  ["a member folder in which nothing can be seen", { paths: ["member/"] }, "not Trimast's"],
+  ["another program's member folder", { paths: ["member/notes"] }, "not Trimast's"],
   ["the directory of a cluster", { paths: ["started/m1.json"] }, "not Trimast's"],
   ["a wrong value in a file", { file: "enable-pprof: maybe" }, "for enable-pprof: it is a bool; fix: enable-pprof: VALUE"],
   ["a wrong variable", { env: { ETCD_ELECTION_TIMEOUT: "1" } }, "fix: ETCD_ELECTION_TIMEOUT=1000"],

@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from "node:path";
-import { lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
+import { findStoreFolder, lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
 import { shellQuote } from "../../../cluster/settings/index.js";
 import { type Host, isSecure } from "../../../lib/host/index.js";
 import { callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
@@ -55,7 +55,7 @@ export function buildGuardDependencies(context: MasterStartContext, options: Gua
       config: { ...cluster.store, id, clusterId, seeds, initialMembers: isInitialMember ? seeds : [], forceNewCluster: false },
       walDirectory: WAL_DIRECTORY,
       openWal,
-      openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") }),
+      openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(findStoreFolder(dataDir), "backend") }),
       discardBackend: () => Promise.reject(new Error("the backend must not be discarded during inspection")),
       beginLoad,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },
@@ -93,7 +93,7 @@ function buildMessageContext(context: MasterStartContext): MessageContext {
   return {
     name: spec.name,
     dataDir,
-    pathOf: (file) => shellQuote(join(dataDir, file)),
+    pathOf: (file) => shellQuote(join(findStoreFolder(dataDir), file)),
     rejoinFix: suggestFixForMaster("memberLost", context),
     forceFix: suggestFixForMaster("majorityLost", context),
     createMissingDataError: () => missingDataError(context),

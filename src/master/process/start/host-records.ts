@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
+  findStoreFolder,
   hasMemberData,
   hasSeparateWalDir,
   hasTrimastWal,
@@ -62,7 +63,7 @@ export function createHostRecords(context: MasterStartContext): HostRecords {
 /** --force-new-cluster removes the other members. Unless they are marked, `trimast up` would start them again as the old cluster. */
 function markSiblingsAsRemovedByForceNewCluster(context: MasterStartContext): void {
   for (const directory of siblingDirectories(context)) {
-    if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
+    if (existsSync(directory)) replaceFile(join(findStoreFolder(directory), REMOVED_FILE), "removed from its cluster\n");
     recordRemoval(directory);
   }
 }
@@ -98,8 +99,9 @@ function siblingDirectories(context: MasterStartContext): readonly string[] {
 
 async function readSibling(directory: string): Promise<readonly Sibling[]> {
   try {
-    const identity = hasTrimastWal(directory) ? await readMemberIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
-    const hasIdentityFile = existsSync(join(directory, IDENTITY_FILE));
+    const storeFolder = findStoreFolder(directory);
+    const identity = hasTrimastWal(directory) ? await readMemberIdentity(await createNodeDisk(storeFolder), WAL_DIRECTORY) : undefined;
+    const hasIdentityFile = existsSync(join(storeFolder, IDENTITY_FILE));
     return identity === undefined ? [] : [{ directory, clusterId: identity.clusterId, hasIdentityFile }];
   } catch {
     // Ignore a sibling whose WAL is unreadable. That master reports the error when it starts.

@@ -1,0 +1,25 @@
+import { statSync } from "node:fs";
+import {
+  etcdDatabasePath,
+  findStoreFolder,
+  listFlatData,
+  nestedStoreFolder,
+  readStartRecord,
+  writePlaceholder,
+} from "../../cluster/directory/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { linkWalDirectory } from "./wal-directory.js";
+
+/** Creates the paths for which start scripts test, unless the directory already has the flat layout. */
+export function prepareLayout(dataDir: string, walDir: string | undefined, log: Log): void {
+  // The commands that restore and reset a cluster manage the directories of its masters, which etcd's scripts do not use.
+  const isClusterMaster = readStartRecord(dataDir)?.clusterId !== undefined;
+  const isFlat = isClusterMaster ? findStoreFolder(dataDir) === dataDir : listFlatData(dataDir).length > 0;
+  if (walDir !== undefined) linkWalDirectory(isFlat ? dataDir : nestedStoreFolder(dataDir), walDir);
+  if (!isFlat && !statSync(etcdDatabasePath(dataDir), { throwIfNoEntry: false })?.size) writePlaceholder(dataDir);
+  if (isFlat && !isClusterMaster)
+    log.warn("the data is not below member, so etcd and its start scripts take this directory for empty", {
+      "data-dir": dataDir,
+      fix: 'replace the members one at a time, or restore a snapshot: see "Directories of earlier releases" in docs/store/replacing-etcd.md',
+    });
+}

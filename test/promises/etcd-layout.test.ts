@@ -1,0 +1,132 @@
+// The directory of `trimast etcd` has two layouts (src/cluster/directory/FORMAT.md). Each meets today's commands and the earlier releases.
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { open } from "../../src/library/entries/kv.js";
+import { TRIMAST } from "../chaos/accidents/run.js";
+import { type Machine, Site } from "../chaos/accidents/site.js";
+import { dataDigests } from "../chaos/disks/files.js";
+import { Workshop } from "../kit/command-line.js";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
+import { recordedReleases } from "./upgrade/releases.js";
+
+const LOST = violation("the member does not serve its data");
+const WARNING = "Directories of earlier releases";
+let site: Site;
+let machine: Machine;
+const inData = (path: string): string => join(machine.dataDir, path);
+
+/** Runs the member for one write. Returns how many runs its store has seen, or the output of a refusal. */
+async function run(program: readonly string[] = TRIMAST, ...flags: readonly string[]): Promise<number | string> {
+  rmSync(`${machine.disk}.log`, { force: true });
+  Object.assign(machine, { program, flags });
+  machine.start();
+  await until("it serves or ends", () => !machine.isRunning || machine.log.includes("ready to serve"));
+  if (!machine.isRunning) return machine.log;
+  const key = btoa(crypto.randomUUID());
+  await until("a put", () => machine.call("kv/put", { key }));
+  const { count } = await until("a read", () => machine.call("kv/range", { key: btoa("\0"), range_end: btoa("\0") }));
+  await machine.stop();
+  return Number(count);
+}
+
+function release(version: string, skip: (reason: string) => never): readonly string[] {
+  const releases = recordedReleases();
+  if (typeof releases === "string") return skip(releases);
+  return [process.execPath, releases.find((each) => each.version === version)?.program ?? "", "etcd"];
+}
+
+const LOG_FOLDERS = ["", "member/wal", "wal", "../log"];
+const logFlags = (folder: string): readonly string[] => (folder === "" ? [] : ["--wal-dir", inData(folder)]);
+
+describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeout: 900_000 }, () => {
+  beforeEach(async () => {
+    site = await Site.create(TRIMAST);
+    [machine] = site.machines;
+  });
+  afterEach(() => site.close());
+
+  test("has all data in member, which can be moved, deleted and put back", async () => {
+    expect([await run(), await run()]).toEqual([1, 2]);
+    expect(machine.log).not.toContain(WARNING);
+    expect(readdirSync(machine.dataDir)).toEqual(["member"]);
+    renameSync(inData("member"), inData("member.old"));
+    expect(await run()).toBe(1);
+    rmSync(inData("member"), { recursive: true });
+    renameSync(inData("member.old"), inData("member"));
+    expect(await run(), LOST).toBe(3);
+  });
+
+  test("opens with a damaged, empty or missing placeholder", async () => {
+    let runs = Number(await run());
+    const path = inData("member/snap/db");
+    for (const harm of [() => writeFileSync(path, "x"), () => writeFileSync(path, ""), () => rmSync(path)]) {
+      harm();
+      expect(await run(), LOST).toBe(++runs);
+      expect(readFileSync(path, "utf8")).not.toBe("");
+    }
+  });
+
+  test("is found by the other commands and the library, and keeps certificates where etcd does", async () => {
+    const workshop = new Workshop();
+    onTestFinished(() => workshop.close());
+    await run(TRIMAST, "--peer-auto-tls", "--listen-peer-urls", machine.peerUrl.replace("http", "https"));
+    expect(existsSync(inData("fixtures/peer/cert.pem"))).toBe(true);
+    expect(await workshop.done("verify", "--data-dir", machine.dataDir)).toContain("m1");
+    await expect(workshop.done("import", machine.dataDir, "--data-dir", "d")).rejects.toThrow("only a snapshot can move");
+    await expect(workshop.done("snapshot", "restore", inData("member/snap/db"), "--data-dir", "d")).rejects.toThrow("as a backup");
+    const kv = await open({ dataDir: machine.dataDir, name: "m1", peers: { m1: new URL(machine.peerUrl).host } });
+    try {
+      await kv.put("a", "1");
+      expect(await run()).toContain("is in use");
+    } finally {
+      await kv.close();
+    }
+    expect(await run(), LOST).toBe(3);
+  });
+
+  test("is refused with data in both layouts, and the advice keeps either", async () => {
+    await run();
+    const copy = join(machine.disk, "copy");
+    cpSync(inData("member"), copy, { recursive: true });
+    await run();
+    for (const [choice, runs] of Object.entries({ "to keep the second: ": 3, "to keep the first: ": 2 })) {
+      cpSync(copy, machine.dataDir, { recursive: true });
+      await expect(open({ dataDir: machine.dataDir })).rejects.toThrow("hold a member's data");
+      execFileSync("sh", [
+        "-c",
+        String(await run())
+          .split(choice)[1]
+          ?.split("\n")[0] ?? "false",
+      ]);
+      expect(await run(), LOST).toBe(runs);
+    }
+  });
+
+  test("is refused unchanged by releases 0.2.0 to 0.7.0", async ({ skip }) => {
+    await run();
+    const before = dataDigests(machine.dataDir);
+    for (const minor of [2, 3, 4, 5, 6, 7]) expect(await run(release(`0.${minor}.0`, skip))).toContain("TE0111");
+    expect(dataDigests(machine.dataDir)).toEqual(before);
+  });
+
+  test.for(LOG_FOLDERS)("goes back to 0.7.0 and forth, with the log folder '%s'", async (folder, { skip }) => {
+    const flags = logFlags(folder);
+    expect(await run(TRIMAST, ...flags)).toBe(1);
+    expect(await run(release("0.7.0", skip), ...flags)).toMatch(/TE011[01]/);
+    expect(await run(release("0.7.0", skip), ...flags, "--data-dir", inData("member")), LOST).toBe(2);
+    expect(await run(TRIMAST, ...flags), LOST).toBe(3);
+  });
+
+  test.for(LOG_FOLDERS)("stays as 0.7.0 wrote it, with a warning and the log folder '%s'", async (folder, { skip }) => {
+    const flags = logFlags(folder);
+    await run(release("0.7.0", skip), ...flags);
+    expect(await run(TRIMAST, ...flags), LOST).toBe(2);
+    expect(machine.log).toContain(WARNING);
+    expect(await run(release("0.7.0", skip), ...flags), LOST).toBe(3);
+  });
+});
