@@ -2,7 +2,7 @@ import { isRecord } from "../../lib/base/index.js";
 import { readYamlDocuments } from "../../lib/base/yaml/index.js";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
 import { apiVersionOf, failure, StatusError } from "../meta/index.js";
-import { parseStrictYaml } from "../schema/index.js";
+import { parseManifestYaml } from "../schema/index.js";
 import { isNotFound } from "./errors.js";
 import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.js";
 import type { WriteOptions } from "./resource-client.js";
@@ -53,15 +53,15 @@ export async function applyAll(client: RestClient, input: unknown, options: Appl
   return applied;
 }
 
-/** Splits multi-document YAML, and parses each document as YAML 1.1, as the API server does. */
+/** Splits multi-document YAML, and parses each document as YAML 1.1, as kubectl does. */
 function parseDocuments(text: string): readonly unknown[] {
-  const parsed = readYamlDocuments(text, { goSyntax: true });
+  const parsed = readYamlDocuments(text, { goSyntax: true, goTokens: true });
   if (parsed.kind === "error") throw new SyntaxError(`apply: invalid YAML in line ${parsed.line}: ${parsed.message}`);
   return parsed.documents.flatMap(({ range }, index) => {
     // The `yaml` package gives a document's range as the offsets [start, end of the value, end including comments].
     const [start, , end] = range ?? [];
     try {
-      return parseStrictYaml(text.slice(start, end)) ?? [];
+      return parseManifestYaml(text.slice(start, end)) ?? [];
     } catch (cause) {
       throw new SyntaxError(`apply: invalid YAML in document ${index + 1}: ${(cause as Error).message}`, { cause });
     }

@@ -17,5 +17,14 @@ export { NO_REPEATED_KEYS, type ParsedText, parseJsonText } from "./parse.js";
 export { encodeListFrame, encodeListItem, encodeProtobuf, encodeWatchEvent } from "./protobuf-write.js";
 export type { FieldSchema, KindSchema, ListSchema, MapSchema, ObjectSchema, ScalarType, Schema } from "./types.js";
 export { childOf, fieldAt, pathText, schemaAt, walk } from "./walk.js";
-export { decodeYaml, encodeYaml, type ParsedYaml, parseLegacyYaml, parseStrictYaml, parseYaml, parseYamlSteps } from "./yaml.js";
+export {
+  decodeYaml,
+  encodeYaml,
+  type ParsedYaml,
+  parseLegacyYaml,
+  parseManifestYaml,
+  parseStrictYaml,
+  parseYaml,
+  parseYamlSteps,
+} from "./yaml.js";
 export { zeroOf } from "./zero.js";

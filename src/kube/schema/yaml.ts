@@ -16,40 +16,20 @@ import {
 import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.js";
 import { readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.js";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.js";
-import { DecodeError } from "./errors.js";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.js";
 import { NESTING_MAX, YAML_NODES_MAX } from "./limits.js";
 import type { KindSchema } from "./types.js";
+import { broken, formatNumberKey, NOT_FINITE, plain, readScalar, STANDARD_TAG } from "./yaml-scalars.js";
 
-const broken = (message: string): DecodeError => new DecodeError("kind", `yaml: ${message}`);
-
-/** Plain scalars as Kubernetes' YAML 1.1 parser reads them: y and on are true, 010 is eight, 1_000 is a thousand, dates are text. */
-const WORDS: ReadonlyMap<string, boolean | null> = new Map([
-  ...["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"].map((w) => [w, true] as const),
-  ...["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"].map((w) => [w, false] as const),
-  ...["", "~", "null", "Null", "NULL"].map((w) => [w, null] as const),
-]);
-const INTEGER = /^([+-]?)(0[xX][0-9a-fA-F]+|0[oO]?[0-7]+|0[bB][01]+|0|[1-9]\d*)$/;
-const FLOAT = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
-const NOT_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
-
-function plain(text: string): Json {
-  const word = WORDS.get(text);
-  if (word !== undefined) return word;
-  const digits = text.replaceAll("_", "");
-  const integer = INTEGER.exec(digits);
-  const isFloat = FLOAT.test(digits) && /[\d.+-]/.test(text[0] ?? "");
-  const number = integer !== null ? wholeNumber(integer[1] === "-", integer[2] ?? "0") : isFloat ? Number(digits) : undefined;
-  // What no number can hold stays text.
-  if (number !== undefined && number !== Number.POSITIVE_INFINITY && number !== Number.NEGATIVE_INFINITY) return number;
-  if (NOT_FINITE.test(text)) throw broken("unsupported value");
-  return text;
-}
-function wholeNumber(negative: boolean, digits: string): number | bigint {
-  const octal = /^0[0-7]+$/.test(digits) ? `0o${digits.slice(1)}` : digits;
-  const value = negative ? -BigInt(octal) : BigInt(octal);
-  if (Number.isSafeInteger(Number(value))) return Number(value);
-  return BigInt.asIntN(64, value) === value ? value : Number(value);
+interface ReadOptions {
+  readonly keepsLoneCr?: boolean;
+  /** If set, a key that a merge (`<<`) also sets is not reported as repeated, as in kubectl. The API server reports it. */
+  readonly allowsOverrides?: boolean;
+  /**
+   * If set, a merge overrides nothing and `{a:}` has the key `a`, as the specification says. Earlier releases read configurations so,
+   * and an upgrade must not change an encryption key or a rule.
+   */
+  readonly isConfiguration?: boolean;
 }
 
 /** One document on its way to JSON: what it repeats, and how much its aliases have made of it. */
@@ -58,9 +38,15 @@ class Conversion {
   readonly repeated: string[] = [];
   /** The latest definition of each anchor; the library's own search scans the document for every alias. */
   readonly #anchors = new Map<string, unknown>();
+  /** An alias keeps its first target, even if it is expanded again after its anchor was redefined. */
+  readonly #targets = new Map<Alias, unknown>();
+  readonly #source: string;
+  readonly #options: ReadOptions;
   #aliases = 0;
   #expanded = 0;
-  constructor(lines: LineCounter) {
+  constructor(source: string, lines: LineCounter, options: ReadOptions) {
+    this.#source = source;
+    this.#options = options;
     this.#lines = lines;
   }
 
@@ -69,35 +55,32 @@ class Conversion {
     if (isAlias(node)) return this.#alias(node, depth);
     if (this.#aliases > 0) this.#expanded++;
     if (this.#expanded > YAML_NODES_MAX) throw broken("document contains excessive aliasing");
-    if (isNode(node) && node.anchor !== undefined) this.#anchors.set(node.anchor, node);
+    if (this.#aliases === 0 && isNode(node) && node.anchor !== undefined) this.#anchors.set(node.anchor, node);
     if (isMap(node)) return this.#map(node, depth);
     if (isSeq(node)) return node.items.map((item) => this.value(item, depth + 1));
-    return isScalar(node) ? this.#scalar(node) : null;
+    return isScalar(node) ? readScalar(node, this.#source) : null;
   }
   #alias(alias: Alias, depth: number): Json {
-    const node = this.#anchors.get(alias.source);
+    const node = this.#targets.get(alias) ?? this.#anchors.get(alias.source);
     if (node === undefined) throw broken(`unknown anchor '${alias.source}' referenced`);
+    this.#targets.set(alias, node);
     this.#aliases++;
     const value = this.value(node, depth + 1);
     this.#aliases--;
     return value;
   }
-  #scalar(node: Scalar): Json {
-    const text = typeof node.value === "string" ? node.value : "";
-    if (node.tag === "tag:yaml.org,2002:str" || node.tag === "!") return text;
-    if (node.tag === "tag:yaml.org,2002:binary") return Buffer.from(text, "base64").toString("utf8");
-    return node.type === Scalar.PLAIN || node.type === undefined ? plain(text) : text;
-  }
 
   #map(node: YAMLMap, depth: number): JsonObject {
     const found = new Map<string, Json>();
+    const ownKeys = new Set<string>();
     for (const pair of node.items) {
       if (isMerge(pair)) {
         this.#merge(pair, found, depth);
         continue;
       }
       const key = this.#key(pair.key, depth);
-      if (found.has(key)) this.repeated.push(`line ${this.#line(pair)}: key ${JSON.stringify(key)} already set in map`);
+      if (this.#options.allowsOverrides ? ownKeys.has(key) : found.has(key)) this.#reportRepeated(pair, key);
+      ownKeys.add(key);
       found.set(key, this.value(pair.value, depth + 1));
     }
     // Kubernetes first converts to a JSON text with sorted keys, so problems are reported in that order.
@@ -105,24 +88,38 @@ class Conversion {
     for (const key of [...found.keys()].sort()) setKey(object, key, found.get(key) as Json);
     return object;
   }
+  /** In go-yaml, a merge overrides the keys before it. Within one merge, the first map wins. */
   #merge(pair: Pair, found: Map<string, Json>, depth: number): void {
+    const { isConfiguration, allowsOverrides } = this.#options;
     const value = this.value(pair.value, depth + 1);
-    for (const source of Array.isArray(value) ? value : [value]) {
+    const sources = Array.isArray(value) ? value : [value];
+    for (const source of isConfiguration ? sources : sources.toReversed()) {
       if (!isObject(source)) throw broken("map merge requires map or sequence of maps as the value");
-      for (const key of Object.keys(source)) if (!found.has(key)) found.set(key, source[key] as Json);
+      for (const key of Object.keys(source)) {
+        if (found.has(key) && isConfiguration) continue;
+        if (found.has(key) && !allowsOverrides) this.#reportRepeated(pair, key);
+        found.set(key, source[key] as Json);
+      }
     }
   }
   #key(node: unknown, depth: number): string {
     const key = this.value(node, depth + 1);
     if (typeof key === "object") throw broken("unsupported map key");
-    return String(key);
+    const scalar = isAlias(node) ? this.#targets.get(node) : node;
+    return typeof key === "number" && isScalar(scalar) ? formatNumberKey(key, scalar.source ?? "") : String(key);
+  }
+  #reportRepeated(pair: Pair, key: string): void {
+    this.repeated.push(`line ${this.#line(pair)}: key ${JSON.stringify(key)} already set in map`);
   }
   #line(pair: Pair): number {
     const at = rangeOf(pair.value) ?? rangeOf(pair.key) ?? 0;
     return this.#lines.linePos(at).line;
   }
 }
-const isMerge = (pair: Pair): boolean => isScalar(pair.key) && pair.key.value === "<<" && pair.key.type === Scalar.PLAIN;
+const isMerge = ({ key }: Pair): boolean =>
+  isScalar(key) &&
+  key.source === "<<" &&
+  (key.tag === undefined ? key.type === Scalar.PLAIN : ["!", `${STANDARD_TAG}merge`].includes(key.tag));
 function rangeOf(node: unknown): number | undefined {
   if (!isScalar(node) && !isMap(node) && !isSeq(node) && !isAlias(node)) return undefined;
   return node.range?.[0];
@@ -141,6 +138,7 @@ export interface ParsedYaml {
 const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
   ["TOO_DEEP", `exceeded max depth of ${YAML_NESTING_MAX}`],
   ["TOO_LONG", `document has more than ${YAML_TOKENS_MAX} tokens: use JSON`],
+  ["NEEDS_QUOTES", "parsers differ on this value: put it in quotes"],
   ["TAB_AS_INDENT", "found character that cannot start any token (a tab cannot indent)"],
   ["BAD_SCALAR_START", "found character that cannot start any token"],
   ["MULTILINE_IMPLICIT_KEY", "could not find expected ':'"],
@@ -155,8 +153,9 @@ const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
 /** Parses any YAML value. Throws DecodeError of kind "kind". */
 export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
 /** Parses YAML that a release up to 0.3.0 stored: a lone CR does not end a line, and the last duplicate key wins. Throws DecodeError. */
-export const parseLegacyYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true })).value;
-export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = {}): Steps<ParsedYaml> {
+export const parseLegacyYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true, isConfiguration: true })).value;
+export function* parseYamlSteps(body: Bytes | string, options: ReadOptions = {}): Steps<ParsedYaml> {
+  const { keepsLoneCr = false, isConfiguration } = options;
   const text = typeof body === "string" ? body : utf8Text(body);
   const read = yield* readYamlSteps(text, {
     schema: "failsafe",
@@ -165,19 +164,25 @@ export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = 
     version: "1.1",
     extraDocuments: "ignored",
     goSyntax: true,
+    goTokens: !isConfiguration,
     keepsLoneCr,
   });
   if (read.kind === "error")
     throw broken(`line ${read.line}: ${FAULT_MESSAGES.get(read.code) ?? read.code.toLowerCase().replaceAll("_", " ")}`);
   yield;
   const { document, lines } = read;
-  const conversion = new Conversion(lines);
+  const conversion = new Conversion(read.text, lines, options);
   return { value: conversion.value(document.contents, 0), repeated: conversion.repeated };
 }
 
 /** For configurations: a key that stands twice is refused, for one of its values would be dropped. Throws DecodeError. */
-export function parseStrictYaml(text: string): Json {
-  const { value, repeated } = parseYaml(text);
+export const parseStrictYaml = (text: string): Json => parseUnique(text, { isConfiguration: true });
+
+/** Reads a manifest as kubectl does, which ends the last line first. Unlike there, a repeated key is refused. Throws DecodeError. */
+export const parseManifestYaml = (text: string): Json => parseUnique(text.endsWith("\n") ? text : `${text}\n`, {});
+
+function parseUnique(text: string, options: ReadOptions): Json {
+  const { value, repeated } = runAll(parseYamlSteps(text, { ...options, allowsOverrides: true }));
   const [first] = repeated;
   if (first !== undefined) throw broken(`${first}: remove one`);
   return value;

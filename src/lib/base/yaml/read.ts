@@ -1,6 +1,6 @@
 import {
   Composer,
-  type CST,
+  CST,
   type Document,
   type DocumentOptions,
   Lexer,
@@ -11,8 +11,10 @@ import {
   type YAMLError,
 } from "yaml";
 import { runAll, type Steps } from "../index.js";
+import { splitAsGo } from "./go-lexemes.js";
 import { createGoLexer, isAcceptedByGo } from "./go-syntax.js";
 import { describeLookalike } from "./lookalikes.js";
+import { findGoMisread, findMisread } from "./misreads.js";
 
 // Wraps the `yaml` library so that untrusted input cannot overflow the stack or block the event loop for long. Errors
 // are returned, not thrown.
@@ -30,13 +32,15 @@ const TOKENS_PER_YIELD = 1_000;
 /** Describes why the input was rejected. */
 export interface YamlReadError {
   readonly kind: "error";
-  /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
+  /** The YAML library's error code, or TOO_DEEP, TOO_LONG or NEEDS_QUOTES. */
   readonly code: string;
   readonly message: string;
   readonly line: number;
   readonly col: number;
 }
-export type YamlReadResult = { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter } | YamlReadError;
+export type YamlReadResult =
+  | { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter; readonly text: string }
+  | YamlReadError;
 
 interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
@@ -48,7 +52,11 @@ interface YamlOptions
   readonly keepsLoneCr?: boolean;
   /** If set, the looser syntax of go-yaml is accepted. A missing quote or bracket is then reported further from its cause. */
   readonly goSyntax?: boolean;
+  /** If set, go-yaml also decides where it contradicts the specification. This changes values, so stored text must not use it. */
+  readonly goTokens?: boolean;
 }
+
+type Dialect = Pick<YamlOptions, "goSyntax" | "goTokens">;
 
 /** Parses one document synchronously. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResult => runAll(readYamlSteps(text, options));
@@ -56,20 +64,20 @@ export const readYaml = (text: string, options: YamlOptions = {}): YamlReadResul
 /** Like `readYaml`, but as a generator that yields regularly, so that the caller can let the event loop run. */
 export function* readYamlSteps(
   text: string,
-  { keepsLoneCr = false, goSyntax = false, ...options }: YamlOptions = {},
+  { keepsLoneCr = false, goSyntax = false, goTokens = false, ...options }: YamlOptions = {},
 ): Steps<YamlReadResult> {
-  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1, goSyntax);
+  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1, { goSyntax, goTokens });
   return parsed.kind === "error" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
 /** Parses all documents of a file, including empty ones. The nesting and token limits apply as in `readYaml`. */
 export function readYamlDocuments(
   text: string,
-  { goSyntax = false }: Pick<YamlOptions, "goSyntax"> = {},
+  dialect: Dialect = {},
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlReadError {
-  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY, goSyntax));
+  const parsed = runAll(parseTokens(normalizeLoneCr(text), Number.POSITIVE_INFINITY, dialect));
   if (parsed.kind === "error") return parsed;
-  const { tokens, lines } = parsed;
+  const { tokens, lines, goSyntax } = parsed;
   const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
   const error = documents.map((document) => firstError(document, goSyntax)).find((first) => first !== undefined);
   return error === undefined ? { kind: "documents", documents, lines } : createSyntaxError(parsed, error);
@@ -93,14 +101,19 @@ const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n"
  * safe for deeply nested input, because the parser does not recurse. It reads up to one document more than `documentsMax`, so that the
  * caller can tell that there are too many.
  */
-function* parseTokens(text: string, documentsMax: number, goSyntax: boolean): Steps<Tokens | YamlReadError> {
+function* parseTokens(text: string, documentsMax: number, { goSyntax = false, goTokens }: Dialect): Steps<Tokens | YamlReadError> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);
   const tokens: CST.Token[] = [];
   let documents = 0;
   let count = 0;
-  for (const lexeme of (goSyntax ? createGoLexer() : new Lexer()).lex(text)) {
+  let isScalarNext = false;
+  const lexemes = (goSyntax ? createGoLexer() : new Lexer()).lex(text);
+  for (const lexeme of goTokens ? splitAsGo(lexemes) : lexemes) {
+    const misread = isScalarNext && (findMisread(parser, lexeme, text) ?? (goTokens && findGoMisread(parser, lexeme, text)));
+    if (misread) return createError(lines, parser.offset, misread.code, misread.message);
+    isScalarNext = lexeme === CST.SCALAR;
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
       if (token.type === "document") documents++;
@@ -170,5 +183,5 @@ function composeFirst(parsed: Tokens, { extraDocuments = "refused", ...options }
   if (error !== undefined) return createSyntaxError(parsed, error);
   const second = extraDocuments === "ignored" ? undefined : documents.next().value;
   if (second) return createError(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
-  return { kind: "document", document, lines };
+  return { kind: "document", document, lines, text };
 }
