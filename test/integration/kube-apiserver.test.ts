@@ -11,7 +11,7 @@ import { TestCa } from "../kit/certificates.js";
 import { Workshop } from "../kit/command-line.js";
 import { type Caller, call, Launched } from "../kit/envtest.js";
 import { TestIssuer } from "../kit/issuer.js";
-import { missingLinux, missingProgram, missingUnless } from "../kit/missing.js";
+import { missingIpv6, missingLinux, missingProgram, missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
@@ -236,6 +236,22 @@ describe.skipIf(lacks(missingLinux()))("in envtest's place", () => {
     await until("/readyz fails while requests are served", async () => (await as(trusting, "GET /readyz")).code === 500);
     // A second signal ends it without the delay.
     await Promise.all([stopped, server.stop()]);
+  });
+
+  test.skipIf(lacks(missingIpv6()))("0.0.0.0 includes IPv6, and IPv4 clients keep their address in the audit log", async () => {
+    const policy = ca.write("policy", JSON.stringify({ apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] }));
+    const { as } = await serve(["--bind-address=0.0.0.0", `--audit-policy-file=${policy}`, `--audit-log-path=${shop.path("wildcard")}`]);
+    for (const [at, host] of ["::1", "127.0.0.1"].entries()) {
+      const path = `${NAMESPACES}/absent-${at}`;
+      expect((await as({ ...admin, host, servername: "localhost" }, `GET ${path}`)).code).toBe(404);
+      const event = await until("it is audited", () =>
+        shop
+          .read("wildcard")
+          .split("\n")
+          .find((line) => line.includes(path)),
+      );
+      expect(event).toContain(`"sourceIPs":["${host}"]`);
+    }
   });
 
   test("TRIMAST_CONTROLLERS collects garbage, and namespaces go with their PVCs and their pods on nodes", async () => {

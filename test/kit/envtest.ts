@@ -8,14 +8,16 @@ export interface Reply {
   // biome-ignore lint/suspicious/noExplicitAny: tests reach into objects of any kind.
   readonly body: any;
 }
-export type Caller = Pick<RequestOptions, "ca" | "cert" | "key" | "maxVersion"> & { readonly headers?: Readonly<Record<string, string>> };
+export type Caller = Pick<RequestOptions, "ca" | "cert" | "key" | "maxVersion" | "host" | "servername"> & {
+  readonly headers?: Readonly<Record<string, string>>;
+};
 
 /** Sends one HTTPS request on a new connection. `line` has the method and the path, such as "GET /version". */
 export function call(port: number, caller: Caller, line: string, body?: object): Promise<Reply> {
   const [method, path] = line.split(" ");
   const headers = { "content-type": "application/json", ...caller.headers };
   return new Promise((resolve, reject) => {
-    const sent = request({ ...caller, host: "127.0.0.1", port, method, path, headers, agent: false }, async (response) => {
+    const sent = request({ host: "127.0.0.1", ...caller, port, method, path, headers, agent: false }, async (response) => {
       const text = Buffer.concat(await response.toArray()).toString();
       resolve({ code: response.statusCode ?? 0, body: text.startsWith("{") ? JSON.parse(text) : text });
     });

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { networkInterfaces } from "node:os";
 import { has } from "./etcd.js";
 
 /** Why a test cannot run on this machine; undefined if it can. */
@@ -31,3 +32,8 @@ export function missingNewEtcdctl(minor: number): Missing {
   const version = NEW_ETCDCTL === undefined ? "" : execFileSync(NEW_ETCDCTL, ["version"], { encoding: "utf8" });
   return Number(/version: 3\.(\d+)/.exec(version)?.[1]) >= minor ? undefined : `needs an etcdctl of 3.${minor} or later: ETCDCTL_NEW`;
 }
+
+export const missingIpv6 = (): Missing =>
+  Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === "::1"))
+    ? undefined
+    : "needs IPv6 on loopback";

@@ -1,11 +1,13 @@
 import { connect, createServer, type Socket } from "node:net";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { addressOf, endpointOf, type Log } from "../../lib/host/index.js";
+import { IPV4_WILDCARD } from "../../lib/host/node/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { etcdLog } from "./log.js";
 import { serviceManager } from "./service-manager.js";
+import { logIpv4Only } from "./wildcards.js";
 
 export const FLAGS = {
   "listen-addr": "string",
@@ -41,6 +43,7 @@ export async function run(args: readonly string[]): Promise<void> {
     server.once("error", (error) => reject(new OperationError("cannotListen", error.message, { fix: "--listen-addr 127.0.0.1:23790" })));
     server.listen(addressOf(listen), resolve);
   });
+  if (listen.kind === "tcp" && listen.host === IPV4_WILDCARD) logIpv4Only(listen.port, log);
   log.info("ready to proxy client requests", { endpoints: endpoints.map(({ url }) => url).join() });
   manager?.("READY=1");
   return new Promise(() => {});

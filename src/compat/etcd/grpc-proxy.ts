@@ -9,6 +9,8 @@ import { etcdLog } from "./log.js";
 import { servingOf } from "./member-config.js";
 import { serviceManager } from "./service-manager.js";
 import { remoteTlsOf, tlsOf } from "./tls.js";
+import { normalizeUrl } from "./urls.js";
+import { widenWildcards } from "./wildcards.js";
 
 /** Those that the member has too are read as it reads them. */
 export const FLAGS = {
@@ -69,15 +71,22 @@ export async function run(args: readonly string[]): Promise<void> {
   const metrics = flags.get("metrics-addr") ?? "";
   const { startProxy } = await import("../grpc-proxy/index.js");
   const remoteTls = remoteOf(flags);
+  const advertise = flags.get("advertise-client-url") ?? "127.0.0.1:23790";
+  // As in etcd, the flag may have any text.
+  const advertised = [advertise, `http://${advertise}`].flatMap((text) => normalizeUrl(text) ?? []);
   await startProxy({
     endpoints: await clientEndpoints(flags, log),
     ...(remoteTls === undefined ? {} : { remoteTls }),
     syncMs: parseGoDuration(flags.get("endpoints-auto-sync-interval") ?? "0"),
-    listenUrls: [`${tls?.client === undefined ? "http" : "https"}://${address}`],
-    metricsUrls: listOf(metrics),
+    listenUrls: await widenWildcards(
+      [`${tls?.client === undefined ? "http" : "https"}://${address}`],
+      { advertised, tls: tls?.client },
+      log,
+    ),
+    metricsUrls: await widenWildcards(listOf(metrics), { advertised: [], tls: tls?.client }, log),
     ...(tls === undefined ? {} : { tls }),
     serving: { ...servingOf(flags), jsonGateway: false },
-    advertise: flags.get("advertise-client-url") ?? "127.0.0.1:23790",
+    advertise,
     requestBytesMax: Number(flags.get("max-send-bytes") ?? DEFAULT_STORE.requestBytesMax),
     dataDir: resolve(flags.get("data-dir") ?? "default.proxy"),
     log,

@@ -18,6 +18,7 @@ import { adoptListedUrls } from "./initial-cluster.js";
 import { prepareLayout } from "./layout.js";
 import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
 import { throwIfMembersUnclear } from "./unclear-members.js";
+import { widenMemberWildcards } from "./wildcards.js";
 
 /**
  * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
@@ -43,5 +44,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
 
   if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
   prepareLayout(dataDir, walDir, log);
-  return { ...memberConfig, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };
+  const { cluster, name } = memberConfig;
+  const masters = await Promise.all(cluster.masters.map((master) => (master.name === name ? widenMemberWildcards(master, log) : master)));
+  return { ...memberConfig, cluster: { ...cluster, masters }, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };
 }

@@ -2,7 +2,7 @@ import { type ApiServerOptions, prefixedStore, type RunningApiServer } from "../
 import { RESOURCES, type ServiceCIDR } from "../../kube/api/index.js";
 import { pause } from "../../kube/client/index.js";
 import { DelayedTask, type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import { canAddIpv6, createNodeClock, createNodeLog, createNodeRandom, IPV4_WILDCARD } from "../../lib/host/node/index.js";
 import { type ApiHost, connectStore } from "../../master/process/api/index.js";
 import { assembleApi } from "../../master/process/api-assembly/index.js";
 import type { Flags } from "../apiserver-flags/index.js";
@@ -46,16 +46,20 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const store = await connectStore(storeOptions, { clock, waits: logWaiting }, disposers);
   const etcd = prefix === undefined ? store : prefixedStore(store, prefix);
 
+  // As in Go, 0.0.0.0 includes IPv6. Unlike a store, this server authenticates and authorizes each request.
+  const addsIpv6 = listenAddress.host === IPV4_WILDCARD && (await canAddIpv6(listenAddress.port, log));
+  const boundAddress = addsIpv6 ? { ...listenAddress, host: "::" } : listenAddress;
+
   // A stopping server fails /readyz, so that load balancers drain it during the shutdown delay.
   let isStopping = false;
-  const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
+  const api = await assembleApi({ ...options, listen: [boundAddress], etcd, clock, log, isSick: () => isStopping }, disposers);
   disposers.use(watchCertificate(readServingCert, options.tls, api, host));
   const runningControllers = startControllers(api, host);
   disposers.defer(() => Promise.race([runningControllers.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
 
   const ready = api.ready.then(async () => {
     await warnIfServiceCidrsDiffer(api, options.serviceCidrs, host);
-    log.info("serving securely", { ...listenAddress, controllers: controllers.join() || "none" });
+    log.info("serving securely", { ...boundAddress, controllers: controllers.join() || "none" });
   });
   const stop = async (): Promise<void> => {
     isStopping = true;

@@ -38,7 +38,6 @@ export function readAddresses(flags: Flags) {
     throw new FlagError(`--service-account-jwks-uri=${jwksUri}: write an https URL`);
 
   const addressOptions = {
-    listen: [listenAddress],
     advertise,
     // The name of the API server's identity Lease is derived from this.
     identity: apiServerIdentity(advertise, `https://${hostPort(listenAddress)}`),

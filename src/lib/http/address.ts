@@ -1,4 +1,4 @@
-import { createServer, type Server } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 
 export type ListenAt = { readonly host: string; readonly port: number } | { readonly fd: number };
 /** What a server can listen with. */
@@ -24,3 +24,6 @@ const bound = ({ host, port }: { readonly host: string; readonly port: number })
     server.once("error", reject);
     server.listen({ host, port }, () => resolve(server));
   });
+
+/** A listener on `::` sees IPv4 clients at mapped addresses. Audit logs and forwarded headers need the usual form. */
+export const clientAddressOf = ({ remoteAddress = "" }: Socket): string => remoteAddress.replace(/^::ffff:(?=\d+\.)/, "");

@@ -12,6 +12,7 @@ import {
   untilDrained,
   whenMemoryForBody,
 } from "../wire/socket/index.js";
+import { clientAddressOf } from "./address.js";
 import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import { ChunkedResponseWriter, gzipChunks } from "./pieces.js";
@@ -146,7 +147,7 @@ function incomingRequest(rules: BodyRules, request: http.IncomingMessage, to: ht
     takesPieces: response !== undefined,
     certificate: getClientCertificate(request.socket),
     serverName: (request.socket as TLSSocket).servername || undefined,
-    remoteAddress: request.socket.remoteAddress ?? "",
+    remoteAddress: clientAddressOf(request.socket),
     get signal() {
       return gone.signal;
     },

@@ -3,6 +3,7 @@ import type { Bytes } from "../base/index.js";
 import type { Clock } from "../host/index.js";
 import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession } from "../wire/http/index.js";
 import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.js";
+import { clientAddressOf } from "./address.js";
 import { getClientCertificate } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import type { ConnectionDrainer } from "./leaving.js";
@@ -38,7 +39,7 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
     get certificate() {
       return getClientCertificate(socket);
     },
-    remoteAddress: socket.remoteAddress ?? "",
+    remoteAddress: clientAddressOf(socket),
     serverName: socket.servername || undefined,
     clock,
     limits,

@@ -10,6 +10,7 @@ export { grpcNet } from "./net-lazily.js";
 export { createNodeRandom } from "./random.js";
 export { compareAddresses } from "./same-address.js";
 export { type AdmitSocket, type AllowedUsers, createLocalUserFilter } from "./socket-owner.js";
+export { canAddIpv6, IPV4_WILDCARD } from "./wildcard.js";
 export {
   callPeerPort,
   type PeerQuestion,
