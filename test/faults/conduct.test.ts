@@ -73,6 +73,7 @@ describe("and not if it", () => {
     ["lists before it watches again", [ended("expired", { unsent: 9 }), listed(12), opened(12)]],
     ["reads a key of the range before it watches again", [ended("reset", { ...STORE, unsent: 9 }), listed(12, STORE), opened(12, STORE)]],
     ["begins again with the whole state", [ended("reset", { unsent: 9 }), opened(undefined)]],
+    ["streams a new list from an older version", [ended("cleanly", { sent: 9 }), opened(8, { initial: "marked" })]],
     ["opens a watch with another selection", [ended("cleanly", { sent: 9 }), opened(3, { selection: "other" })]],
     ["has two equal watches at different places", [ended("cleanly", { sent: 9 }), ended("cleanly", { sent: 4 }), opened(4), opened(9)]],
     ["waits between its attempts", failures(3 * RETRIES_MAX, 100)],

@@ -3,4 +3,4 @@ export { type ClientsView, type ClientView, type MasterReport, mergeFaults, summ
 export { MisconductDetector } from "./conduct.js";
 export { FencingJudge } from "./fencing.js";
 export type { Misconduct, MisconductRule } from "./misconduct.js";
-export { locateResumption } from "./resume-point.js";
+export { judgeResumption, type ResumptionKind } from "./resume-point.js";

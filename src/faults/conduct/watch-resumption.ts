@@ -1,6 +1,6 @@
 import { type ClientEvent, isSameResource } from "../table/index.js";
 import type { EventOf, MisconductDetails } from "./misconduct.js";
-import { locateResumption } from "./resume-point.js";
+import { judgeResumption } from "./resume-point.js";
 
 type EndedWatch = EventOf<"watch ended">;
 type OpenedWatch = EventOf<"watch opened">;
@@ -33,16 +33,19 @@ export class WatchResumptionCheck {
 const hasSameParameters = (ended: EndedWatch, opened: OpenedWatch): boolean =>
   ended.side === opened.side && ended.resource === opened.resource && ended.selection === opened.selection;
 
-function describeMistake({ how, sent = 0, unsent }: EndedWatch, { side, resource, after }: OpenedWatch): MisconductDetails | undefined {
+function describeMistake({ how, sent = 0, unsent }: EndedWatch, opened: OpenedWatch): MisconductDetails | undefined {
+  const { side, resource, after } = opened;
   // After a connection reset, it is unknown which events reached the client.
   const lastEventRevision = how === "cleanly" ? sent : 0;
-  const position = locateResumption(after, { lastEventRevision, caughtUpRevision: (unsent ?? Number.POSITIVE_INFINITY) - 1 });
-  if (position === "overlap") {
+  // Without a revision, a Kubernetes watch first sends all existing objects, whereas an etcd watch sends only future changes.
+  const initial = opened.initial ?? (after === undefined && side === "api" ? "unmarked" : undefined);
+  const kind = judgeResumption({ after, initial, lastEventRevision, caughtUpRevision: (unsent ?? Number.POSITIVE_INFINITY) - 1 });
+  if (kind === "repeats") {
     const text = `resumed its watch of ${resource} after revision ${after}, though it had been sent ${sent}`;
     return { rule: "resumed too early", text: `${text}: it gets old events again` };
   }
-  // Without a revision, a Kubernetes watch first sends all existing objects, whereas an etcd watch sends only future changes.
-  if (position === "seamless" || unsent === undefined || (after === undefined && side === "api")) return undefined;
+  // The record does not show whether the withheld event was a deletion, so it cannot prove "skips deletions".
+  if (kind !== "skips" || unsent === undefined) return undefined;
 
   const from = after === undefined ? "at the present" : `after revision ${after}`;
   const text = `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${unsent}`;

@@ -1,3 +1,4 @@
+import type { ResumptionKind } from "../conduct/index.js";
 import { EARLY_RESUMPTIONS_MIN, UNUSED_WATCH_MS } from "./limits.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
@@ -34,10 +35,10 @@ export class WatchHabits {
     return [...this.#resumeCounts.values()].filter(({ early, exact }) => early >= EARLY_RESUMPTIONS_MIN && early > exact);
   }
 
-  addResumption(watch: WatchOpening, lastEventRevision: number): void {
+  addResumption(watch: WatchOpening, kind: ResumptionKind, lastEventRevision: number): void {
     const counts = this.#resumeCounts.get(toScopeKey(watch)) ?? { watch, early: 0, exact: 0 };
     this.#resumeCounts.set(toScopeKey(watch), counts);
-    if (watch.after === lastEventRevision - 1) counts.early++;
+    if (kind === "repeats" && watch.after === lastEventRevision - 1) counts.early++;
     if (watch.after === lastEventRevision) counts.exact++;
   }
 

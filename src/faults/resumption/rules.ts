@@ -1,4 +1,4 @@
-import { locateResumption } from "../conduct/index.js";
+import { judgeResumption, type ResumptionKind } from "../conduct/index.js";
 import type { CommitTimes } from "./commit-times.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
 import { OVERDUE_MS, READ_AFTER_OPEN_MS } from "./limits.js";
@@ -51,13 +51,17 @@ function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skip
   };
 }
 
-/**
- * Evaluates an ended watch and its successor, the watch with which the client resumed it. Suppose that the ended watch delivered the
- * events up to revision 10:
- * - A successor that starts after 10 is fine.
- * - One that starts after 7 overlaps, and repeats the events 8 to 10.
- * - One that starts after 15 leaves a gap. It skips the events 11 to 15, unless the client also reads the keys again.
- */
+/** Passes the journals' evidence on an ended watch and its successor to the judge. */
+export function classifyPair(group: WatchGroup, pair: ResumptionPair): ResumptionKind {
+  const { after, initial, atMs } = pair.successor.opening;
+  const { lastEventRevision, caughtUpRevision } = pair.ended.progressAt(atMs);
+  const reads = findRelatedReads(group, pair);
+  const startsAtRead = reads.some(({ isPartial, revision }) => !isPartial && revision === after);
+  const hasReadGap = !areReadsAmbiguous(group, pair, reads) && reads.some((read) => coversGap(read, pair));
+  return judgeResumption({ after, initial, lastEventRevision, caughtUpRevision, startsAtRead, hasReadGap });
+}
+
+/** Determines which events of the store's history would confirm the judge's decision, unless the evidence is too weak for a verdict. */
 export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, commits: CommitTimes): PendingVerdict {
   const { ended, successor } = pair;
   // The successor delivers the events after `startRevision`. That is the requested revision, or by default the store's current one.
@@ -73,37 +77,27 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
 
   if (pair.isAmbiguous) return fixedVerdict(AMBIGUOUS_CLIENT);
 
-  // A Kubernetes watch can begin with an initial event for each existing object. If a bookmark marks the end of those events
-  // (sendInitialEvents), they are as good as a new list.
-  const hasInitialEvents = opening.initial !== undefined;
-  const hasInitialEventsBookmark = opening.initial === "marked";
-  if (hasInitialEventsBookmark) return fixedVerdict(FINE);
-
-  const reads = findRelatedReads(group, pair);
-  const completeReadRevisions = reads.filter(({ isPartial }) => !isPartial).map(({ revision }) => revision);
-
-  const position = locateResumption(requestedRevision, { lastEventRevision, caughtUpRevision });
-  if (requestedRevision !== undefined && position !== "gap") {
-    const hasStartedOverFromRead = completeReadRevisions.includes(requestedRevision);
-    if (hasStartedOverFromRead) return fixedVerdict(FINE);
+  const kind = classifyPair(group, pair);
+  if (kind === "starts over") return fixedVerdict(FINE);
+  if (kind === "continues" || kind === "repeats") {
     // A real compaction would never have let this watch through.
-    const repeatsRefusal = group.lastRefusal?.after === requestedRevision && group.lastRefusal.atMs < opening.atMs;
+    const repeatsRefusal = group.lastRefusal?.after === startRevision && group.lastRefusal.atMs < opening.atMs;
     if (repeatsRefusal) return fixedVerdict(notJudged("it asked for a refused revision until the simulated compaction was over"));
     // The client gets the events in the overlap twice.
     return {
-      afterRevision: requestedRevision,
+      afterRevision: startRevision,
       throughRevision: lastEventRevision,
       decide: decideByCount("all", /* ifAny */ "repeated", /* ifNone */ FINE),
     };
   }
 
-  const verdictFromReads = judgeGapByReads(group, pair, reads);
-  if (verdictFromReads !== undefined) return fixedVerdict(verdictFromReads);
+  const reads = findRelatedReads(group, pair);
+  if (areReadsAmbiguous(group, pair, reads)) return fixedVerdict(AMBIGUOUS_CLIENT);
+  if (reads.some(({ isPartial }) => isPartial)) return fixedVerdict(notJudged("it reread only some of the watched keys"));
 
   // A read that came too early to cover the gap can still shorten it.
-  const lastSeenRevision = Math.max(caughtUpRevision, ...completeReadRevisions);
-  // Initial events show the objects that were created or updated in the gap, but not those that were deleted.
-  const missedEventType = hasInitialEvents ? "deletions" : "all";
+  const lastSeenRevision = Math.max(caughtUpRevision, ...reads.map(({ revision }) => revision));
+  const missedEventType = kind === "skips deletions" ? "deletions" : "all";
   // A client that requests no revision starts wherever the store happens to be, so an empty gap is mere luck.
   const emptyGapVerdict: Verdict = requestedRevision === undefined ? { kind: "would skip" } : FINE;
   const decide = decideByCount(missedEventType, /* ifAny */ "skipped", /* ifNone */ emptyGapVerdict);
@@ -136,23 +130,18 @@ export function findRelatedReads({ reads }: WatchGroup, { ended, successor }: Re
   );
 }
 
-/** Returns "fine" if a read covers the gap between the watches, "not judged" if that is uncertain, and undefined if the gap remains. */
-function judgeGapByReads(group: WatchGroup, { ended, successor }: ResumptionPair, reads: readonly Read[]): Verdict | undefined {
+function areReadsAmbiguous(group: WatchGroup, { ended }: ResumptionPair, reads: readonly Read[]): boolean {
   // The list of recent reads has a size limit, so the read that covered the gap may have been dropped from it.
   const mayHaveLostReads = group.reads.droppedUntilMs >= ended.end.earliestReopenMs;
   // If the user also polls these keys, a read may be unrelated to the watch.
   const mayBePolling = reads.length > 0 && group.reads.lastPollMs > ended.opening.atMs;
-  if (mayHaveLostReads || mayBePolling) return AMBIGUOUS_CLIENT;
+  return mayHaveLostReads || mayBePolling;
+}
 
-  const coversGap = (read: Read): boolean => {
-    if (read.isPartial || read.revision < successor.startRevision) return false;
-    // If the successor requested no revision, the read must come after its opening. Otherwise a write between the two would be missed.
-    return successor.requestedRevision !== undefined || read.atMs >= successor.opening.atMs;
-  };
-  if (reads.some(coversGap)) return FINE;
-
-  if (reads.some(({ isPartial }) => isPartial)) return notJudged("it reread only some of the watched keys");
-  return undefined;
+function coversGap(read: Read, { successor }: ResumptionPair): boolean {
+  if (read.isPartial || read.revision < successor.startRevision) return false;
+  // If the successor requested no revision, the read must come after its opening. Otherwise a write between the two would be missed.
+  return successor.requestedRevision !== undefined || read.atMs >= successor.opening.atMs;
 }
 
 interface RunEnd {

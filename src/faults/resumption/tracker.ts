@@ -6,6 +6,7 @@ import { type ResumeCounts, WatchHabits } from "./habits.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
 import {
+  classifyPair,
   evaluateResumption,
   evaluateUnresumed,
   findRelatedReads,
@@ -228,7 +229,7 @@ export class WatchResumptionTracker {
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, successor } = pair;
     const { caughtUpRevision, lastEventRevision } = ended.progressAt(successor.opening.atMs);
-    this.#habits.addResumption(successor.opening, lastEventRevision);
+    this.#habits.addResumption(successor.opening, classifyPair(group, pair), lastEventRevision);
     const verdict = evaluateResumption(group, pair, this.#commits);
 
     // The successor inherits the client's progress, in case it ends too. That progress came from the ended watch, or from a read of all
