@@ -216,7 +216,8 @@ describe("a client that", () => {
   const COMPACTED = at(1, "m1", { kind: "fault", fault: toFaultId("watch-expire", CLIENT) });
   const close = (second: number, master: string, lease = "1") => at(second, master, { kind: "keep-alive ended", lease, isByClient: true });
   const refusal = (second: number, after = 5) => [open(second, "m1", { after }), end(second, "expired")];
-  const errors = (everyMs: number) => Array.from({ length: 100 }, (_, i) => call(1 + (i * everyMs) / 1_000, "m1", { isError: true }));
+  const errors = (everyMs: number, keys = ["k"]) =>
+    Array.from({ length: 100 }, (_, i) => call(1 + (i * everyMs) / 1_000, "m1", { isError: true, resource: keys[i % keys.length] }));
 
   test.each([
     ["loses its keep-alive stream and writes on", [...RENEWED, store(25)], "failure: keep-alive not reopened"],
@@ -255,6 +256,10 @@ describe("a client that", () => {
     ["meets several compactions", [1, 6, 11].flatMap((second) => refusal(second, second)), ""],
     ["retries as fast as a slow machine allows", errors(70), "warning: no backoff"],
     ["retries every 100 ms", errors(100), ""],
+    ["has four loops that each retry every 100 ms", errors(25, ["a", "b", "c", "d"]), ""],
+    ["has two loops that each retry every 20 ms", errors(10, ["a", "b"]), "warning: no backoff"],
+    ["has several streams refused in turn", errors(70, [""]), ""],
+    ["reopens a refused stream at once", errors(10, [""]), "warning: no backoff"],
     ["has many concurrent calls fail", errors(0), ""],
     ["reads an old state", [at(9, "m1", { kind: "serializable read", revision: 5 })], "warning: stale reads"],
     ["reads a recent state", [at(9, "m1", { kind: "serializable read", revision: 8 })], ""],
@@ -285,5 +290,14 @@ describe("a lock that expires at second 20", () => {
     ["was only awaited", [claim(2, 3, "job/3"), claim(3, 1, "job/1"), claim(21, 2, "job/2"), release(30, 1, "job/1")], false],
   ])("%s", (_, journal, isReported) => {
     expect(observe(journal.flat())).toBe(isReported ? "warning: two holders" : "");
+  });
+
+  test("was not lost if its key had moved to another lease while the first one still lived", () => {
+    const observer = new ClientObserver(() => 0);
+    for (const entry of [...claim(2, 1, "job"), ...claim(5, 2, "job")]) observer.add(entry);
+    observer.addStoreState({ revision: 6, leases: ["01", "02"] }, 6_000);
+    observer.addStoreState({ revision: 20, leases: ["02"] }, 20_000);
+    for (const entry of release(30, 1, "job")) observer.add(entry);
+    expect(listFindings(observer)).toBe("");
   });
 });

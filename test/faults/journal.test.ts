@@ -9,8 +9,11 @@ import { formatChaosReport, hasClientViolation, hasVerdict } from "../../src/cli
 import type { FaultRecord } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
 import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
+import { ResponseReporter } from "../../src/faults/store/responses.js";
 import { singleKeyScope } from "../../src/faults/table/index.js";
+import { utf8 } from "../../src/lib/base/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { EtcdError } from "../../src/store/etcd/api/index.js";
 import { ClientStats } from "../../src/testing/chaos/client.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
@@ -175,4 +178,32 @@ test("many harmless repetitions do not hide a watch that was not judged", async 
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   for (const watch of watches.slice(1)) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_000, source: "m2" });
   expect(await reportOf(tally, [CUT])).toMatch(/k0: 1 not judged.*was sent 1 event again.*and 10 more/s);
+});
+
+test.each([
+  ["trimast-run", 0],
+  ["replica-1", 0],
+  ["replica-2", 1],
+])("after a restart of replica 1, %s is blamed for %i watches of the former process", (user, count) => {
+  const tally = newTally();
+  const watch = { ...SUBJECT, user, selection: "", atMs: 1_000, source: "m1" };
+  tally.add({ ...watch, kind: "watch ended", how: "cleanly", sent: 9 });
+  tally.addRestart(1);
+  tally.add({ ...watch, kind: "watch opened", after: 3 });
+  expect(tally.summary.misconduct).toHaveLength(count);
+});
+
+test("the note of a failed call names its key, so that retries can be recognized", async () => {
+  const clock = createNodeClock();
+  const injector = new Injector(clock);
+  startJournalFile(injector, "store", folder);
+  const range = { key: utf8("jobs/1"), rangeEnd: utf8("") };
+  const call = new ResponseReporter(injector, clock).track(
+    { user: "app", context: {} },
+    "read",
+    Promise.reject(new EtcdError("timeout")),
+    range,
+  );
+  await expect(call).rejects.toThrow();
+  expect(new JournalReader(folder).read(Number.POSITIVE_INFINITY)[0]).toMatchObject({ kind: "call", isError: true, resource: "jobs/1" });
 });

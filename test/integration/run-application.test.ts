@@ -47,6 +47,17 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     );
   });
 
+  test("gives no verdict if the command exits with 0 while the check is failing", async () => {
+    const server = `"${process.execPath}" "${PROGRAM}" kv put a 1; until [ -e "$STATE/twice" ]; do sleep 0.2; done`;
+    const fail = 'echo "a row is missing"; [ -e "$STATE/once" ] && touch "$STATE/twice"; touch "$STATE/once"; false';
+    const { code, stderr, report } = await run(
+      ["--faults", "slow", "--check", `[ -z "$TRIMAST_FAULT" ] || { ${fail}; }`],
+      ["sh", "-c", server],
+    );
+    expect([code, report.hasVerdict], stderr).toEqual([3, false]);
+    expect(stderr).toMatch(/exited without a passed check after slow\n +\| a row is missing\n/);
+  });
+
   test("plays no fault and gives no verdict if the server never becomes ready", async () => {
     const { code, stderr, report } = await run(["--ready", "sleep 600", "--patience", "1s"], ["sleep", "600"]);
     expect([code, report.faults, stderr]).toEqual([3, [], expect.stringContaining("--ready did not end before the first fault")]);

@@ -13,11 +13,11 @@ const REPLICAS_MAX = 9;
 
 /** These flags of `trimast run` require `--chaos`. */
 export interface ChaosFlags {
-  /** Also fails the run if the command misuses the API or misses watch events. */
+  /** The run also fails if the command misuses the API or misses watch events. */
   readonly strict?: boolean;
-  /** The names of the faults or of their groups, separated by commas. */
+  /** This lists the names of faults or of their groups, separated by commas. */
   readonly faults?: string;
-  /** Fails a run in which nothing could be judged. */
+  /** The run fails if nothing could be judged. */
   readonly requireVerdict?: boolean;
   readonly ready?: string;
   readonly check?: string;

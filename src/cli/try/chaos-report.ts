@@ -54,6 +54,7 @@ export function hasClientViolation({ client, journalProblem }: ChaosReport): boo
 /** Returns whether any reaction to a fault was judged. If faults ended watches, at least one of those must have been. */
 export function hasVerdict(report: ChaosReport): boolean {
   const { application, faults } = report;
+  if (application?.end.kind === "no verdict") return false;
   const checkedFaults = application?.hooks.includes("--check") ? faults.slice(0, application.checkedFaults) : [];
   if (application?.end.kind === "failed" || checkedFaults.some(({ outcome }) => outcome?.hadEffect)) return true;
   if (report.journalProblem !== undefined) return false;

@@ -93,7 +93,7 @@ export function createOutageAttack(stage: Stage, extent: "majority" | "all"): Lo
       const healedMs = stage.nowMs();
       observer.expectReturn(uses, healedMs);
       await stage.waitUntil(() => uses.every((use) => observer.activity.hasReturned(use, healedMs)), RETURN_MS);
-      // Masters that are down see no calls, so only a client's habits show that it met the outage.
+      // Masters that are down see no calls, so only a client's calls before and after the outage show that it was affected.
       const wasBusy = (use: Use): boolean => use.kind !== "calls" || use.isRegular || observer.activity.hasReturned(use, healedMs);
       return toOutcome(
         uses.map((use) => ({ client: use.client, hadEffect: wasBusy(use) })),

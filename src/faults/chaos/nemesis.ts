@@ -39,7 +39,7 @@ export interface NemesisOptions {
   readonly afterFault?: (fault: FaultRecord) => Promise<void>;
   /** This is awaited once, when each attack has been performed and has met all of its clients. */
   readonly onCovered?: () => Promise<void>;
-  /** `onCovered` is put off while this returns false. By default, it is put off until there has been a fault. */
+  /** `onCovered` is delayed while this returns false. By default, it is delayed until there has been a fault. */
   readonly mayBeCovered?: () => boolean;
   /** An attack without an effect counts as untried until it has been performed this often. The default is once. */
   readonly attemptsMax?: number;

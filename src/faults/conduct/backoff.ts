@@ -24,7 +24,9 @@ export class BackoffJudge {
     const earlier = this.#timesByKey.get(key)?.filter((earlierMs) => Math.round(atMs - earlierMs) < BURST_MS) ?? [];
     if (earlier.some((earlierMs) => Math.abs(atMs - earlierMs) < spacingMs)) return undefined;
     const times = [...earlier, atMs].slice(-RETRIES_MAX);
+    this.#timesByKey.delete(key);
     this.#timesByKey.set(key, times);
+    this.#dropOldKeys(atMs);
     const durationMs = atMs - Math.min(...times);
     return times.length < RETRIES_MAX ? undefined : { durationMs, isProven: durationMs < PROOF_MS };
   }
@@ -32,5 +34,13 @@ export class BackoffJudge {
   /** Call this after reporting a burst, so that its failures are reported only once. */
   forget(key: string): void {
     this.#timesByKey.delete(key);
+  }
+
+  /** The map is ordered by each key's latest failure, so the search can stop at the first recent one. */
+  #dropOldKeys(nowMs: number): void {
+    for (const [key, times] of this.#timesByKey) {
+      if (nowMs - Math.max(...times) < BURST_MS) return;
+      this.#timesByKey.delete(key);
+    }
   }
 }

@@ -16,7 +16,7 @@ interface ServedCalls {
   /** The latest seconds in which a call was served. */
   readonly seconds: readonly number[];
   readonly count: number;
-  /** These are the latest calls that another master served than the call before. */
+  /** The client most recently changed masters at these calls. */
   readonly switches: readonly { readonly atMs: number; readonly count: number }[];
 }
 

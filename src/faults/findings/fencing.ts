@@ -3,7 +3,7 @@ import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "
 import type { HeldLease } from "./leases.js";
 import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.js";
 
-// Shows the judge of fencing which locks have expired. In the store, a lock is a key that a transaction with a comparison
+// This check reports expired locks to `FencingJudge`. In the store, a lock is a key that a transaction with a comparison
 // attached to a lease. In the API, it is a Lease with a holder. Masters cannot know what a lock protects, so this is only a warning.
 
 /** A lock is represented by the write that last took or renewed it. The client wrote `protectedPaths` while it held the lock. */

@@ -26,7 +26,7 @@ export const SPREAD_SWITCHES = 4;
 export const SPREAD_CALLS = 6;
 /** A call that a faulty master holds for this long has stalled. */
 export const STALL_MS = 1_000;
-/** One stalled call is the price of noticing a fault. This many show that the client keeps using the master. */
+/** A client needs one stalled call to notice a fault. This many show that the client keeps using the master. */
 export const STALLS_MIN = 3;
 /** A client has had time to notice a master without a leader if it still sends calls there this long after the fault began. */
 export const LATE_STALL_MS = 15_000;

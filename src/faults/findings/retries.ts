@@ -1,5 +1,5 @@
 import { BackoffJudge, RETRIES_MAX } from "../conduct/index.js";
-import { formatShortDuration } from "../table/index.js";
+import { formatShortDuration, toRequestKey } from "../table/index.js";
 import { type EntryOf, type Report, toClientKey, toScopeKey } from "./entries.js";
 import { ERROR_SPACING_MS, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
 
@@ -22,11 +22,15 @@ export class RetryChecks {
     this.#report = report;
   }
 
-  /** The failed requests need not be the same one, so even a fast burst is only a warning. */
+  /**
+   * Each request is counted separately, because several loops that all pause can together fail as often as one that does not. Several
+   * loops may also send the same request, so even a fast burst is only a warning.
+   */
   addError(client: EntryOf<"call" | "watch opened">): void {
-    const key = toClientKey(client);
+    const key = `${toClientKey(client)}\n${toRequestKey(client)}`;
     const burst = this.#backoff.addFailure(key, client.atMs, ERROR_SPACING_MS);
-    if (burst === undefined) return;
+    // All streams and leases of a client look alike, because their calls name no key.
+    if (burst === undefined || (client.resource === "" && !burst.isProven)) return;
     this.#backoff.forget(key);
     this.#report({
       kind: "no backoff",

@@ -10,6 +10,8 @@ type Claim = EntryOf<"stored">;
 interface LostLock {
   readonly claim: Claim;
   takeover: { readonly user: string; readonly atMs: number } | undefined;
+  /** The key got another lease at this time, and no poll has shown yet whether the old lease had ended. */
+  unconfirmedSinceMs?: number | undefined;
 }
 
 /** In etcd's lock recipe, each contender has a key that ends with its lease's ID, and the oldest key holds the lock. */
@@ -41,7 +43,11 @@ export class TakeoverCheck {
     this.#release(entry, ({ lease }) => lease === entry.lease);
   }
 
+  /** Call this after each poll of the leases, with the time at which the poll began. */
   endLeases(ids: readonly string[], atMs: number): void {
+    for (const lost of this.#lostLocks) if (ids.includes(lost.claim.lease ?? "")) lost.unconfirmedSinceMs = undefined;
+    // If the old lease outlives the change, the key was updated and has not expired.
+    this.#lostLocks = this.#lostLocks.filter(({ unconfirmedSinceMs = atMs }) => unconfirmedSinceMs >= atMs);
     for (const claim of this.#removeClaims(({ lease = "" }) => ids.includes(lease))) {
       const [next] = this.#queues.get(toLockName(claim)) ?? [];
       this.#addLoss({ claim, takeover: next && { user: next.user, atMs } });
@@ -54,7 +60,7 @@ export class TakeoverCheck {
     const existing = queue.find(({ resource }) => resource === claim.resource);
     if (existing?.lease === claim.lease) return;
     // A rival can take the key before a poll has shown that the lease is gone.
-    if (existing !== undefined) this.#addLoss({ claim: existing, takeover: undefined });
+    if (existing !== undefined) this.#addLoss({ claim: existing, takeover: undefined, unconfirmedSinceMs: claim.atMs });
     this.#queues.set(name, [...queue.filter((other) => other !== existing), claim]);
 
     const isSameLock = (lost: LostLock): boolean => toLockName(lost.claim) === name;
@@ -89,7 +95,7 @@ export class TakeoverCheck {
   #release({ atMs }: Entry, matches: (claim: Claim) => boolean): void {
     const lost = this.#lostLocks.findLast(({ claim }) => matches(claim));
     this.#lostLocks = this.#lostLocks.filter(({ claim }) => !matches(claim));
-    if (lost?.takeover === undefined || atMs - lost.takeover.atMs <= LEASE_GRACE_MS) return;
+    if (lost?.takeover === undefined || lost.unconfirmedSinceMs !== undefined || atMs - lost.takeover.atMs <= LEASE_GRACE_MS) return;
     const { claim, takeover } = lost;
     const text = `released its expired lock ${toLockName(claim)} ${formatShortDuration(atMs - takeover.atMs)} after ${takeover.user} had taken it`;
     this.#report({ kind: "two holders", level: "warning", client: claim, text });

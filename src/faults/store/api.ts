@@ -30,8 +30,8 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   };
   const write: FaultInjectingCalls["write"] = (user, context, request, execute) => {
     // A transaction without a put or a delete is reported as a read.
-    const isWrite = findFirstWrittenRange(request) !== undefined;
-    return responses.track({ user, context }, isWrite ? "write" : "read", calls.write(user, context, request, execute));
+    const written = findFirstWrittenRange(request);
+    return responses.track({ user, context }, written ? "write" : "read", calls.write(user, context, request, execute), written);
   };
   return {
     ...passThroughMethods(api),
@@ -39,12 +39,12 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
       const user = findObservedUser(context);
       return user === undefined
         ? api.range(context, request)
-        : responses.track({ user, context }, "read", calls.range(user, context, request));
+        : responses.track({ user, context }, "read", calls.range(user, context, request), request);
     },
     rangeStream: (context, request) => {
       const user = findObservedUser(context);
       if (user === undefined) return api.rangeStream(context, request);
-      return responses.trackChunks({ user, context }, calls.rangeStream(user, context, request));
+      return responses.trackChunks({ user, context }, calls.rangeStream(user, context, request), request);
     },
     put: (context, request) => {
       const user = findObservedUser(context);

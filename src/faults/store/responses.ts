@@ -1,8 +1,9 @@
 import type { Clock } from "../../lib/host/index.js";
+import type { KeyRange } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
 import { isCheckUser } from "../table/index.js";
 import { isServerError } from "./calls.js";
-import { describeStoreCall, type StoreCaller } from "./subjects.js";
+import { describeStoreCall, formatRange, type StoreCaller } from "./subjects.js";
 
 type CallType = "read" | "write" | "renew";
 
@@ -19,14 +20,14 @@ export class ResponseReporter {
   }
 
   /** Reports the call's outcome when it settles. Returns the same promise. */
-  track<T>(caller: StoreCaller, type: CallType, call: Promise<T>): Promise<T> {
+  track<T>(caller: StoreCaller, type: CallType, call: Promise<T>, range?: KeyRange): Promise<T> {
     if (this.#injector.onResponse === undefined) return call;
-    const report = this.#begin(caller, type);
+    const report = this.#begin(caller, type, range);
     call.then(() => report(), report);
     return call;
   }
-  async *trackChunks<T>(caller: StoreCaller, chunks: AsyncIterable<T>): AsyncIterable<T> {
-    const report = this.#begin(caller, "read");
+  async *trackChunks<T>(caller: StoreCaller, chunks: AsyncIterable<T>, range: KeyRange): AsyncIterable<T> {
+    const report = this.#begin(caller, "read", range);
     try {
       yield* chunks;
     } catch (error) {
@@ -46,14 +47,16 @@ export class ResponseReporter {
   }
 
   /** Returns the function that reports the call's end. A call that the client has canceled has no response. */
-  #begin(caller: StoreCaller, type: CallType): (error?: unknown) => void {
+  #begin(caller: StoreCaller, type: CallType, range?: KeyRange): (error?: unknown) => void {
     const startMs = this.#clock.monotonicMs();
     const { signal, deadlineMonotonicMs, isOverHttp } = caller.context;
     return (error) => {
       const isError = error !== undefined && isServerError(error);
       const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
       const isAbandoned = signal?.aborted === true || caller.context.caller?.hasEnded === true;
-      this.#injector.onNote?.(describeStoreCall(caller, type), {
+      // The keys of a failed call distinguish its retries from the client's other calls.
+      const resource = isError && range !== undefined ? formatRange(range) : "";
+      this.#injector.onNote?.(describeStoreCall(caller, type, resource), {
         kind: "call",
         isError,
         tookMs,

@@ -2,7 +2,7 @@ import { once, setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Child, waitForEnd } from "../../lib/host/programs/index.js";
 import { exitCodeOf, spawnCommand } from "../keeper/index.js";
-import { type Hook, runUntilPassed } from "./hook.js";
+import { type Hook, type HookFailure, runUntilPassed } from "./hook.js";
 import { type Cleanup, stopProcessTree } from "./process-tree.js";
 
 // Runs the user's command as a service manager would: it starts the replicas, restarts them, checks them and stops them.
@@ -66,6 +66,8 @@ export class Application {
   #restartsBeforeFault = 0;
   /** This is undefined until the hooks have passed for the first time. */
   #checkedFaults: number | undefined;
+  /** This is set while a hook that has failed is being repeated. */
+  #hookFailure: HookFailure | undefined;
 
   constructor(options: ApplicationOptions) {
     const { signal } = this.#ending;
@@ -77,12 +79,7 @@ export class Application {
 
   async start(): Promise<void> {
     for (const [i, env] of this.#options.replicaEnvs.entries()) this.#supervisors.push(this.#supervise(i + 1, env, await this.#spawn(env)));
-    void Promise.all(this.#supervisors).then((codes) => {
-      const code = codes.find((one) => one !== 0) ?? 0;
-      const isUnchecked = code === 0 && this.#options.hooks.length > 0 && this.#checkedFaults === undefined;
-      if (isUnchecked) this.#fail("the command exited without a passed check");
-      else this.end({ kind: "exited", code });
-    });
+    void Promise.all(this.#supervisors).then((codes) => this.end(this.#judgeExit(codes.find((code) => code !== 0) ?? 0)));
   }
 
   /** Only the first call decides the outcome. */
@@ -100,9 +97,12 @@ export class Application {
     const { hooks, hookEnv, patienceMs, cleanup } = this.#options;
     const { signal } = this.#ending;
     const env = { ...hookEnv, TRIMAST_FAULT: this.#faults.at(-1) ?? "" };
+    const onAttempt = (failure: HookFailure | undefined): void => {
+      this.#hookFailure = failure;
+    };
     for (const hook of hooks) {
       if (signal.aborted) return;
-      const failure = await runUntilPassed(hook, { env, patienceMs, cleanup, signal });
+      const failure = await runUntilPassed(hook, { env, patienceMs, cleanup, signal, onAttempt });
       if (failure !== undefined) return this.#fail(failure.text, failure.output);
     }
     this.#checkedFaults = this.#faults.length;
@@ -114,6 +114,15 @@ export class Application {
     const [end] = await Promise.all([this.ended, ...this.#supervisors]);
     const flags = hooks.map(({ flag }) => flag);
     return { end, replicas: replicaEnvs.length, hooks: flags, checkedFaults: this.#checkedFaults ?? 0, restarts: this.#restarts };
+  }
+
+  /** A hook that is still failing might have passed within its patience, so the run has neither passed nor failed. */
+  #judgeExit(code: number): ApplicationEnd {
+    const isUnchecked = this.#options.hooks.length > 0 && (this.#checkedFaults === undefined || this.#hookFailure !== undefined);
+    if (code !== 0 || !isUnchecked) return { kind: "exited", code };
+    const fault = this.#faults.at(-1);
+    const when = fault === undefined ? "before the first fault" : `after ${fault}`;
+    return { kind: "no verdict", text: `the command exited without a passed check ${when}`, output: this.#hookFailure?.output ?? "" };
   }
 
   #fail(text: string, output = ""): void {

@@ -3,7 +3,7 @@ import { type Misconduct, MisconductDetector, summarizeMisconduct } from "../../
 import { type ClientId, ClientObserver, type CountedFinding, toClientKey } from "../../faults/findings/index.js";
 import { isNote } from "../../faults/injector/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
-import { type ClientEvent, isCheckUser, type ResponseEvent, toInstance, toReplicaName } from "../../faults/table/index.js";
+import { type ClientEvent, isCheckUser, isReplicaUser, type ResponseEvent, toInstance, toReplicaName } from "../../faults/table/index.js";
 import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.js";
 
 // `trimast run --chaos` runs a user's command against a cluster while it kills, pauses and partitions the masters (control-plane
@@ -114,8 +114,10 @@ export class ClientStats {
   /** A new process must not be blamed for what its predecessor had seen. */
   addRestart(replica: number): void {
     const attributes = { side: "api", verb: "", resource: "", subresource: "", name: "", atMs: Date.now() } as const;
+    // Without --replicas, the command has no identity of its own, so each user may belong to it.
     for (const user of this.#users)
-      if (toInstance(user) === toReplicaName(replica)) this.#misconductDetector.check({ ...attributes, user, kind: "restarted" });
+      if (!isReplicaUser(user) || toInstance(user) === toReplicaName(replica))
+        this.#misconductDetector.check({ ...attributes, user, kind: "restarted" });
   }
 
   isAwaitingResumption(nowMs: number): boolean {

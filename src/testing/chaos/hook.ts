@@ -25,6 +25,7 @@ interface HookOptions {
   readonly patienceMs: number;
   readonly cleanup: Cleanup;
   readonly signal: AbortSignal;
+  readonly onAttempt: (failure: HookFailure | undefined) => void;
 }
 
 async function runOnce({ flag, commandLine }: Hook, { env, patienceMs, cleanup, signal }: HookOptions): Promise<HookFailure | undefined> {
@@ -52,6 +53,7 @@ export async function runUntilPassed(hook: Hook, options: HookOptions): Promise<
   const deadlineMs = performance.now() + patienceMs;
   for (;;) {
     const failure = await runOnce(hook, options);
+    options.onAttempt(failure);
     if (failure === undefined || performance.now() >= deadlineMs) return failure;
     await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
     if (signal.aborted) return failure;

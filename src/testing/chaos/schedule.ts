@@ -5,7 +5,7 @@ import { createStage, type StageOptions } from "./stage.js";
 
 // Decides when the faults of a chaos run begin, when the application is checked, and when the run has lasted long enough.
 
-/** The mean time between two faults. */
+/** Two faults are this far apart on average. */
 export const MEAN_INTERVAL_MS = 1_500;
 /** When the command has run long enough, it gets this time to stop before the faults go on. */
 const STOP_CHANCE_MS = 10_000;
