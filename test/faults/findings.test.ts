@@ -260,6 +260,7 @@ describe("a client that", () => {
     ["has two loops that each retry every 20 ms", errors(10, ["a", "b"]), "warning: no backoff"],
     ["has several streams refused in turn", errors(70, [""]), ""],
     ["reopens a refused stream at once", errors(10, [""]), "warning: no backoff"],
+    ["probes its endpoints", errors(25, ["health"]).map((entry) => ({ ...entry, verb: "read" })), ""],
     ["has many concurrent calls fail", errors(0), ""],
     ["reads an old state", [at(9, "m1", { kind: "serializable read", revision: 5 })], "warning: stale reads"],
     ["reads a recent state", [at(9, "m1", { kind: "serializable read", revision: 8 })], ""],

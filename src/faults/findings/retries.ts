@@ -10,6 +10,9 @@ interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
   readonly hasUsualValue: boolean;
 }
 
+/** `etcdctl endpoint health` and Trimast's clients read this key to find a working endpoint. */
+const PROBE_KEY = "health";
+
 /** Detects retries that come too fast, that cannot succeed, or that store a write twice. */
 export class RetryChecks {
   readonly #report: Report;
@@ -27,6 +30,8 @@ export class RetryChecks {
    * loops may also send the same request, so even a fast burst is only a warning.
    */
   addError(client: EntryOf<"call" | "watch opened">): void {
+    // One attempt may probe every endpoint, and all loops use the same key, so probes do not show how long a client pauses.
+    if (client.verb === "read" && client.resource === PROBE_KEY) return;
     const key = `${toClientKey(client)}\n${toRequestKey(client)}`;
     const burst = this.#backoff.addFailure(key, client.atMs, ERROR_SPACING_MS);
     // All streams and leases of a client look alike, because their calls name no key.
