@@ -138,7 +138,7 @@ class Planner {
       this.#scaleAll();
       return this.#counted();
     }
-    if (isScaled) this.#difference = { kind: "recreateScaledMidway", subject: this.#active.map((s) => s.metadata.name).join(", ") };
+    if (isScaled) this.#deferScaling();
     if (isRolling(d)) this.#roll();
     else this.#recreate();
     const status = rolloutStatus(this.#d, this.#all, this.#current, this.#nowMs);
@@ -246,6 +246,14 @@ class Planner {
     if (!isRolling(d)) return;
     const sizes = proportional(d, active);
     for (const set of active) this.#scale(set, sizes.get(set.metadata.name) ?? set.spec.replicas, true);
+  }
+
+  /** The current set's annotation gets the new size now. Otherwise the next pass would see a scaling, and grow it beside the old pods. */
+  #deferScaling(): void {
+    this.#difference = { kind: "recreateScaledMidway", subject: this.#active.map((s) => s.metadata.name).join(", ") };
+    const current = this.#current;
+    if (current === undefined || !hasOtherDesired(current, this.#d)) return;
+    this.#scale(current, Math.min(current.spec.replicas, this.#d.spec.replicas), true);
   }
 
   #roll(): void {

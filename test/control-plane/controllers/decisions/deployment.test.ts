@@ -89,7 +89,13 @@ decisions("deployment", decide, [
     "scale",
     "it was scaled with two active sets and Recreate, where Kubernetes stalls",
     { d: { ...calm, strategy: recreate.strategy, replicas: 20 }, sets: [old(7, { available: 5 }), now(3)] },
-    "old 7>0; recreateScaledMidway",
+    "annotate new; old 7>0; recreateScaledMidway",
+  ],
+  [
+    "rolloutRecreate",
+    "after that step, the new set waits for the old pods",
+    { d: { ...recreate, replicas: 20 }, sets: [old(0), now(3, { desired: 20, max: 20 })], oldPods: [pod("a")] },
+    "nothing",
   ],
   [
     "IsSaturated",
