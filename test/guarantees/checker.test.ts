@@ -4,6 +4,7 @@ import { EXCEPTIONS, ONLY_OF_KUBERNETES } from "./checker/exceptions.js";
 import { inOrder, judge, RULE_NAMES } from "./checker/judge.js";
 import { FORGERIES } from "./forgeries.js";
 import { midwayHistoriesOf } from "./play/play.js";
+import { compareSnapshots } from "./play/snapshots.js";
 import { differencesOf, loadKubernetesRecordings } from "./recordings.js";
 
 const recordings = loadKubernetesRecordings();
@@ -45,13 +46,28 @@ test("a final state that differs or is missing is reported", () => {
 test.each([
   ["equal steps", ["1 Job a", "1 Pod", "1 Pod", "2 Job a"], 0],
   ["a difference on the way", ["1 Job b", "1 Pod", "1 Pod", "2 Job a"], 1],
-  ["a warning in time", ["1 DiffersFromKubernetes Job", "1 Job b", "2 Job b"], 0],
+  ["a warning although Kubernetes did not fail the Job", ["1 DiffersFromKubernetes Job", "1 Job b", "2 Job b"], 1],
   ["a late warning", ["1 Job b", "2 DiffersFromKubernetes Job", "2 Job b"], 1],
   ["a warning that does not explain a missing pod", ["1 DiffersFromKubernetes Job", "1 Job a", "1 Pod", "2 Job a"], 1],
 ])("snapshots with %s", (_, ours, differences) => {
   const [seed = 0] = midwayHistoriesOf(0);
   const theirs = ["1 Job a", "1 Pod", "1 Pod", "2 Job a"];
   expect(differencesOf({ finals: { [seed]: theirs } }, { finals: { [seed]: ours } })).toHaveLength(differences);
+});
+
+const CLAIM = "PersistentVolumeClaim a number";
+const FAILED = "Job FailureTarget=True PodFailurePolicy";
+test.each([
+  ["Job", FAILED, "Job active", true],
+  ["Job", "Job active", FAILED, false],
+  ["StatefulSet", `${CLAIM} 1 of Pod`, `${CLAIM} 1`, true],
+  ["StatefulSet", `${CLAIM} 1`, `${CLAIM} 1 of StatefulSet`, false],
+  ["StatefulSet", `${CLAIM} 1`, `${CLAIM} 1 deleting`, false],
+  ["StatefulSet", `${CLAIM} 1`, `${CLAIM} 2`, false],
+  ["StatefulSet", `${CLAIM} 1`, "Pod", false],
+])("a timely warning on a %s explains '%s' in Kubernetes and '%s' here: %s", (kind, theirs, ours, isExplained) => {
+  const compare = (step: number) => compareSnapshots([`1 ${theirs}`], [`1 ${ours}`, `${step} DiffersFromKubernetes ${kind}`]).isAnnounced;
+  expect([compare(1), compare(2)]).toEqual([isExplained, false]);
 });
 
 test.each(["scaledMidway", "rolledMidway", "recreatedMidway", "grownMidway", "justAvailable"])(

@@ -45,7 +45,7 @@ export interface PlayOptions {
   readonly lagMs: number;
 }
 export interface Recording extends History {
-  /** The final state of each history that reached one, by its seed. A story of `MIDWAY` has the state after each step. */
+  /** Holds the final state of each history that reached one, by its seed. A story of `MIDWAY` has the state after each step. */
   readonly finals: Readonly<Record<number, readonly string[]>>;
   /** The histories that got stuck, and the gaps in the recording. */
   readonly failures: readonly string[];

@@ -8,8 +8,13 @@ import type { User } from "./user.js";
 /** A blocked workload has no state to wait for. This pause is longer than a kubelet's delay, a late watch and a slow write together. */
 const QUIET_MS = 15_000;
 const WARNING = "DiffersFromKubernetes";
-/** A warning on a workload of each kind explains a difference only if that includes an object of this kind. */
-const AFFECTED = { StatefulSet: "PersistentVolumeClaim", Job: "Job", Deployment: "ReplicaSet" };
+/** A warning on a workload explains the lines that differ only if they show the outcome of which it warns. */
+const EXPLAINS: Readonly<Record<string, (theirs: readonly string[], ours: readonly string[]) => boolean>> = {
+  StatefulSet: (theirs, ours) =>
+    claimsIn(theirs).length > 0 && claimsIn(theirs).every((their) => claimsIn(ours).some((our) => isAsSafe(our, their))),
+  Job: (theirs, ours) => theirs.some(isFailedByPolicy) && !ours.some((line) => line.includes("FailureTarget=True")),
+  Deployment: (theirs) => theirs.some((line) => line.split(" ")[1] === "ReplicaSet"),
+};
 const KINDS = ["Deployment", "ReplicaSet", "StatefulSet", "Job", "Pod", "PersistentVolumeClaim"] as const;
 const RANDOM_SUFFIX_LENGTH = 5;
 
@@ -100,11 +105,28 @@ export function compareSnapshots(theirs: readonly string[], ours: readonly strin
   const [missing, surplus] = [without(theirs, states), without(states, theirs)];
   const step = Math.min(...[...missing, ...surplus].map((line) => Number.parseInt(line, 10)));
   const isOfStep = (line: string): boolean => line.startsWith(`${step} `);
-  const isAnnounced = Object.entries(AFFECTED).some(
-    ([workload, kind]) => ours.includes(`${step} ${WARNING} ${workload}`) && missing.some((line) => line.startsWith(`${step} ${kind} `)),
+  const [expected, actual] = [missing.filter(isOfStep), surplus.filter(isOfStep)];
+  const isAnnounced = Object.entries(EXPLAINS).some(
+    ([workload, explains]) => ours.includes(`${step} ${WARNING} ${workload}`) && explains(expected, actual),
   );
-  return { expected: missing.filter(isOfStep), actual: surplus.filter(isOfStep), isAnnounced };
+  return { expected, actual, isAnnounced };
 }
+const isFailedByPolicy = (line: string): boolean => line.includes("FailureTarget=True PodFailurePolicy");
+
+interface ClaimLine {
+  readonly name: string | undefined;
+  readonly incarnation: number;
+  /** These words name the claim's owners and its deletion. */
+  readonly risks: readonly string[];
+}
+const claimsIn = (lines: readonly string[]): readonly ClaimLine[] =>
+  lines.flatMap((line) => {
+    const [, kind, name, , incarnation, ...risks] = line.split(" ");
+    return kind === "PersistentVolumeClaim" ? [{ name, incarnation: Number(incarnation), risks }] : [];
+  });
+const isAsSafe = (our: ClaimLine, their: ClaimLine): boolean =>
+  our.name === their.name && our.incarnation <= their.incarnation && our.risks.every((word) => their.risks.includes(word));
+
 /** Equal lines count separately, because they stand for several pods. */
 function without(lines: readonly string[], others: readonly string[]): readonly string[] {
   const left = [...lines];
