@@ -11,6 +11,7 @@ import type { MemoryStore } from "../../store/backend/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { checkedApi, type KvApi, Lifetime } from "../../store/etcd/checked/index.js";
 import { asRoot } from "./as-root.js";
+import { AwaitedPods } from "./awaited-pods.js";
 import { reportClients } from "./clients.js";
 import { setFault } from "./faults.js";
 import { KillableClock } from "./killable-clock.js";
@@ -110,8 +111,9 @@ async function startComponents(
   const storeProxy = createStoreProxy(routeToServing(masters), world);
   const store = world.bypassesStoreAuth ? asRoot(storeProxy) : storeProxy;
   const isPerMaster = hasPerMasterAddresses(options, sourceSnapshot);
+  const awaitedPods = new AwaitedPods();
   // `Ports` opens loopback listeners on demand, for clients outside this process.
-  const ports = new Ports({ world, masters, injector, handle: apiProxy, isPerMaster });
+  const ports = new Ports({ world, masters, injector, awaitedPods, handle: apiProxy, isPerMaster });
   const createClient = (transport: Transport, clientClock = clock): RestClient =>
     new RestClient({ transport, clock: clientClock, userAgent: "trimast-testing" });
   const createClientAs = (identity: LoopbackUser): RestClient =>
@@ -129,7 +131,9 @@ async function startComponents(
   });
   disposers.use(injector);
   const nodesClient = createClient(loopbackTransport({ handle: apiProxy, identity: NODES_USER }), nodesClock);
-  nodes = await startOrUnwind((nodeDisposers) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, nodeDisposers));
+  nodes = await startOrUnwind((nodeDisposers) =>
+    startNodes({ ...options, awaitedPods }, { ...world, clock: nodesClock }, nodesClient, nodeDisposers),
+  );
   for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(prefixWithFile(error, file)));
   const cluster: StartedCluster["cluster"] = {
     client,

@@ -1,4 +1,4 @@
-import type { RestClient } from "../../kube/client/index.js";
+import { keyOf, type RestClient } from "../../kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
 import { type Disposers, SILENT } from "../../lib/host/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
@@ -12,6 +12,7 @@ import {
   serveNode,
   startProvisioner,
 } from "../../node/kubelet/index.js";
+import type { AwaitedPods } from "./awaited-pods.js";
 import { normalizeNodeCount } from "./options.js";
 import type { World } from "./world.js";
 
@@ -41,11 +42,12 @@ interface NodesOptions {
   readonly nodes?: number;
   /** The rules by which the pods change status. */
   readonly stages?: readonly Stage[];
+  readonly awaitedPods: AwaitedPods;
 }
 
 /** Resolves once all nodes have registered, or to undefined if none were requested. */
 export async function startNodes(
-  { nodes: requestedCount, stages = [] }: NodesOptions,
+  { nodes: requestedCount, stages = [], awaitedPods }: NodesOptions,
   { clock, random, keys }: World,
   client: RestClient,
   disposers: Disposers,
@@ -70,6 +72,7 @@ export async function startNodes(
     log: SILENT,
     nodes: Array.from({ length: count }, (_, i) => hollowNode(`node-${i + 1}`, i)),
     stages,
+    mayBeAwaited: (pod) => awaitedPods.take(keyOf(pod)),
     version: KUBERNETES_VERSION,
     port: KUBELET_PORT,
   });

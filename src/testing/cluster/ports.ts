@@ -10,6 +10,7 @@ import { assertDefined } from "../../lib/base/index.js";
 import { createLocalUserFilter, createNodeLog } from "../../lib/host/node/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
+import type { AwaitedPods } from "./awaited-pods.js";
 import { openMasterPort } from "./master-port.js";
 import type { Masters } from "./masters.js";
 import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.js";
@@ -45,6 +46,7 @@ interface PortsOptions {
   readonly world: World;
   readonly masters: Masters;
   readonly injector: Injector;
+  readonly awaitedPods: AwaitedPods;
   /** Handles a request to the Kubernetes API. */
   readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
   /** Whether clients of the store get each master's own address instead of the shared one. */
@@ -164,6 +166,8 @@ export class Ports {
     // Image registry clients send their bearer token as a basic authentication password, so accept that too.
     const handle = withPasswords((request) => {
       world.onApiRequest?.();
+      // A virtual second would never pass while the test waits for kubectl.
+      if (!world.hasVirtualTime) this.#options.awaitedPods.noteRequest(request);
       return this.#options.handle(request);
     });
     const [listener] = await listen({ handle, clock: world.clock, tls: toServerTls(world.keys) }, [{ host: HOST, port: 0 }]);

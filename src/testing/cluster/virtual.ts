@@ -70,6 +70,7 @@ async function startAt({ seed, generation, startMs, from }: Beginning, options: 
     random,
     ids: identifiersOf(random.fork("ids")),
     keys: sharedKeys(),
+    hasVirtualTime: true,
     election: ELECTION,
     advanceTimeUntilSettled: during,
   };

@@ -14,6 +14,7 @@ export type Keys = ReturnType<typeof temporaryPki>;
  */
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
+  readonly hasVirtualTime?: boolean;
   /** Overrides the leader-election timings of the built-in controllers and the scheduler. */
   readonly election?: LoopsOptions["election"];
   /** The directory for the files of child processes. It defaults to the system's temporary directory. */

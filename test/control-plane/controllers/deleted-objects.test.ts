@@ -1,6 +1,7 @@
 // A client deletes objects that the control plane keeps writing.
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
+import { RESOURCES, startCluster, type TestCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
 
 let cluster: VirtualCluster;
 beforeAll(async () => {
@@ -8,27 +9,43 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-async function startSet(name: string) {
+async function startSet(name: string, at: TestCluster = cluster) {
   const labels = { app: name };
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "db" }] } };
-  await cluster.client
+  await at.client
     .resource(RESOURCES.statefulSets, "default")
     .create({ metadata: { name }, spec: { selector: { matchLabels: labels }, template } });
-  const pods = cluster.client.resource(RESOURCES.pods, "default");
-  await cluster.eventually(async () => expect((await pods.get(`${name}-0`)).status?.phase).toBe("Running"), "1m");
+  const pods = at.client.resource(RESOURCES.pods, "default");
+  await at.eventually(async () => expect((await pods.get(`${name}-0`)).status?.phase).toBe("Running"), "1m");
   return pods;
 }
 
-test("a StatefulSet's pod terminates for a second, so that kubectl can watch it, and its name is never unused for long", async () => {
+async function deleteOverHttps(at: TestCluster, name: string): Promise<void> {
+  const transport = httpsTransport(fromKubeconfig((await at.https()).kubeconfig, { directory: "." }));
+  onTestFinished(() => transport.close());
+  await new RestClient({ transport, clock: at.client.clock, userAgent: "test" }).resource(RESOURCES.pods, "default").delete(name);
+}
+
+test("a StatefulSet's pod that is deleted over HTTPS terminates for a second, so that kubectl can watch it", async () => {
+  const real = await startCluster({ loops: true, nodes: 1 });
+  onTestFinished(() => real.stop());
+  const pods = await startSet("db", real);
+  const { uid } = (await pods.get("db-0")).metadata;
+  const deletedMs = real.client.clock.wallMs();
+  await deleteOverHttps(real, "db-0");
+  await real.eventually(async () => expect((await pods.get("db-0")).metadata.uid).not.toBe(uid), "1m");
+  expect(real.client.clock.wallMs() - deletedMs).toBeGreaterThanOrEqual(1_000);
+});
+
+test("in virtual time, neither a deleted pod's successor nor a scale-down waits for that second", async () => {
   const pods = await startSet("db");
   const { uid } = (await pods.get("db-0")).metadata;
-  await pods.delete("db-0");
-  const isOld: boolean[] = [];
-  for (let i = 0; i < 5; i++) {
-    await cluster.advance(300);
-    isOld.push((await pods.get("db-0")).metadata.uid === uid);
-  }
-  expect(isOld).toEqual([true, true, true, false, false]);
+  await deleteOverHttps(cluster, "db-0");
+  await cluster.advance(300);
+  expect((await pods.get("db-0")).metadata.uid).not.toBe(uid);
+  await cluster.client.resource(RESOURCES.statefulSets, "default").patch("db", "merge", { spec: { replicas: 0 } });
+  await cluster.advance(300);
+  await expect(pods.get("db-0")).rejects.toThrow("not found");
 });
 
 test.each([

@@ -161,7 +161,7 @@ export function checkStored(
   live: KubeObject | undefined,
   { uid, resourceVersion }: { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined },
 ): void {
-  // An absent object fails them too, or an update would bring back an object that was deleted.
+  // An absent object fails the preconditions too, or an update would bring back an object that was deleted.
   const metadata = live?.metadata ?? {};
   if (uid && metadata.uid !== uid) throw failedPrecondition(target, "UID", uid, metadata.uid);
   if (resourceVersion && metadata.resourceVersion !== resourceVersion)

@@ -27,7 +27,7 @@ import {
 } from "./limits.js";
 import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.js";
 import { type PodAction, planPod, stateOf } from "./plan.js";
-import { DEFAULT_STAGES, type Stage } from "./stages.js";
+import { DEFAULT_STAGES, STOP_STATEFUL, type Stage } from "./stages.js";
 import { HollowTaint } from "./taint.js";
 
 export interface HollowOptions {
@@ -38,6 +38,8 @@ export interface HollowOptions {
   readonly nodes: readonly HollowNodeSpec[];
   /** Before the default ones. */
   readonly stages?: readonly Stage[];
+  /** This is called once for each terminating pod. If it returns false, no kubectl waits for the pod, so `STOP_STATEFUL` is skipped. */
+  readonly mayBeAwaited?: (pod: Pod) => boolean;
   /** Heartbeats are this many times slower than a kubelet's. The default is 1. */
   readonly heartbeatFactor?: number | undefined;
   readonly port?: number;
@@ -53,6 +55,7 @@ interface Seen {
   state: string;
   sinceMs: number;
   readonly ip: string;
+  mayBeAwaited?: boolean;
 }
 
 interface Registered {
@@ -261,9 +264,10 @@ export class HollowNodes {
   }
   #look(pod: Pod, nowMs: number): Seen {
     const state = stateOf(pod);
-    const seen = this.#seen.get(pod.metadata.uid) ?? { state, sinceMs: nowMs, ip: pod.status?.podIP ?? this.#ips.next() };
+    const seen: Seen = this.#seen.get(pod.metadata.uid) ?? { state, sinceMs: nowMs, ip: pod.status?.podIP ?? this.#ips.next() };
     this.#seen.set(pod.metadata.uid, seen);
     if (seen.state !== state) Object.assign(seen, { state, sinceMs: nowMs });
+    if (state === "Terminating") seen.mayBeAwaited ??= this.#o.mayBeAwaited?.(pod) ?? true;
     return seen;
   }
   async #work(key: string): Promise<void> {
@@ -273,11 +277,12 @@ export class HollowNodes {
     const nowMs = this.#o.clock.wallMs();
     const refusal = this.#refusalOf(pod);
     if (refusal !== undefined) return this.#carryOut(pod, key, { kind: "status", status: { ...refusal, startTime: timeText(nowMs) } });
-    const { sinceMs, ip } = this.#look(pod, nowMs);
+    const { sinceMs, ip, mayBeAwaited } = this.#look(pod, nowMs);
+    const stages = mayBeAwaited === false ? this.#stages.filter((stage) => stage !== STOP_STATEFUL) : this.#stages;
     const hostIp = this.#specs.get(pod.spec.nodeName ?? "")?.address ?? "";
     // A write from the nodes' former process may land late, with another IP. A patch would add this one to it, and be rejected forever.
     const podIp = pod.status?.podIP ?? ip;
-    const action = planPod(pod, this.#stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp });
+    const action = planPod(pod, stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp });
     await this.#carryOut(pod, key, action);
   }
   /** A kubelet looks at each new pod itself. Here only those that no scheduler placed: it has looked at all others. */

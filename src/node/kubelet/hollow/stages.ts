@@ -37,6 +37,13 @@ export interface Stage {
 const TERMINATED = 143;
 const ANY = { labels: {}, annotations: {}, owner: "", imagePrefixes: [] };
 const ONCE = { ...ANY, endsOnce: true } as const;
+export const STOP_STATEFUL: Stage = {
+  name: "stop-stateful",
+  selector: { ...ANY, owner: "StatefulSet" },
+  from: "Terminating",
+  delayMs: STATEFUL_TERMINATION_MS,
+  next: { kind: "exited", code: 0, reason: "Completed" },
+};
 /**
  * The default without declared stages: pods run and are ready at once; those of jobs, of Helm's hooks, of workflows and the like complete a second
  * later. One that is told to stop before has not done its work: few programs call that a success.
@@ -45,12 +52,6 @@ export const DEFAULT_STAGES: readonly Stage[] = [
   { name: "run", selector: ANY, from: "Pending", delayMs: 0, next: { kind: "running", notReady: [] } },
   { name: "done", selector: ONCE, from: "Running", delayMs: 1_000, next: { kind: "exited", code: 0, reason: "Completed" } },
   { name: "interrupted", selector: ONCE, from: "Terminating", delayMs: 0, next: { kind: "exited", code: TERMINATED, reason: "Error" } },
-  {
-    name: "stop-stateful",
-    selector: { ...ANY, owner: "StatefulSet" },
-    from: "Terminating",
-    delayMs: STATEFUL_TERMINATION_MS,
-    next: { kind: "exited", code: 0, reason: "Completed" },
-  },
+  STOP_STATEFUL,
   { name: "stop", selector: ANY, from: "Terminating", delayMs: 0, next: { kind: "exited", code: 0, reason: "Completed" } },
 ];
