@@ -4,7 +4,7 @@ import { DecodeError } from "./errors.js";
 
 export const broken = (message: string): DecodeError => new DecodeError("kind", `yaml: ${message}`);
 
-/** Plain scalars as Kubernetes' YAML 1.1 parser reads them: y and on are true, 010 is eight, 1_000 is a thousand, dates are text. */
+/** Kubernetes reads plain scalars as YAML 1.1: y and on are true, 010 is eight, 1_000 is a thousand, and dates are text. */
 const WORDS: ReadonlyMap<string, boolean | null> = new Map([
   ...["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"].map((w) => [w, true] as const),
   ...["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"].map((w) => [w, false] as const),
@@ -24,7 +24,7 @@ export function plain(text: string): Json {
   const integer = INTEGER.exec(digits);
   const isFloat = FLOAT.test(digits);
   const number = (integer && wholeNumber(integer[1] === "-", integer[2] ?? "0")) ?? (isFloat ? Number(digits) : undefined);
-  // What no number can hold stays text.
+  // A value that is too large for a number stays text.
   if (number !== undefined && number !== Number.POSITIVE_INFINITY && number !== Number.NEGATIVE_INFINITY) return number;
   if (NOT_FINITE.test(text)) throw broken("unsupported value");
   return text;

@@ -25,6 +25,8 @@ test.each<readonly [string, unknown]>([
 
 test.each([
   ["spec:\n  a: |\n  \t\n  b: 1\n", "line 3: found character that cannot start any token (a tab"],
+  ["{x\n :}", "put it in quotes"],
+  ["[x\n\n :, z]", "put it in quotes"],
   ["[?x]", "put it in quotes"],
   ["a: |1\n   \n", "put it in quotes"],
   ["a: !!int 1.5", "cannot decode a value as a !!int"],
@@ -45,4 +47,8 @@ test("a manifest's last line is ended, as by kubectl", () => {
 
 test.each([parseStrictYaml, parseLegacyYaml])("configurations and stored text keep their keys", (parse) => {
   expect(parse("{secret: own, <<: {secret: merged}, identity:}")).toEqual({ secret: "own", identity: null });
+});
+
+test("stored text with a tab after a block scalar keeps the value that its release read", () => {
+  expect(parseLegacyYaml("spec:\n  a: |\n  \t\n  b: 1\n")).toMatchObject({ b: 1 });
 });

@@ -14,11 +14,16 @@ export function findMisread({ stack, offset }: Parser, lexeme: string, text: str
   return { code: "TAB_AS_INDENT", message: "a tab cannot indent a line of a block scalar" };
 }
 
+/** go-yaml adds this colon to the text before it. `splitAsGo` does that only within a line. */
+const DETACHED_COLON = /^[ \t\r\n]+:[,\]}]/;
+
 /** go-yaml reads `[?x]` as a map, and keeps the blank lines of a block scalar that are deeper than its explicit indentation. */
 export function findGoMisread({ stack, offset }: Parser, scalar: string, text: string): Misread | undefined {
   const parent = stack.at(-1);
   if (parent?.type === "flow-collection" && scalar.startsWith("?"))
     return { code: "NEEDS_QUOTES", message: "a value in brackets begins with a question mark: put it in quotes" };
+  if (parent?.type === "flow-collection" && scalar !== "" && DETACHED_COLON.test(text.slice(offset + scalar.length)))
+    return { code: "NEEDS_QUOTES", message: "a value in brackets ends with a colon on a later line: put it in quotes" };
   if (parent?.type !== "block-scalar") return undefined;
   const [header] = parent.props;
   const explicitIndent = header?.type === "block-scalar-header" ? /\d/.exec(header.source)?.[0] : undefined;

@@ -48,7 +48,7 @@ interface YamlOptions
     Pick<SchemaOptions, "schema" | "merge"> {
   /** By default, a second document is a MULTIPLE_DOCS error. */
   readonly extraDocuments?: "ignored" | "refused";
-  /** If set, a CR without LF does not end a line, for compatibility with Trimast 0.3.0 and earlier. */
+  /** If set, a CR without LF does not end a line and no misread is refused, for compatibility with Trimast 0.3.0 and earlier. */
   readonly keepsLoneCr?: boolean;
   /** If set, the looser syntax of go-yaml is accepted. A missing quote or bracket is then reported further from its cause. */
   readonly goSyntax?: boolean;
@@ -66,7 +66,7 @@ export function* readYamlSteps(
   text: string,
   { keepsLoneCr = false, goSyntax = false, goTokens = false, ...options }: YamlOptions = {},
 ): Steps<YamlReadResult> {
-  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1, { goSyntax, goTokens });
+  const parsed = yield* parseTokens(keepsLoneCr ? text : normalizeLoneCr(text), 1, { goSyntax, goTokens, keepsLoneCr });
   return parsed.kind === "error" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
@@ -101,7 +101,8 @@ const normalizeLoneCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n"
  * safe for deeply nested input, because the parser does not recurse. It reads up to one document more than `documentsMax`, so that the
  * caller can tell that there are too many.
  */
-function* parseTokens(text: string, documentsMax: number, { goSyntax = false, goTokens }: Dialect): Steps<Tokens | YamlReadError> {
+function* parseTokens(text: string, documentsMax: number, options: YamlOptions): Steps<Tokens | YamlReadError> {
+  const { goSyntax = false, goTokens, keepsLoneCr } = options;
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);
@@ -112,7 +113,7 @@ function* parseTokens(text: string, documentsMax: number, { goSyntax = false, go
   const lexemes = (goSyntax ? createGoLexer() : new Lexer()).lex(text);
   for (const lexeme of goTokens ? splitAsGo(lexemes) : lexemes) {
     const misread = isScalarNext && (findMisread(parser, lexeme, text) ?? (goTokens && findGoMisread(parser, lexeme, text)));
-    if (misread) return createError(lines, parser.offset, misread.code, misread.message);
+    if (misread && !keepsLoneCr) return createError(lines, parser.offset, misread.code, misread.message);
     isScalarNext = lexeme === CST.SCALAR;
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
