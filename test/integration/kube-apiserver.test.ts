@@ -254,6 +254,15 @@ describe.skipIf(lacks(missingLinux()))("in envtest's place", () => {
     }
   });
 
+  test.skipIf(lacks(missingIpv6()))("0.0.0.0 stays IPv4 with anonymous access, and :: serves both", async () => {
+    const overIpv6 = { host: "::1", servername: "localhost" };
+    const narrow = await serve(["--bind-address=0.0.0.0", "--authorization-mode=RBAC"]);
+    await expect(narrow.as(overIpv6, "GET /version")).rejects.toThrow("ECONNREFUSED");
+    await narrow.server.logs("serves both");
+    const wide = await serve(["--bind-address=::", "--authorization-mode=RBAC"]);
+    for (const caller of [admin, { ...admin, ...overIpv6 }]) expect((await wide.as(caller, "GET /version")).code).toBe(200);
+  });
+
   test("TRIMAST_CONTROLLERS collects garbage, and namespaces go with their PVCs and their pods on nodes", async () => {
     const env = { TRIMAST_CONTROLLERS: "garbage-collector,namespace" };
     const { as, create, get, server } = await serve(["--authorization-mode=AlwaysDeny", "--disable-admission-plugins=ServiceAccount"], {

@@ -56,7 +56,8 @@ export function configureServer(flags: Flags, host: ApiHost) {
   const tls = { ...readServingCert(), ca: clientCas, protocol };
   // Without --client-ca-file no node can be trusted. The serving certificate, which has signed no node's certificate, is a placeholder.
   const nodeCaPem = authentication.caPem || tls.cert;
-  return { readServingCert, listenAddress, options: { ...validatedOptions, audit, tls, nodeCaPem } };
+  const requiresCredentials = validatedOptions.refusesAnonymous || files.authentication?.value.anonymous?.length === 0;
+  return { readServingCert, listenAddress, requiresCredentials, options: { ...validatedOptions, audit, tls, nodeCaPem } };
 }
 
 /** Parses the three configuration files. Each is read separately, so that an error names the flag that refers to the file. */

@@ -40,14 +40,13 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
   const storeOptions = readStoreOptions(flags);
   const prefix = readEtcdPrefix(flags);
   const shutdownDelayMs = readNumberInRange(flags, "shutdown-delay-duration", 0);
-  const { readServingCert, listenAddress, options } = configureServer(flags, host);
+  const { readServingCert, listenAddress, requiresCredentials, options } = configureServer(flags, host);
 
   const logWaiting = (why: string): void => log.warn("waiting for the store", { why });
   const store = await connectStore(storeOptions, { clock, waits: logWaiting }, disposers);
   const etcd = prefix === undefined ? store : prefixedStore(store, prefix);
 
-  // As in Go, 0.0.0.0 includes IPv6. Unlike a store, this server authenticates and authorizes each request.
-  const addsIpv6 = listenAddress.host === IPV4_WILDCARD && (await canAddIpv6(listenAddress.port, log));
+  const addsIpv6 = listenAddress.host === IPV4_WILDCARD && (await includesIpv6(listenAddress.port, requiresCredentials, log));
   const boundAddress = addsIpv6 ? { ...listenAddress, host: "::" } : listenAddress;
 
   // A stopping server fails /readyz, so that load balancers drain it during the shutdown delay.
@@ -68,6 +67,16 @@ async function start(flags: Flags, controllers: readonly string[], disposers: Di
     await disposers.dispose();
   };
   return { ready, stop };
+}
+
+/**
+ * In Go, 0.0.0.0 includes IPv6. Releases up to 0.7.0 served only IPv4, so a server that grants rights to anonymous clients may be behind
+ * a firewall that filters only IPv4.
+ */
+async function includesIpv6(port: number, requiresCredentials: boolean, log: Log): Promise<boolean> {
+  if (requiresCredentials) return canAddIpv6(port, log);
+  log.info("0.0.0.0 serves only IPv4 while anonymous requests are allowed; --bind-address=:: serves both IPv4 and IPv6", { port });
+  return false;
 }
 
 function createLog(flags: Flags): Log {
