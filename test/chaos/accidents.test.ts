@@ -30,7 +30,7 @@ test
     const site = await Site.create(TRIMAST);
     onTestFinished(() => site.close());
     const [first, second] = site.machines;
-    const log = `${second.dataDir}/wal`;
+    const log = `${second.dataDir}/member/wal`;
     const startRefused = async () => {
       second.start();
       await until("the start is refused", () => !second.isRunning);

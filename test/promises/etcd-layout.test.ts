@@ -3,6 +3,8 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { etcdSettings, prepareMember } from "../../src/compat/etcd/index.js";
+import { SILENT } from "../../src/lib/host/index.js";
 import { open } from "../../src/library/entries/kv.js";
 import { TRIMAST } from "../chaos/accidents/run.js";
 import { type Machine, Site } from "../chaos/accidents/site.js";
@@ -69,6 +71,19 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
       expect(await run(), LOST).toBe(++runs);
       expect(readFileSync(path, "utf8")).not.toBe("");
     }
+  });
+
+  test("does not start empty from a copy of snap/db, but does after a failed first start", async () => {
+    await prepareMember(etcdSettings(["--data-dir", machine.dataDir], {}), SILENT);
+    expect(await run()).toBe(1);
+    const before = join(machine.disk, "before");
+    renameSync(inData("member"), before);
+    cpSync(join(before, "snap"), inData("member/snap"), { recursive: true });
+    const refusal = String(await run());
+    expect(refusal, violation("a copy of snap/db becomes an empty store")).toContain("only a placeholder");
+    await expect(open({ dataDir: machine.dataDir })).rejects.toThrow("only a placeholder");
+    execFileSync("sh", ["-c", /to start empty: (.*)/.exec(refusal)?.[1] ?? "false"]);
+    expect(await run()).toBe(1);
   });
 
   test("is found by the other commands and the library, and keeps certificates where etcd does", async () => {

@@ -54,6 +54,7 @@ export {
   nestedStoreFolder,
   requireStoreFolder,
   throwIfBothLayouts,
+  throwIfCopiedPlaceholder,
   writePlaceholder,
 } from "./member-layout.js";
 export {

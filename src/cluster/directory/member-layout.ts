@@ -92,9 +92,26 @@ export function throwIfBothLayouts(directory: string): void {
   });
 }
 
+/** A start leaves one of these beside the placeholder, even if it fails. A script that puts back a copy of `snap/db` does not. */
+const SIGNS_OF_A_START: readonly string[] = ["backend", "LOCK", CONVERSION_FOLDER];
+
+/** The operator takes such a copy for a backup, so it must not become an empty store. */
+export function throwIfCopiedPlaceholder(directory: string): void {
+  const nested = nestedStoreFolder(directory);
+  if (findStoreFolder(directory) !== nested || listNestedData(directory).length > 0) return;
+  if (listFolder(nested).some((name) => SIGNS_OF_A_START.includes(name))) return;
+  const path = etcdDatabasePath(directory);
+  throw new StartRefused({
+    reason: "lostData",
+    what: `${path} is only a placeholder, and the data that belongs beside it is missing`,
+    fix: `put back the whole folder ${shellQuote(nested)}, or restore a snapshot\nto start empty: rm ${shellQuote(path)}`,
+  });
+}
+
 /** Returns the store folder, and throws StartRefused unless it is the only one and complete. */
 export function requireStoreFolder(directory: string): string {
   throwIfBothLayouts(directory);
+  throwIfCopiedPlaceholder(directory);
   const storeFolder = findStoreFolder(directory);
   if (!hasStagedConversion(storeFolder)) return storeFolder;
   throw new StartRefused({
@@ -106,14 +123,14 @@ export function requireStoreFolder(directory: string): string {
 
 const SEGMENT_MAGIC = "TWAL";
 
-/** A member's directory with a log that Trimast wrote. */
+/** Returns true if the member's directory has a log that Trimast wrote. */
 export function hasTrimastWal(memberDirectory: string): boolean {
   const log = join(findStoreFolder(memberDirectory), "wal");
   const names = isFolder(log) ? listFolder(log).toSorted() : [];
   return names.some((name) => /^[0-9a-f]{16}\.wal$/.test(name) && headOf(join(log, name)) === SEGMENT_MAGIC);
 }
 
-/** The directory of a real etcd: it keeps everything in `member`. */
+/** Both programs use these folders, so the placeholder tells them apart. */
 export const holdsEtcdData = (directory: string): boolean =>
   ["wal", "snap"].some((name) => isFolder(join(directory, "member", name))) && !hasPlaceholder(directory);
 

@@ -44,6 +44,12 @@ const MEMBER_DATA: OwnedFolder = {
   ],
 };
 
+/** The placeholder `snap/db` is not listed, because etcd's database has the same name. */
+const NESTED_STORE: OwnedFolder = {
+  files: new RegExp(`^LOCK$|${MEMBER_DATA.files.source}`),
+  folders: [...(MEMBER_DATA.folders ?? []), [/^before-rejoin-\d+$/, MEMBER_DATA]],
+};
+
 export const isLogFile = (name: string): boolean => SEGMENTS.test(name);
 
 export const isMemberData = (name: string): boolean =>
@@ -56,8 +62,7 @@ export const MEMBER_FOLDER: OwnedFolder = {
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
-    // The placeholder `snap/db` is not listed, because etcd's database has the same name.
-    [/^member$/, { ...MEMBER_DATA, files: new RegExp(`^LOCK$|${MEMBER_DATA.files.source}`) }],
+    [/^member$/, NESTED_STORE],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
     [/^(restoring\.new|before-rejoin-\d+)$/, MEMBER_DATA],

@@ -1,10 +1,12 @@
-import { statSync } from "node:fs";
+import { mkdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import {
   etcdDatabasePath,
   findStoreFolder,
   listFlatData,
   nestedStoreFolder,
   readStartRecord,
+  syncDirectory,
   writePlaceholder,
 } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -16,10 +18,18 @@ export function prepareLayout(dataDir: string, walDir: string | undefined, log: 
   const isClusterMaster = readStartRecord(dataDir)?.clusterId !== undefined;
   const isFlat = isClusterMaster ? findStoreFolder(dataDir) === dataDir : listFlatData(dataDir).length > 0;
   if (walDir !== undefined) linkWalDirectory(isFlat ? dataDir : nestedStoreFolder(dataDir), walDir);
-  if (!isFlat && !statSync(etcdDatabasePath(dataDir), { throwIfNoEntry: false })?.size) writePlaceholder(dataDir);
+  if (!isFlat && !statSync(etcdDatabasePath(dataDir), { throwIfNoEntry: false })?.size) createNestedLayout(dataDir);
   if (isFlat && !isClusterMaster)
     log.warn("the data is not below member, so etcd and its start scripts take this directory for empty", {
       "data-dir": dataDir,
       fix: 'replace the members one at a time, or restore a snapshot: see "Directories of earlier releases" in docs/store/replacing-etcd.md',
     });
+}
+
+/** The folder `backend` comes first, because a placeholder alone is refused as a copy. */
+function createNestedLayout(dataDir: string): void {
+  const storeFolder = nestedStoreFolder(dataDir);
+  mkdirSync(join(storeFolder, "backend"), { recursive: true, mode: 0o700 });
+  syncDirectory(storeFolder);
+  writePlaceholder(dataDir);
 }

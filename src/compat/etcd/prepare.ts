@@ -5,6 +5,7 @@ import {
   listFolder,
   nestedStoreFolder,
   throwIfBothLayouts,
+  throwIfCopiedPlaceholder,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -29,6 +30,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const walDir = parsed.settings.get("wal-dir") || undefined;
   throwIfRestoreUnfinished(dataDir);
   throwIfBothLayouts(dataDir);
+  throwIfCopiedPlaceholder(dataDir);
   const needsConversion = listEtcdFiles(dataDir).length > 0 || [dataDir, nestedStoreFolder(dataDir)].some(hasStagedConversion);
   // A member whose log is lost or not mounted is not a new one.
   const hasState = ["backend", "promise.1"].every((name) => listFolder(findStoreFolder(dataDir)).includes(name));

@@ -6,7 +6,7 @@ import { OperationError } from "../../operations/base/index.js";
 
 const SIBLING_LOG = join("..", "wal");
 
-/** `--wal-dir`: the log lies on another disk, and the store folder has a link to it. */
+/** With `--wal-dir`, the log is on another disk, and the store folder has a link to it. */
 export function linkWalDirectory(storeFolder: string, walDir: string): void {
   const log = resolve(storeFolder, "wal");
   const place = resolve(walDir);

@@ -134,6 +134,7 @@ test.each<[string, Input, object]>([
   ["a check that needs certificate files", { flags: "--peer-auto-tls --peer-client-cert-auth" }, warns("not checked")],
   ["variables of a Service", { env: { ETCD_DISCOVERY_PORT: "1", ETCD_CLUSTER_DOMAIN: "d" } }, warns("unrecognized")],
   ["other files in a new directory", { paths: ["ssl/ca.pem", "new_member_envs"] }, warns("found invalid file")],
+  ["data that rejoin has set aside", { paths: ["member/identity.json", "member/before-rejoin-1/promise.1"] }, { warnings: "" }],
   ["an emptied member folder", { paths: ["member/"] }, { warnings: "" }],
   ["a placeholder that a crash left unfinished", { paths: ["member/snap/db.7.tmp"] }, { warnings: "" }],
   ["an empty wal folder beside --wal-dir", { flags: "--wal-dir FOLDER/log", paths: ["wal/"] }, { warnings: "" }],
