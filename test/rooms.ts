@@ -1314,7 +1314,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "compat/grpc-proxy": {
-    may: ["cluster/settings", "lib/base", "lib/host", "master/process", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/client"],
+    may: [
+      "cluster/settings",
+      "lib/base",
+      "lib/host",
+      "lib/wire/socket",
+      "master/process",
+      "store/etcd/api",
+      "store/etcd/rpc",
+      "store/etcd/rpc/client",
+    ],
     node: true,
   },
   "library/entries": {

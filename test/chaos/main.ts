@@ -15,6 +15,7 @@ import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { runCommandsChaos } from "./commands/run.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
+import { runLargeRanges } from "./large-ranges.js";
 import { runLinks } from "./links/run.js";
 import { runOutages } from "./loops/outages.js";
 import { isGoodLoops, loopsReportText } from "./loops/report.js";
@@ -86,6 +87,9 @@ async function watches(): Promise<void> {
   const report = await runWatchesChaos({ ...common, writers: Number(values.workers ?? 2), calmMs: 2_000 });
   process.stdout.write(`${watchesReportText(report)}\n`);
   process.exitCode = isGoodWatches(report) ? 0 : 1;
+}
+async function ranges(): Promise<void> {
+  process.stdout.write(`${JSON.stringify(await runLargeRanges(common))}\n`);
 }
 async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
@@ -266,6 +270,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   definitions,
   watches,
   webhooks,
+  ranges,
   writes,
   nodes,
   traffic,

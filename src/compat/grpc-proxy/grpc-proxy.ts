@@ -5,6 +5,7 @@ import { text } from "node:stream/consumers";
 import { DEFAULT_STORE, type MasterSpec, type ServingSettings } from "../../cluster/settings/index.js";
 import { EXPOSITION_TYPE, memberId, tlsTrustOptions, utf8 } from "../../lib/base/index.js";
 import { endpointOf, isSecure, type Log, type TlsSettings } from "../../lib/host/index.js";
+import { logExceededLimits } from "../../lib/wire/socket/index.js";
 import {
   type HandleHttp,
   type HttpResponse,
@@ -59,12 +60,14 @@ export async function startProxy(options: ProxyOptions): Promise<{ close(): Prom
     ...toServerOptions(options.serving),
   };
   const ports = await openClientPorts(spec, security, { admit: undefined, serving, handle: pages(api, options) });
+  const limitLog = logExceededLimits(log);
   const timer = options.syncMs > 0 ? setInterval(() => void follow(api, log), options.syncMs) : undefined;
   return {
     close: async () => {
       clearInterval(timer);
       await Promise.all(ports.map((port) => port.close()));
       api.close();
+      limitLog.stop();
     },
   };
 }

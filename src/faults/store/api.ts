@@ -58,7 +58,9 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
     },
     txn: (context, request) => {
       const user = findObservedUser(context);
-      return user === undefined ? api.txn(context, request) : write(user, context, request, () => api.txn(context, request));
+      return user === undefined
+        ? api.txn(context, request)
+        : write(user, context, request, () => api.txn({ ...context, needsKeyValues: true }, request));
     },
     leaseGrant: (context, request) => {
       const user = findObservedUser(context);

@@ -113,7 +113,7 @@ export class FaultInjectingCalls {
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
     const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
     await this.#injectBeforeRead(attributes, context, request);
-    const result = await this.#deps.api.range(context, request);
+    const result = await this.#deps.api.range({ ...context, needsKeyValues: true }, request);
     this.#recordRead(attributes, request, result, result.kvs.slice(0, OBJECTS_PER_EVENT_MAX).map(toObjectVersion));
     return result;
   }

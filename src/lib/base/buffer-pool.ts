@@ -11,7 +11,7 @@ export const POOLED_BYTES_MIN = 8 * KIB;
 /** The sizes of reused buffers in KiB, and how many of each stay through a full collection: 5 MiB in all. */
 const KEPT_BY_SIZE = { 16: 128, 32: 8, 64: 12, 128: 2, 192: 0, 256: 1, 384: 0, 512: 1, 768: 0, 1024: 1 } as const;
 /** Buffers of these sizes in MiB are reused too, but none of them stays. */
-const LARGE_SIZES = [1.5, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64] as const;
+const LARGE_SIZES = [1.5, 2, 3, 4, 6, 8] as const;
 /** Free buffers beyond those may take this much, over all sizes. */
 export const SURPLUS_BYTES_MAX = 128 * KIB * KIB;
 const OVERWRITTEN = 0xdb;
@@ -41,7 +41,6 @@ const CLASSES = [...Object.entries(KEPT_BY_SIZE), ...LARGE_SIZES.map((mib) => [m
   }),
 );
 const BY_MEMORY = new WeakMap<ArrayBufferLike, Pooled>();
-const BY_OWNER = new WeakMap<object, readonly Bytes[]>();
 let overwrites = false;
 
 /** For tests and simulations: a reader that comes after a release then sees garbage every time, and not only under load. */
@@ -100,17 +99,6 @@ export function releaseBuffer(bytes: Bytes): void {
   const { sizeClass } = pooled;
   if (sizeClass.kept.length < sizeClass.keptMax) sizeClass.kept.push(pooled);
   else addSurplus(pooled);
-}
-
-/** Records that `owner` consists of views of these borrowed buffers, so that its last reader can release them. */
-export function giveBuffersTo(owner: object, buffers: readonly Bytes[]): void {
-  if (buffers.length > 0) BY_OWNER.set(owner, buffers);
-}
-
-/** Releases the buffers that were given to `owner`, if there are any. */
-export function releaseBuffersOf(owner: object): void {
-  for (const buffer of BY_OWNER.get(owner) ?? []) releaseBuffer(buffer);
-  BY_OWNER.delete(owner);
 }
 
 function addSurplus(pooled: Pooled): void {

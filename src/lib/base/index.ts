@@ -4,12 +4,10 @@ export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revisi
 export {
   borrowBuffer,
   borrowExactly,
-  giveBuffersTo,
   holdFreeBuffers,
   overwriteReleasedBuffers,
   POOLED_BYTES_MIN,
   releaseBuffer,
-  releaseBuffersOf,
 } from "./buffer-pool.js";
 export { ByteCollector } from "./byte-collector.js";
 export type { Bytes } from "./bytes.js";

@@ -18,7 +18,7 @@ import {
   type WireNetOptions,
   wireNet,
 } from "../../lib/host/node/index.js";
-import { getMemoryBudget, ResponseQueue } from "../../lib/wire/socket/index.js";
+import { getMemoryBudget, logExceededLimits, ResponseQueue } from "../../lib/wire/socket/index.js";
 import { openLevelBackend } from "../../store/backend/index.js";
 import { setAside } from "../../store/disposal/index.js";
 import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
@@ -251,6 +251,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const { cluster, start: launchMode, faults } = options;
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
+  disposers.use(logExceededLimits(host.log));
   const metrics = new Metrics();
   const clientPorts: ClientPort[] = [];
   // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the

@@ -6,6 +6,8 @@ export class Directory {
   #keys: SpaceKey[] = [];
   /** Removed from the database but still in `#keys`. A lookup that hits one finds no pack, which is equivalent to an empty one. */
   readonly #stale = new Set<SpaceKey>();
+  /** A range looks up the neighbouring keys of one pack after each other. */
+  #lastFound = 0;
 
   get size(): number {
     return this.#keys.length;
@@ -18,6 +20,8 @@ export class Directory {
   /** Position of the last pack whose key is at or below `key`; -1 when there is none. */
   find(key: SpaceKey): number {
     const keys = this.#keys;
+    const last = this.#lastFound;
+    if (last + 1 < keys.length && (keys[last] as SpaceKey) <= key && key < (keys[last + 1] as SpaceKey)) return last;
     let low = 0;
     let high = keys.length;
     while (low < high) {
@@ -25,6 +29,7 @@ export class Directory {
       if ((keys[middle] as SpaceKey) <= key) low = middle + 1;
       else high = middle;
     }
+    this.#lastFound = Math.max(0, low - 1);
     return low - 1;
   }
 

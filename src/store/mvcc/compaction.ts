@@ -1,5 +1,6 @@
 import type { EtcdCode } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
+import { rescueForOpenRanges } from "./range-records.js";
 import { encodeNumbers, META_COMPACT, META_SWEPT, recordKey } from "./space-keys.js";
 import type { Store } from "./store.js";
 
@@ -80,7 +81,8 @@ export class Compactor {
   }
 
   #remove(pos: number): void {
-    const { log, options } = this.#store;
+    const { log, options, openRanges } = this.#store;
+    if (openRanges.size > 0) rescueForOpenRanges(this.#store, pos);
     options.space.delete(recordKey(log.main(pos), log.sub(pos)));
     log.remove(pos);
   }

@@ -21,7 +21,8 @@ export class DeferredRange implements RangeResult {
     // has made so far, but not its later ones: in [put a, range, put b], the range sees only a.
     const seesOwnTransaction = revision > store.current;
     const visibleWrites = seesOwnTransaction ? store.pendingWriteCount : undefined;
-    this.steps = () => readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), visibleWrites);
+    this.steps = () =>
+      readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), { visibleSubRevisions: visibleWrites });
   }
   get #materialized(): RangeResult {
     this.#result ??= runAll(this.steps());

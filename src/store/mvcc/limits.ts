@@ -12,10 +12,15 @@ export const LEASE_OVERHEAD_BYTES = 64;
 export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
 /** The objects of one entry take about this much. Uncounted, many tiny values would take many times the limit. */
 export const CACHE_ENTRY_BYTES = 200;
-/** A range uses that cache only for its first bytes. A longer one would evict everything, its own values included. */
+/** A longer range would evict everything, its own values included. It bypasses the cache, and is encoded while its client reads. */
 export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 7) / 8;
-/** Its further records are copied into buffers of this size. */
-export const ARENA_BUFFER_BYTES = 4 * 1024 * 1024;
+/** Such a range is sent in pieces of this size. A larger record is a piece by itself. */
+export const PIECE_BYTES = 256 * 1024;
+/** All open ranges together encode this much ahead of their clients, but each may take the minimum. */
+export const READ_AHEAD_BYTES_MAX = 64 * 1024 * 1024;
+export const READ_AHEAD_BYTES_MIN = 1024 * 1024;
+/** All open ranges together may keep this much of the records that compactions have deleted. */
+export const RESCUED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Work in one step of a read. A unit is a visit to a key in the index, or a comparison: a step takes a few milliseconds. */
 export const READ_STEP_WORK = 40_000;
@@ -37,7 +42,7 @@ export const LOG_BLOCK_SPARSE = 1 << (LOG_BLOCK_BITS - 2);
 /** Positions are 32 bits, of which the highest value means "none". */
 export const LOG_BLOCKS_MAX = 2 ** (32 - LOG_BLOCK_BITS) - 1;
 
-/** Bytes of events that a lagging watcher gets in one response before the next watcher has its turn. A revision is never split. */
+/** A response to a lagging watcher has at most this size, with its previous values, unless it consists of one revision. */
 export const CATCH_UP_BATCH_BYTES = 1024 * 1024;
 /** The parts of history that are kept for other lagging watchers, and their bytes. A larger part is kept for one turn. */
 export const HISTORY_CACHE_PARTS_MAX = 64;
@@ -46,6 +51,12 @@ export const HISTORY_CACHE_BYTES_MAX = 2 * CATCH_UP_BATCH_BYTES;
 export const CATCH_UP_TURN_RECORDS = 256;
 /** Records of other keys passed over in the revision log that cost as much as one read of a value. */
 export const CATCH_UP_SKIPS_PER_RECORD = 32;
+/** A block of the revision log is sorted by key once watchers have passed over this many of its records. A sort costs about as much. */
+export const KEY_ORDER_AFTER_MISSES = 4 << LOG_BLOCK_BITS;
+/** A watcher that wants a larger share of a block's records walks through all of them. */
+export const KEY_ORDER_SHARE_MAX = 1 / 8;
+/** A search in a sorted block costs as much as passing over this many records. */
+export const KEY_ORDER_SEARCH_SKIPS = 12;
 /** If a watcher of one key missed at most this many revisions, it follows that key's chain instead of the log. */
 export const CATCH_UP_CHAIN_MAX = 1024;
 

@@ -66,7 +66,15 @@ export class StateLoader {
     const known = this.#store.table.find(keyBytes);
     this.#checkHistory(known, fields, at);
     const bytes = keyBytes.length + fields.valueTo - fields.valueFrom;
-    const slot = this.#store.loadRecord(known, { key: keyBytes, main: at.main, sub: at.sub, createRevision: create, version, bytes });
+    const slot = this.#store.loadRecord(known, {
+      key: keyBytes,
+      main: at.main,
+      sub: at.sub,
+      createRevision: create,
+      version,
+      bytes,
+      encodedBytes: value.length,
+    });
     if (fields.lease !== NO_LEASE && this.#store.leases.get(fields.lease) === undefined) {
       // The lease may have been revoked since. Then a tombstone must follow, which `finish` checks.
       this.#store.loadAttachment(slot, NO_LEASE);

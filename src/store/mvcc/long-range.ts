@@ -1,12 +1,14 @@
-import { type Bytes, giveBuffersTo, type Steps, type WorkMeter } from "../../lib/base/index.js";
+import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
 import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
+import { openRangeBytes, planRange } from "./range-plan.js";
+import { OpenRange } from "./range-records.js";
 import { StoredKeyValue } from "./record.js";
-import { RecordArena } from "./record-arena.js";
 import { indexesByInteger, type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
+import type { ReadHooks } from "./types.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
 // Reads a key range in steps, so that a large read does not block the member's event loop. Each loop charges its work to a meter, and
@@ -33,6 +35,11 @@ const INDEX_READ_WORK = RECORD_WORK / 8;
 /** The base cost of comparing two values. It is higher than for two numbers, because Buffer.compare calls into Node's native code. */
 const COMPARE_BYTES_WORK = 4;
 
+interface ReadOptions {
+  readonly visibleSubRevisions?: number | undefined;
+  readonly hooks?: ReadHooks | undefined;
+}
+
 /**
  * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
  * applied between its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
@@ -42,11 +49,11 @@ export function* readRangeInSteps(
   request: RangeRequest,
   revision: number,
   meter: WorkMeter,
-  visibleSubRevisions = ALL_SUB_REVISIONS,
+  { visibleSubRevisions = ALL_SUB_REVISIONS, hooks }: ReadOptions = {},
 ): Steps<RangeResult> {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, revision);
-  const steps = new RangeReader(store, request, { revision, visibleSubRevisions }, meter).read(span.from, span.to);
+  const steps = new RangeReader(store, request, { revision, visibleSubRevisions, hooks }, meter).read(span.from, span.to);
   // A read that sees only some writes of its revision also needs the state before that revision.
   const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
   for (;;) {
@@ -67,6 +74,7 @@ const KEY_ORDER_READS_MAX = 32;
 interface ReadView {
   readonly revision: number;
   readonly visibleSubRevisions: number;
+  readonly hooks: ReadHooks | undefined;
 }
 
 type ScanOutcome = { readonly kind: "endOfRange" } | { readonly kind: "stopped" | "budgetSpent"; readonly resumeKey: string };
@@ -81,6 +89,7 @@ class RangeReader {
   readonly #revision: number;
   readonly #visibleSubRevisions: number;
   readonly #meter: WorkMeter;
+  readonly #hooks: ReadHooks | undefined;
 
   constructor(store: Store, request: RangeRequest, view: ReadView, meter: WorkMeter) {
     this.#store = store;
@@ -88,6 +97,7 @@ class RangeReader {
     this.#revision = view.revision;
     this.#visibleSubRevisions = view.visibleSubRevisions;
     this.#meter = meter;
+    this.#hooks = view.hooks;
   }
 
   *read(from: string, to: string | undefined): Steps<RangeResult> {
@@ -112,22 +122,30 @@ class RangeReader {
     const more = slots.length > limit;
     if (more) slots.length = limit;
 
+    const hooks = this.#hooks;
+    const bytes = yield* this.#measure(slots);
+    const isLarge = !request.keysOnly && bytes > RANGE_CACHED_BYTES_MAX;
+    hooks?.reserve(bytes, isLarge && hooks.stream !== undefined ? openRangeBytes(slots.length) : bytes);
+    if (isLarge && hooks?.stream !== undefined) {
+      const selection = { slots, revision: this.#revision, unordered: isSorted(request) ? { from, to } : undefined };
+      const plan = yield* planRange(this.#store, selection, this.#meter);
+      return { kind: "range", kvs: NO_KVS, records: hooks.stream(new OpenRange(this.#store, plan)), more, count };
+    }
     const readsRecords = !request.keysOnly || request.sortTarget === "value";
-    const arena = new RecordArena();
-    const kvs = yield* this.#readEach(slots, readsRecords, this.#keyValueReader(arena));
-    giveBuffersTo(kvs, arena.buffers);
-    return { kind: "range", kvs, more, count };
+    const read = (pos: number): KeyValue =>
+      isLarge ? new StoredKeyValue(this.#store.recordAt(pos)) : buildKeyValue(this.#store, request, pos);
+    return { kind: "range", kvs: yield* this.#readEach(slots, readsRecords, read), more, count };
   }
 
-  /** Returns the function that reads each of the result's key-values. */
-  #keyValueReader(arena: RecordArena): (pos: number) => KeyValue {
-    const store = this.#store;
-    let bytes = 0;
-    return (pos) => {
-      bytes += store.log.bytes(pos) + CACHE_ENTRY_BYTES;
-      if (this.#request.keysOnly || bytes <= RANGE_CACHED_BYTES_MAX) return buildKeyValue(store, this.#request, pos);
-      return new StoredKeyValue(arena.add(store.peekRecordAt(pos)));
-    };
+  /** Returns the memory that the keys would take as objects. */
+  *#measure(slots: readonly number[]): Steps<number> {
+    const { log, table } = this.#store;
+    let bytes = slots.length * CACHE_ENTRY_BYTES;
+    for (const slot of slots) {
+      bytes += this.#request.keysOnly ? (table.keys[slot] as string).length : log.bytes(this.#visiblePosition(slot));
+      if (this.#meter.spend(1)) yield;
+    }
+    return bytes;
   }
 
   /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */

@@ -15,6 +15,7 @@ import { readRangeInSteps } from "./long-range.js";
 import { checkRangeRevision, revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 import { compareMissingKey, satisfiesComparison } from "./txn.js";
+import type { ReadHooks } from "./types.js";
 
 /**
  * Executes a read-only transaction in steps, so that it does not block the event loop: `run` is a generator that yields
@@ -25,8 +26,10 @@ export class ReadOnlyTxn {
   readonly #store: Store;
   readonly #meter: WorkMeter;
   readonly #revision: number;
+  readonly #hooks: ReadHooks | undefined;
 
-  constructor(store: Store, meter: WorkMeter) {
+  constructor(store: Store, meter: WorkMeter, hooks: ReadHooks | undefined) {
+    this.#hooks = hooks;
     this.#store = store;
     this.#meter = meter;
     this.#revision = store.readRevision;
@@ -39,15 +42,16 @@ export class ReadOnlyTxn {
     const responses: OpResult[] = [];
     for (const op of succeeded ? request.success : request.failure) {
       if (op.kind === "txn") responses.push(yield* this.run(op));
-      else if (op.kind === "range") responses.push(yield* this.#range(op));
+      else if (op.kind === "range") responses.push(yield* this.#range(op, this.#hooks));
     }
     return { kind: "txn", succeeded, responses };
   }
 
-  *#range(request: RangeRequest): Steps<RangeResult> {
+  *#range(request: RangeRequest, hooks?: ReadHooks): Steps<RangeResult> {
     const errorCode = checkRangeRevision(this.#store, request);
     if (errorCode !== undefined) throw new EtcdError(errorCode);
-    const result = yield* readRangeInSteps(this.#store, request, revisionToRead(this.#store, request, this.#revision), this.#meter);
+    const revision = revisionToRead(this.#store, request, this.#revision);
+    const result = yield* readRangeInSteps(this.#store, request, revision, this.#meter, { hooks });
     // `readRangeInSteps` counts no work for a single key. Count it here, because a transaction may read many large keys one by one.
     const firstRecordBytes = result.kvs[0]?.encoded?.length ?? 0;
     if (this.#meter.spend(RECORD_WORK + firstRecordBytes / BYTES_PER_WORK)) yield;

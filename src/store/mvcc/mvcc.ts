@@ -21,7 +21,18 @@ import { range, revisionToRead, shortRange } from "./range.js";
 import { idBytes, META_ALARM } from "./space-keys.js";
 import { type Alarm, Store } from "./store.js";
 import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.js";
-import type { ApplyOutcome, ClusterLimits, HashRun, LeaseView, Mvcc, MvccCommand, MvccLoader, MvccOptions, Totals } from "./types.js";
+import type {
+  ApplyOutcome,
+  ClusterLimits,
+  HashRun,
+  LeaseView,
+  Mvcc,
+  MvccCommand,
+  MvccLoader,
+  MvccOptions,
+  ReadHooks,
+  Totals,
+} from "./types.js";
 import { validateDelete, validatePut, validateTxn } from "./validate.js";
 import { Hub } from "./watch/hub.js";
 
@@ -233,17 +244,21 @@ class StateMachine implements Mvcc {
     this.#store.totals.ranges++;
     return shortRange(this.#store, request);
   }
-  rangeSteps(request: RangeRequest): Steps<RangeResult> {
-    return readRangeInSteps(this.#store, request, revisionToRead(this.#store, request), new WorkMeter(LONG_RANGE_WORK_PER_STEP));
+  rangeSteps(request: RangeRequest, hooks?: ReadHooks): Steps<RangeResult> {
+    const meter = new WorkMeter(LONG_RANGE_WORK_PER_STEP);
+    return readRangeInSteps(this.#store, request, revisionToRead(this.#store, request), meter, { hooks });
+  }
+  adoptRanges(replaced: Mvcc): void {
+    if (#store in replaced) for (const records of replaced.#store.openRanges) records.moveTo(this.#store);
   }
   readTxn(request: TxnRequest): TxnResult {
     return runAll(this.readTxnSteps(request));
   }
-  readTxnSteps(request: TxnRequest): Steps<TxnResult> {
+  readTxnSteps(request: TxnRequest, hooks?: ReadHooks): Steps<TxnResult> {
     const invalid = validateTxn(request, this.#store.options);
     if (invalid !== undefined) throw new EtcdError(invalid);
     check(isReadOnly(request), "a transaction that writes was not sent through the log");
-    return new ReadOnlyTxn(this.#store, new WorkMeter(READ_STEP_WORK)).run(request);
+    return new ReadOnlyTxn(this.#store, new WorkMeter(READ_STEP_WORK), hooks).run(request);
   }
   revision(): Revision {
     return this.#store.current;

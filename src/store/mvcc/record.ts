@@ -17,7 +17,7 @@ export interface RecordFields {
   readonly lease: LeaseId;
 }
 
-function varintBytes(value: number): number {
+export function varintBytes(value: number): number {
   let n = 1;
   for (let rest = value; rest >= 128; n++) rest = rest < 0x8000_0000 ? rest >>> 7 : Math.floor(rest / 128);
   return n;
@@ -55,7 +55,7 @@ function int64Bytes(value: bigint): number {
   return n;
 }
 
-function writeBytes(out: Uint8Array, start: number, tag: number, bytes: Bytes): number {
+export function writeBytes(out: Uint8Array, start: number, tag: number, bytes: Bytes): number {
   out[start] = tag;
   const at = writeVarint(out, start + 1, bytes.length);
   out.set(bytes, at);

@@ -80,7 +80,7 @@ const RADIX_BITS = 8;
 const RADIX_MASK = 2 ** RADIX_BITS - 1;
 
 /** Like `sortedIndexes` for unsigned 32-bit keys. It is a radix sort, which needs two to four passes instead of one for each doubling. */
-export function* indexesByInteger(keys: readonly number[], meter: WorkMeter): Steps<Uint32Array> {
+export function* indexesByInteger(keys: ArrayLike<number>, meter: WorkMeter): Steps<Uint32Array> {
   let [source, target] = [new Uint32Array(keys.length), new Uint32Array(keys.length)];
   let usedBits = 0;
   yield* inBatches(keys.length, meter, (from, to) => {
@@ -97,7 +97,7 @@ export function* indexesByInteger(keys: readonly number[], meter: WorkMeter): St
 }
 
 interface RadixPass {
-  readonly keys: readonly number[];
+  readonly keys: ArrayLike<number>;
   readonly source: Uint32Array;
   readonly target: Uint32Array;
   readonly shift: number;

@@ -5,6 +5,7 @@ import { KeyTree } from "./index/key-tree.js";
 import { NONE, RevisionLog } from "./index/revision-log.js";
 import { LeaseTable } from "./leases.js";
 import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES, VALUE_CACHE_BYTES_MAX } from "./limits.js";
+import type { OpenRange } from "./range-records.js";
 import { encodeRecord, type RecordFields, StoredKeyValue, tombstoneOf } from "./record.js";
 import { recordKey } from "./space-keys.js";
 import type { MvccOptions, Totals } from "./types.js";
@@ -35,6 +36,7 @@ export class Store {
   readonly leases: LeaseTable;
   readonly cache = new ValueCache(VALUE_CACHE_BYTES_MAX);
   readonly alarms = new Map<string, Alarm>();
+  readonly openRanges = new Set<OpenRange>();
 
   /** Revision of the last finished command. */
   current: Revision = revision(1);
@@ -101,10 +103,6 @@ export class Store {
     const bytes = this.options.space.get(recordKey(main, sub));
     check(bytes !== undefined, `record ${main}/${sub} is in the index and not in the backend`);
     return bytes;
-  }
-  /** @internal Like `recordAt`, for a caller that copies the bytes at once. */
-  peekRecordAt(pos: number): Bytes {
-    return this.options.space.peek?.(recordKey(this.log.main(pos), this.log.sub(pos))) ?? this.recordAt(pos);
   }
   keyValueAt(pos: number): StoredKeyValue {
     const slot = this.log.slot(pos);
@@ -200,7 +198,7 @@ export class Store {
     const main = this.current + 1;
     const sub = this.#subs++;
     const older = this.table.head[slot] as number;
-    const pos = this.log.append({ main, sub, tombstone, slot, older, bytes });
+    const pos = this.log.append({ main, sub, tombstone, slot, older, bytes, encodedBytes: encoded.length });
     this.table.head[slot] = pos;
     this.cache.forget(slot);
     this.recordBytes += bytes;
@@ -233,6 +231,7 @@ export class Store {
       readonly createRevision: number;
       readonly version: number;
       readonly bytes: number;
+      readonly encodedBytes: number;
     },
   ): number {
     const { table } = this;
@@ -243,9 +242,9 @@ export class Store {
     const wasLive = known && table.version[slot] !== 0;
     if (!wasLive && !tombstone) this.liveKeys++;
     if (wasLive && tombstone) this.liveKeys--;
-    const { main, sub, bytes } = record;
+    const { main, sub, bytes, encodedBytes } = record;
     const older = table.head[slot] as number;
-    table.head[slot] = this.log.append({ main, sub, tombstone, slot, older, bytes: bytes + RECORD_OVERHEAD_BYTES });
+    table.head[slot] = this.log.append({ main, sub, tombstone, slot, older, bytes: bytes + RECORD_OVERHEAD_BYTES, encodedBytes });
     table.version[slot] = record.version;
     table.createRevision[slot] = record.createRevision;
     this.recordBytes += bytes + RECORD_OVERHEAD_BYTES;

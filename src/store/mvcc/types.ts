@@ -11,6 +11,7 @@ import type {
   PutResult,
   RangeRequest,
   RangeResult,
+  RecordStream,
   TxnRequest,
   TxnResult,
   WatchCreateRequest,
@@ -78,10 +79,16 @@ export interface Mvcc {
    * EtcdError compacted once that revision is compacted.
    */
   rangeSteps(request: RangeRequest): Steps<RangeResult>;
+  /** @internal */
+  rangeSteps(request: RangeRequest, hooks: ReadHooks | undefined): Steps<RangeResult>;
+  /** @internal Takes over the open ranges of the store that this one replaces. */
+  adoptRanges(replaced: Mvcc): void;
   /** A transaction without writes, read in place. */
   readTxn(request: TxnRequest): TxnResult;
   /** Runs a read-only transaction in steps, like `rangeSteps`. */
   readTxnSteps(request: TxnRequest): Steps<TxnResult>;
+  /** @internal */
+  readTxnSteps(request: TxnRequest, hooks: ReadHooks | undefined): Steps<TxnResult>;
 
   revision(): Revision;
   /** -1 before the first compaction, as etcd counts. */
@@ -115,6 +122,25 @@ export interface Mvcc {
   totals(): Totals;
 
   readonly watches: WatchHub;
+}
+
+/** @internal A long read calls these hooks for each range, once the index has given its size. */
+export interface ReadHooks {
+  /** This may throw to abandon the read before any record is loaded. */
+  reserve(responseBytes: number, bytesIfStreamed: number): void;
+  /** This takes ownership of a large range. Without it, the result has an object for each key. */
+  readonly stream: ((records: RangeRecords) => RecordStream) | undefined;
+}
+
+/** @internal These are the encoded key-values of a large range. They hold memory until they are closed. */
+export interface RangeRecords {
+  readonly bytes: number;
+  readonly hasUnreadRecords: boolean;
+  /** Encodes further pieces, once all earlier ones are taken. It may be started again after it has thrown. */
+  readAhead(): Steps<void>;
+  /** Returns the next encoded piece, which the caller releases. */
+  take(): Bytes | undefined;
+  close(): void;
 }
 
 export interface Totals {

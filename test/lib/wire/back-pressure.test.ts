@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.js";
-import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_RUNNING_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
 import { END_HEADERS, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.js";
 
 const MB = 1024 * 1024;
@@ -55,25 +55,42 @@ describe("large responses", () => {
     const memory = new ConnectionMemoryBudget(100 * MB);
     const [holder, small, begun] = [holderOf(memory, 30 * MB), holderOf(memory, 1_000), vi.fn()];
     const queue = new ResponseQueue(memory);
-    for (let i = 0; i <= RESPONSES_RUNNING_MAX; i++) void queue.enter().then(begun);
-    return { holder, small, begun, queue };
+    const caller = { hasEnded: false };
+    // A quarter of the limit admits two of these.
+    for (let i = 0; i < 3; i++) void queue.enter(15 * MB, caller).then(begun);
+    return { memory, holder, small, begun, queue, caller };
   }
 
-  test("wait until earlier ones are read, and then run a few at a time", async () => {
+  test("wait until earlier ones are read, and then are admitted by their bytes", async () => {
     const { holder, begun, queue } = blocked();
     await vi.advanceTimersByTimeAsync(STALLED_MS_MAX / 2);
     expect(begun).not.toHaveBeenCalled();
     holder.heldBytes = 0;
     await vi.advanceTimersByTimeAsync(MEMORY_POLL_MS);
-    expect(begun).toHaveBeenCalledTimes(RESPONSES_RUNNING_MAX);
-    queue.leave();
+    expect(begun).toHaveBeenCalledTimes(2);
+    queue.adjust(-15 * MB);
     expect([queue.length, vi.getTimerCount()]).toEqual([0, 0]);
   });
 
   test("take the memory of a stalled reader", async () => {
     const { holder, small, begun } = blocked();
     await vi.advanceTimersByTimeAsync(STALLED_MS_MAX + MEMORY_POLL_MS);
-    expect([holder.disconnect, small.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([1, 0, RESPONSES_RUNNING_MAX]);
+    expect([holder.disconnect, small.disconnect, begun].map((f) => f.mock.calls.length)).toEqual([1, 0, 2]);
+  });
+
+  test("leave the queue when their requests end", async () => {
+    const { begun, queue, caller } = blocked();
+    caller.hasEnded = true;
+    await vi.advanceTimersByTimeAsync(MEMORY_POLL_MS);
+    expect([queue.length, begun.mock.calls]).toEqual([0, [[false], [false], [false]]]);
+  });
+
+  test.each([true, false])("spare a stalled reader whose memory would not help (the large one reads: %s)", async (reads) => {
+    const { memory, holder } = blocked();
+    const watcher = holderOf(memory, 2 * MB);
+    if (reads) setInterval(() => holder.sentBytes++, STALLED_MS_MAX / 2);
+    await vi.advanceTimersByTimeAsync(STALLED_MS_MAX + MEMORY_POLL_MS);
+    expect([holder.disconnect, watcher.disconnect].map((f) => f.mock.calls.length)).toEqual([reads ? 0 : 1, 0]);
   });
 
   test("leave a slow reader open, and begin one by one beside it", async () => {

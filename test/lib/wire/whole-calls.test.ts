@@ -29,7 +29,7 @@ function said(pieces: readonly Uint8Array[], whole: boolean): { readonly out: Bu
             whole: (streamId, head, bytes) => {
               seen++;
               if (head.path === "/t.T/Streamed") return false;
-              if (!isLate(bytes)) session.answer(streamId, head, bytes);
+              if (!isLate(bytes)) session.adopt(streamId, head).finish(bytes);
               else {
                 const call = session.adopt(streamId, head);
                 const request = Buffer.from(bytes);

@@ -94,7 +94,7 @@ test("RevisionLog keeps order and links while most of it is removed and its bloc
       if (sub === 0) main++;
       const slot = random.below(500);
       const older = heads.get(slot) ?? NONE;
-      heads.set(slot, log.append({ main, sub, tombstone: false, slot, older, bytes: 1 }));
+      heads.set(slot, log.append({ main, sub, tombstone: false, slot, older, bytes: 1, encodedBytes: 1 }));
       kept.push({ main, sub, slot });
     }
     const floor = main - 2000;

@@ -1,7 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { latin1, NO_BYTES, runAll } from "../../../src/lib/base/index.js";
-import { RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { encodeLargeResult } from "../../../src/store/etcd/codec/index.js";
+import { latin1 } from "../../../src/lib/base/index.js";
 import { createMvcc } from "../../../src/store/mvcc/index.js";
 import { HISTORY_CACHE_BYTES_MAX, RANGE_CACHED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
 import { meta } from "../../conformance/backend.js";
@@ -30,19 +28,6 @@ test("a repeated range that takes most of the cache stops reading the backend", 
   const read = vi.spyOn(space, "get");
   expect(mvcc.range(get("k", "l")).kvs).toHaveLength(100);
   expect(read).not.toHaveBeenCalled();
-});
-
-test("a long range keeps its records until it is encoded, and then releases them", () => {
-  const { mvcc } = fresh();
-  const values = Array.from({ length: 12 }, (_, n) => String(n % 10).repeat(1_000_001));
-  for (const [n, value] of values.entries()) mvcc.apply(put(`k${100 + n}`, value));
-  const read = () => ({ ...mvcc.range(get("k", "l")), header: { revision: 13 } as never });
-  const isWhole = ({ kvs }: { kvs: readonly { value: Uint8Array }[] }) =>
-    values.every((value, n) => latin1(kvs[n]?.value ?? NO_BYTES) === value);
-  const [first, second] = [read(), read()];
-  expect(isWhole(first)).toBe(true);
-  const response = RangeResponse.from(runAll(encodeLargeResult(first)));
-  expect([response, first, second].map(isWhole)).toEqual([true, false, true]);
 });
 
 function withHistory() {

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.js";
+import { type Bytes, NO_BYTES, POOLED_BYTES_MIN } from "../../base/index.js";
 import { HttpExchange, type HttpHandler, type HttpHead, headOf, type Part } from "../http/index.js";
 import {
   ERROR,
@@ -40,6 +40,10 @@ export interface GrpcCall {
   writeFramed(messages: Bytes): boolean;
   /** Ends a unary call: sends one message and an OK status. The call owns the message from now on, and releases it if it is borrowed. */
   finish(message: Bytes): void;
+  /** Starts a message that follows in pieces. `wake` is called when the pieces so far are sent, and when the call ends. */
+  beginMessage(bytes: number, heldBytes: number, wake: () => void): void;
+  /** Returns false if the piece has to wait. It must then stay unchanged until `wake`. */
+  writePiece(piece: Bytes): boolean;
   end(status: CallStatus): void;
   readonly isOpen: boolean;
   /** Reports how many bytes the handler buffers until the client has sent everything. They count against its connection. */
@@ -70,7 +74,7 @@ export interface GrpcServerHandlers {
   /** Starts a call, or returns the status that refuses it. */
   begin(call: GrpcCall): CallHandler | CallStatus;
   /**
-   * Handles a call whose only message arrived with its headers, and answers with the session's `answer` or `adopt`. To have the call start
+   * Handles a call whose only message arrived with its headers, and answers through the session's `adopt`. To have the call start
    * normally instead, it returns false and does nothing else.
    */
   whole?(streamId: number, head: RequestHead, message: Bytes): boolean;
@@ -97,8 +101,9 @@ const OK_TRAILERS = repeatedBlock([
   ["grpc-status", "0"],
   ["grpc-message", ""],
 ]);
-const ANSWER = { head: RESPONSE_HEAD, trailers: OK_TRAILERS };
 const HOLDS_TOO_MUCH = { code: 8, message: "grpc: too many unfinished messages on this connection" } as const;
+/** This is the largest message that etcd sends. */
+const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const CODE = { unknown: 2, deadlineExceeded: 4, unimplemented: 12, resourceExhausted: 8, internal: 13 } as const;
 
 /** gRPC and plain HTTP on one HTTP/2 connection, without the socket. */
@@ -107,6 +112,9 @@ export class GrpcServerSession {
   readonly options: GrpcServerSessionOptions;
   /** Memory used by this connection's unfinished requests. */
   heldBytes = 0;
+  /** The responses that are being sent in pieces hold this memory. */
+  responseBytes = 0;
+  pieceBytes = 0;
   /** @internal */
   readonly expiries = new ExpiryBudget();
   readonly #heads = new WeakMap<HeaderList, RequestHead>();
@@ -136,12 +144,7 @@ export class GrpcServerSession {
     if (head === undefined || !head.isGrpc || !isOneMessage(input, from, end, this.options.receiveBytesMax)) return false;
     return this.options.handlers.whole?.(streamId, head, input.subarray(from + MESSAGE_HEAD_BYTES, end)) ?? false;
   };
-  /** Answers a call that arrived in one piece, without creating a call object: one message and an OK status. */
-  answer(streamId: number, head: RequestHead, message: Bytes): void {
-    if (!this.connection.answer(streamId, ANSWER, messageHead(message.length), message)) this.adopt(streamId, head).finish(message);
-    else if (message.length >= POOLED_BYTES_MIN) releaseBuffer(message);
-  }
-  /** Creates the call object for a call that arrived in one piece and is answered later. */
+  /** Creates the call object for a call that arrived in one piece. */
   adopt(streamId: number, head: RequestHead): GrpcCall {
     const stream = this.connection.adopt(streamId);
     this.connection.keep(stream, HTTP2_LIMITS.STREAM_OVERHEAD_BYTES + head.heapBytes);
@@ -211,6 +214,7 @@ class ServerCall implements GrpcCall, Part {
   /** This call's share of the session's `heldBytes`: in the message reader, and in the handler. */
   #counted = 0;
   #byHandler = 0;
+  #message: { readonly heldBytes: number; readonly wake: () => void } | undefined;
 
   constructor(session: GrpcServerSession, stream: Http2Stream<Part>, head: RequestHead) {
     this.#session = session;
@@ -310,6 +314,30 @@ class ServerCall implements GrpcCall, Part {
     return this.#session.connection.sendData(this.#stream, head, rest, false);
   }
 
+  beginMessage(bytes: number, heldBytes: number, wake: () => void): void {
+    if (bytes > MESSAGE_BYTES_MAX) {
+      const message = `grpc: trying to send message larger than max (${bytes} vs. ${MESSAGE_BYTES_MAX})`;
+      this.end({ code: CODE.resourceExhausted, message });
+    }
+    if (this.#over) return;
+    this.#message = { heldBytes, wake };
+    this.#session.responseBytes += heldBytes;
+    this.accept();
+    this.writePiece(Buffer.from(messageHead(bytes)));
+  }
+
+  writePiece(piece: Bytes): boolean {
+    this.#session.pieceBytes += piece.length;
+    return this.#over || this.#session.connection.sendData(this.#stream, NO_BYTES, piece, false);
+  }
+
+  #endMessage(): void {
+    if (this.#message === undefined) return;
+    this.#session.responseBytes -= this.#message.heldBytes;
+    this.#message.wake();
+    this.#message = undefined;
+  }
+
   finish(message: Bytes): void {
     if (this.#over) return;
     if (message.length < POOLED_BYTES_MIN) this.write(message);
@@ -347,6 +375,7 @@ class ServerCall implements GrpcCall, Part {
 
   #close(block: HeaderBlock | "reset"): void {
     this.#over = true;
+    this.#endMessage();
     this.#count(0);
     this.#reader = undefined;
     const { connection } = this.#session;
@@ -361,12 +390,14 @@ class ServerCall implements GrpcCall, Part {
   cancelled(): void {
     if (this.#over) return;
     this.#over = true;
+    this.#endMessage();
     this.#count(0);
     this.#reader = undefined;
     this.onOver?.();
     this.handler?.cancelled();
   }
   drained(): void {
+    this.#message?.wake();
     if (!this.#over) this.handler?.drained();
   }
 }

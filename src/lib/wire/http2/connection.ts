@@ -166,6 +166,8 @@ export class Http2Connection<App = unknown> {
   #dequeuedBytes = 0;
   #pacing: Pacing | undefined;
   #isBurstOver = false;
+  /** @internal This is the reason if the connection was closed because its peer exceeded a limit. */
+  exceededLimit: string | undefined;
   /** RFC 7541 4.2: a smaller table must be confirmed at the beginning of the next block, or the peer cannot decode it. */
   #tableUpdateDue = false;
 
@@ -1047,6 +1049,7 @@ export class Http2Connection<App = unknown> {
   }
 
   #fail(code: ErrorCode, message: string): void {
+    if (code === ERROR.enhanceYourCalm) this.exceededLimit = message;
     this.#goaway(code, message);
     this.#end(message);
   }

@@ -2,6 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { clearLastReleasedParser, ParserSlots } from "./http1-parser.js";
+import { reportExceededLimit } from "./limit-log.js";
 import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 
@@ -139,7 +140,8 @@ class Http1MemoryAccount implements MemoryAccount {
     this.#bodyBytes += bytes;
     this.budget.updateUsage(this);
   }
-  disconnect(): void {
+  disconnect(why: string): void {
+    reportExceededLimit(this.#socket, why);
     this.#socket.destroy();
   }
 }

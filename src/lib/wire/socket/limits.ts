@@ -26,8 +26,9 @@ export const MEMORY_POLL_MS = 50;
 export const MEMORY_WAIT_MS_MAX = 10_000;
 /** Large responses are produced only while the thread's connections use less than this fraction of the memory limit. */
 export const RESPONSES_SHARE = 1 / 4;
-/** At most this many large responses are produced at a time. */
-export const RESPONSES_RUNNING_MAX = 2;
+/** At most this many exceeded limits are logged in one period, so that a flood of connections cannot fill the disk. */
+export const LIMIT_LOG_LINES_MAX = 20;
+export const LIMIT_LOG_PERIOD_MS = 10_000;
 /** While large responses wait for memory, a connection that uses at least this much memory is closed if it stalls. */
 export const STALLED_BYTES_MIN = 1024 * 1024;
 /** A connection counts as stalled after this long without progress. */

@@ -14,8 +14,8 @@ export interface MemoryAccount {
    * map update for every request.
    */
   lastReportedBytes: number;
-  /** Closes the connection with a reason that the client can read. */
-  disconnect(): void;
+  /** Closes the connection, and logs the reason. */
+  disconnect(why: string): void;
 }
 
 /** The `lastReportedBytes` of an account that is not registered. */
@@ -161,7 +161,7 @@ export class ConnectionMemoryBudget {
     const largest = this.recount();
     if (largest === undefined || !this.#isOverLimit) return;
     this.unregister(largest);
-    largest.disconnect();
+    largest.disconnect("this connection keeps the most while all together keep too much");
   }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
+import { reportExceededLimit } from "./limit-log.js";
 import { DESCRIPTORS_RESERVED } from "./limits.js";
 
 /**
@@ -29,6 +30,7 @@ export class OpenSockets implements Iterable<Socket> {
     // A socket with a reserved descriptor is always closed. The client's next attempt gets the descriptor of the idle
     // socket that was just closed.
     if (isReserved || !hasRoom) {
+      reportExceededLimit(socket, isReserved ? "the process has too few file descriptors left" : `the port has ${this.#max} connections`);
       socket.destroy();
       return false;
     }
@@ -49,6 +51,7 @@ export class OpenSockets implements Iterable<Socket> {
     for (const socket of this.#possiblyIdle) {
       this.#possiblyIdle.delete(socket);
       if (socket.bytesRead > 0) continue;
+      reportExceededLimit(socket, "it had sent nothing, and a new connection needed its place");
       this.#forget(socket);
       socket.destroy();
       return true;

@@ -1,4 +1,4 @@
-import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_RUNNING_MAX, RESPONSES_SHARE, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_SHARE, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
 import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.js";
 
 /** The state of one connection at the last poll. It is compared with the next poll to detect a client that has stopped reading. */
@@ -11,16 +11,24 @@ interface Progress {
   readonly stalledMs: number;
 }
 
-/**
- * Applies backpressure to large responses, whose size is known only after they are produced. While the responses that clients have
- * not read yet use too much memory, new responses wait in FIFO order before they are produced.
- */
+interface Stalled {
+  readonly account: MemoryAccount;
+  readonly bufferedBytes: number;
+}
+
+interface WaitingResponse {
+  readonly bytes: number;
+  readonly caller: { readonly hasEnded: boolean };
+  readonly resolve: (isAdmitted: boolean) => void;
+}
+
+/** While the responses that clients have not read yet use too much memory, large responses wait in order before they are produced. */
 export class ResponseQueue {
   readonly #memory: ConnectionMemoryBudget;
-  readonly #waiting: (() => void)[] = [];
-  /** The number of responses that are being produced. */
-  #running = 0;
-  /** How long responses have been waiting while none was being produced. */
+  readonly #waiting = new Set<WaitingResponse>();
+  /** Admitted responses will take this memory, which no connection counts yet. */
+  #reservedBytes = 0;
+  /** Responses have been waiting for this long while none was being produced. */
   #blockedMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
@@ -30,33 +38,42 @@ export class ResponseQueue {
   }
 
   get length(): number {
-    return this.#waiting.length;
+    return this.#waiting.size;
+  }
+  /** If this is true, a response may reserve its bytes with `adjust`, and begin at once. */
+  get isOpen(): boolean {
+    return this.#waiting.size === 0 && this.#hasFreeMemory;
   }
 
-  /**
-   * Queues a response, and resolves when the caller may produce it. The caller must then call `leave`, either when the response
-   * is counted in its connection's memory usage, or when producing it has failed.
-   */
-  enter(): Promise<void> {
-    return new Promise((begin) => {
-      this.#waiting.push(begin);
+  /** Resolves with true when the bytes are reserved, and with false if the request ends first. */
+  enter(bytes: number, caller: WaitingResponse["caller"]): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#waiting.add({ bytes, caller, resolve });
       this.#admit();
     });
   }
-  /** Reports that a response is no longer being produced, so that the next one can start. */
-  leave(): void {
-    this.#running--;
+  /** Changes the reserved bytes. A response returns them when its connection counts it, or when it has failed. */
+  adjust(bytes: number): void {
+    this.#reservedBytes += bytes;
     this.#admit();
   }
 
   #admit(): void {
-    while (this.#waiting.length > 0 && this.#running < RESPONSES_RUNNING_MAX && this.#mayBegin()) {
-      this.#running++;
+    for (const waiting of this.#waiting) {
+      if (this.#dropIfEnded(waiting)) continue;
+      if (!this.#mayBegin()) break;
+      this.#waiting.delete(waiting);
+      this.#reservedBytes += waiting.bytes;
       this.#blockedMs = 0;
-      this.#waiting.shift()?.();
+      waiting.resolve(true);
     }
-    if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
+    if (this.#waiting.size > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
     else this.#stopPolling();
+  }
+  #dropIfEnded(waiting: WaitingResponse): boolean {
+    if (!waiting.caller.hasEnded) return false;
+    waiting.resolve(false);
+    return this.#waiting.delete(waiting);
   }
   /**
    * After MEMORY_WAIT_MS_MAX, one response starts even without free memory. Otherwise clients that read very slowly could block the queue
@@ -67,11 +84,15 @@ export class ResponseQueue {
   }
   /** True while the connections' buffers use less than the fraction RESPONSES_SHARE of the memory limit. */
   get #hasFreeMemory(): boolean {
-    return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
+    return this.#excessBytes + this.#reservedBytes < 0;
+  }
+  get #excessBytes(): number {
+    return this.#memory.buffered - this.#memory.bytesMax * RESPONSES_SHARE;
   }
 
   #poll(): void {
-    if (this.#running === 0) this.#blockedMs += MEMORY_POLL_MS;
+    for (const waiting of this.#waiting) this.#dropIfEnded(waiting);
+    if (this.#reservedBytes === 0) this.#blockedMs += MEMORY_POLL_MS;
     this.#memory.recount();
     this.#closeStalled();
     this.#admit();
@@ -79,11 +100,25 @@ export class ResponseQueue {
   #stopPolling(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
+    // The times add up while the shortage lasts, because requests with short deadlines would otherwise never get a turn.
+    if (!this.#hasFreeMemory) return;
     this.#progress.clear();
+    this.#blockedMs = 0;
   }
 
-  /** While memory is short, closes the connections that hold much of it and whose clients have stopped reading. */
+  /** Closes as few stalled connections as end the shortage, and none if all of them together would not. */
   #closeStalled(): void {
+    const stalled = this.#findStalled().sort((a, b) => b.bufferedBytes - a.bufferedBytes);
+    if (stalled.reduce((sum, { bufferedBytes }) => sum + bufferedBytes, 0) <= this.#excessBytes) return;
+    for (const { account, bufferedBytes } of stalled) {
+      if (this.#excessBytes < 0) return;
+      this.#memory.unregister(account);
+      account.disconnect(`it has left ${bufferedBytes} bytes unread for ${STALLED_MS_MAX} ms, while other reads wait for memory`);
+    }
+  }
+
+  #findStalled(): Stalled[] {
+    const stalled: Stalled[] = [];
     const previous = this.#progress;
     this.#progress = new Map();
     for (const account of this.#memory.accounts) {
@@ -95,12 +130,9 @@ export class ResponseQueue {
       const last = previous.get(account);
       const isUnchanged = last !== undefined && last.heldBytes === heldBytes && last.sentBytes === sentBytes;
       const stalledMs = isUnchanged ? last.stalledMs + MEMORY_POLL_MS : 0;
-      if (stalledMs >= STALLED_MS_MAX && !this.#hasFreeMemory) {
-        this.#memory.unregister(account);
-        account.disconnect();
-      } else {
-        this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
-      }
+      if (stalledMs >= STALLED_MS_MAX) stalled.push({ account, bufferedBytes });
+      this.#progress.set(account, { heldBytes, sentBytes, stalledMs });
     }
+    return stalled;
   }
 }

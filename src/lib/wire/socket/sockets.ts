@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.js";
+import { reportExceededLimit } from "./limit-log.js";
 import {
   COUNTED_BYTES_MIN,
   FLUSH_THRESHOLD_BYTES,
@@ -30,14 +31,19 @@ export interface Session {
     | "isBurstOver"
     | "nextBurst"
   > & {
-    // These two cannot be picked, because the published declarations of the connection leave them out.
+    // These cannot be picked, because the published declarations of the connection leave them out.
     readonly retainedBytes: number;
     readonly dequeuedBytes: number;
+    readonly exceededLimit?: string | undefined;
     /** Only protocols that count a peer's frames by the second need to know of a stall. */
     expectBacklog?(stalledMs: number): void;
   };
   /** Memory used by unfinished requests. */
   readonly heldBytes: number;
+  /** The responses that are being sent in pieces hold this memory. */
+  readonly responseBytes?: number;
+  /** This is the total size of their pieces so far. */
+  readonly pieceBytes?: number;
 }
 export interface SessionEvents {
   /** There is output. */
@@ -189,10 +195,11 @@ export class Http2Socket implements MemoryAccount {
   }
 
   get heldBytes(): number {
-    return this.#session.heldBytes + this.unsentBytes + this.#session.connection.retainedBytes + this.requestStateBytes;
+    const { heldBytes, responseBytes = 0, connection } = this.#session;
+    return heldBytes + responseBytes + this.unsentBytes + connection.retainedBytes + this.requestStateBytes;
   }
   get sentBytes(): number {
-    return this.#session.connection.dequeuedBytes;
+    return this.#session.connection.dequeuedBytes + (this.#session.pieceBytes ?? 0);
   }
   get requestStateBytes(): number {
     return this.#session.connection.keptBytes;
@@ -212,10 +219,14 @@ export class Http2Socket implements MemoryAccount {
     this.#below = undefined;
     setImmediate(below.run);
   }
-  disconnect(): void {
+  disconnect(why: string): void {
+    if (this.#socket.writableLength === 0) return this.#session.connection.cut(ERROR.enhanceYourCalm, why);
     // A client that does not read its responses would not read the reason either.
-    if (this.#socket.writableLength > 0) return this.destroy();
-    this.#session.connection.cut(ERROR.enhanceYourCalm, "this connection keeps the most while all together keep too much");
+    if (!this.#ending) this.reportLimit(why);
+    this.destroy();
+  }
+  reportLimit(why: string): void {
+    reportExceededLimit(this.#socket, why);
   }
 
   /** A machine that loses power, or a pulled cable, closes no connection: without this check it would stay for ever. */
@@ -245,7 +256,7 @@ export class Http2Socket implements MemoryAccount {
   flush(): void {
     this.#dirty = false;
     this.#write();
-    if (this.#socket.writableLength > HTTP2_LIMITS.OUT_CUT_BYTES) return this.destroy();
+    if (this.#socket.writableLength > HTTP2_LIMITS.OUT_CUT_BYTES) return this.disconnect("too much data waits for this connection");
     // Stop reading requests from a client that does not read its responses.
     if (this.isFull) this.#socket.pause();
     // Everything went to the kernel at once, so there may be no `drain` event. Wait for the next turn: otherwise a producer that always has
@@ -314,6 +325,8 @@ export class Http2Socket implements MemoryAccount {
   }
 
   #finish(): void {
+    const { exceededLimit } = this.#session.connection;
+    if (exceededLimit !== undefined && !this.#ending) this.reportLimit(exceededLimit);
     this.#ending = true;
     this.#markDirty();
   }

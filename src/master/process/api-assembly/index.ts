@@ -1,5 +1,6 @@
 import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.js";
 import type { Disposers } from "../../../lib/host/index.js";
+import { logExceededLimits } from "../../../lib/wire/socket/index.js";
 import { type Files, followFiles } from "../api/api-files.js";
 
 export interface ApiConfig extends ApiServerOptions {
@@ -15,6 +16,7 @@ export async function assembleApi(
   disposers: Disposers,
 ): Promise<RunningApiServer> {
   const { audit, identity, clock, log } = options;
+  disposers.use(logExceededLimits(log));
   disposers.defer(() => audit?.close());
   const api = await startApiServer({
     authentication: files?.authentication?.value,

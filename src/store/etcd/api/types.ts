@@ -26,6 +26,29 @@ export interface CallContext {
   readonly encoded?: Bytes;
   /** Provides backpressure: a read that turns out to be long calls this once, and starts when it resolves. */
   readonly admitLongRead?: () => Promise<void>;
+  /** @internal With this, a large range may return `records` instead of `kvs`. */
+  readonly largeRead?: LargeReadPort;
+  /** @internal A wrapper that inspects the keys of a result sets this, so that it always gets `kvs`. */
+  readonly needsKeyValues?: boolean;
+}
+
+/** @internal The RPC layer admits long reads by their sizes, and sends their records. */
+export interface LargeReadPort {
+  /** Returns false if the read must be abandoned, and started again after `waitForMemory`. */
+  reserve(responseBytes: number, bytesIfStreamed: number): boolean;
+  waitForMemory(): Promise<void>;
+  /** The stream is closed when the call ends, even if its result gets lost on the way. */
+  own(stream: RecordStream): void;
+  /** Drops the streams of an attempt that has failed. */
+  reset(): void;
+}
+
+/** @internal This is the encoded field `kvs` of a RangeResponse, which is read from the backend on demand. */
+export interface RecordStream {
+  readonly bytes: number;
+  /** Resolves with undefined after the last piece. The caller releases each piece. */
+  next(): Promise<Bytes | undefined>;
+  close(): void;
 }
 
 /** The sender of a request. It is polled before each step that the request would start, so `hasEnded` must be cheap. */
@@ -81,6 +104,8 @@ export interface RangeRequest extends KeyRange {
 export interface RangeResult {
   readonly kind: "range";
   readonly kvs: readonly KeyValue[];
+  /** @internal If this is set, `kvs` is empty. Only a call with `largeRead` gets it. */
+  readonly records?: RecordStream;
   readonly more: boolean;
   readonly count: number;
 }

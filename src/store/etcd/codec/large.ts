@@ -1,8 +1,8 @@
-import { type Bytes, borrowExactly, NO_BYTES, releaseBuffersOf, type Steps, WorkMeter } from "../../../lib/base/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.js";
 import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
 import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
-import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js";
+import type { KeyValue, OpResult, RecordStream, TxnResult, WithHeader } from "../api/index.js";
 import { resultHasWrites } from "./responses.js";
 
 // Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes, and
@@ -32,6 +32,7 @@ function estimateResultBytes(result: OpResult): number {
     for (const op of result.responses) bytes += estimateResultBytes(op);
     return bytes;
   }
+  if (result.kind === "range" && result.records !== undefined) return Number.POSITIVE_INFINITY;
   const kvs = result.kind === "range" ? result.kvs : result.prevKvs;
   for (let i = 0; i < kvs.length && bytes <= SINGLE_STEP_BYTES_MAX; i++) bytes += KEY_OVERHEAD_BYTES + (kvs[i]?.encoded?.length ?? 0);
   return bytes;
@@ -39,7 +40,7 @@ function estimateResultBytes(result: OpResult): number {
 
 /** A message whose size is known, but whose keys are not copied yet. */
 interface Layout {
-  readonly parts: readonly (Bytes | KeyValueField)[];
+  readonly parts: readonly (Bytes | KeyValueField | RecordStream)[];
   readonly size: number;
 }
 
@@ -58,15 +59,21 @@ interface EncodingState {
 
 const encodeKeyValue = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
 
-/** Encodes the response for a result for which `isLargeResult` is true. The key-values of the result must not be read afterwards. */
-export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
+/** These records belong at this offset of the encoded bytes. */
+export interface Gap {
+  readonly offset: number;
+  readonly records: RecordStream;
+}
+
+/** Encodes a result for which `isLargeResult` is true. Streamed records are left out, and their places are appended to `gaps`. */
+export function* encodeLargeResult(result: WithHeader<OpResult>, gaps: Gap[] = []): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
   const revisionBefore = resultHasWrites(result) ? header.revision - 1 : header.revision;
   const state = { meter, revision: revisionBefore, finalRevision: header.revision };
   const { parts, size } = yield* layOutResult(result, header, state);
 
-  const out = borrowExactly(size);
+  const out = borrowExactly(parts.reduce((rest, part) => ("next" in part ? rest - part.bytes : rest), size));
   let offset = 0;
   for (const part of parts) {
     if (part instanceof Uint8Array) {
@@ -74,19 +81,23 @@ export function* encodeLargeResult(result: WithHeader<OpResult>): Steps<Bytes> {
       offset += part.length;
       continue;
     }
+    if ("next" in part) {
+      gaps.push({ offset, records: part });
+      continue;
+    }
     for (const kv of part.kvs) {
       const bytes = encodeKeyValue(kv);
       offset = putBytesField(out, offset, part.tag, bytes);
       if (meter.spend(KEY_OVERHEAD_BYTES + bytes.length)) yield;
     }
-    releaseBuffersOf(part.kvs);
   }
   return out;
 }
 
 /** `head` and `tail` are the message's encoded fields before and after the keys. */
-function* layOutKeys(head: Bytes, keys: KeyValueField, tail: Bytes, meter: WorkMeter): Steps<Layout> {
+function* layOutKeys(head: Bytes, keys: KeyValueField | RecordStream, tail: Bytes, meter: WorkMeter): Steps<Layout> {
   let size = head.length + tail.length;
+  if ("next" in keys) return { parts: [head, keys, tail], size: size + keys.bytes };
   for (const kv of keys.kvs) {
     size += bytesFieldSize(encodeKeyValue(kv).length);
     if (meter.spend(KEY_OVERHEAD_BYTES)) yield;
@@ -97,8 +108,8 @@ function* layOutKeys(head: Bytes, keys: KeyValueField, tail: Bytes, meter: WorkM
 function layOutResult(result: OpResult, header: pb.ResponseHeaderInit, state: EncodingState): Steps<Layout> {
   switch (result.kind) {
     case "range": {
-      const { kvs, more, count } = result;
-      return layOutKeys(pb.RangeResponse.bytes({ header }), { tag: TAG.kvs, kvs }, pb.RangeResponse.bytes({ more, count }), state.meter);
+      const { kvs, more, count, records = { tag: TAG.kvs, kvs } } = result;
+      return layOutKeys(pb.RangeResponse.bytes({ header }), records, pb.RangeResponse.bytes({ more, count }), state.meter);
     }
     case "deleteRange": {
       const head = pb.DeleteRangeResponse.bytes({ header, deleted: result.deleted });

@@ -20,8 +20,4 @@ export class CallClock {
     }
     return this.#ms;
   }
-  /** After work that may have taken long. */
-  refresh(): void {
-    if (this.#isKnown) this.#ms = this.#nowMs();
-  }
 }

@@ -28,6 +28,11 @@ export const KEEPALIVE_INTERVAL_MS = 2 * 3_600_000;
 export const KEEPALIVE_TIMEOUT_MS = 20_000;
 /** Long reads that wait for memory; further ones are refused. */
 export const LONG_READS_WAITING_MAX = 10_000;
+/** A response that takes no more memory than this never waits for the responses of other clients. */
+export const UNQUEUED_BYTES_MAX = 1024 * 1024;
+/** A larger response goes to its connection in pieces, even if it was encoded whole, so that it never counts as a flood of output. */
+export const WHOLE_RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
+export const COPIED_PIECE_BYTES = 256 * 1024;
 /** Bytes of JSON that the gateway produces at a time. */
 export const JSON_PIECE_BYTES = 64 * 1024;
 /** The memory that is charged for a watcher's objects, in addition to its keys. */

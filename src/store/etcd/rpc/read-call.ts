@@ -3,13 +3,14 @@ import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
 import { type CallContext, GRPC, Later, type Listener, type Soon } from "../api/index.js";
 import type { AnswerLine, WaitingRead } from "./answer-line.js";
 import type { RpcMethod } from "./method.js";
-import { RpcError, statusOf } from "./status.js";
+import { RpcError } from "./status.js";
+import type { WireOutlet } from "./wire-outlet.js";
 
 /** What a call runs with. */
 export interface ReadParts {
   readonly method: Extract<RpcMethod, { kind: "unary" }>;
   readonly context: CallContext;
-  readonly observe: (code: number) => void;
+  readonly outlet: WireOutlet;
   readonly line: AnswerLine;
 }
 
@@ -46,10 +47,6 @@ export class ReadCall implements Listener<Bytes>, WaitingRead {
     } catch (error) {
       return this.failed(error);
     }
-    this.follow(answer);
-  }
-  /** The answer of a read that has begun. */
-  follow(answer: Soon<Bytes>): void {
     if (answer instanceof Uint8Array) this.done(answer);
     else if (answer instanceof Later) answer.tell(this);
     else
@@ -60,14 +57,12 @@ export class ReadCall implements Listener<Bytes>, WaitingRead {
   }
 
   done(bytes: Bytes): void {
-    if (this.#state !== "hasTurn" && this.#parts.line.isFull && this.#call.isOpen) return this.#wait();
-    this.#parts.observe(0);
-    this.#call.finish(bytes);
+    const { line, outlet } = this.#parts;
+    if (this.#state !== "hasTurn" && line.isFull && this.#call.isOpen && !outlet.hasBegun) this.#wait();
+    else outlet.done(bytes);
   }
   failed(error: unknown): void {
-    const status = statusOf(error);
-    this.#parts.observe(status.code);
-    this.#call.end(status);
+    this.#parts.outlet.failed(error);
   }
 
   #wait(): void {

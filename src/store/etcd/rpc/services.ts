@@ -39,8 +39,8 @@ import {
   toRange,
   toTxn,
 } from "../codec/index.js";
-import { readsKeyRange, withBackPressure } from "./back-pressure.js";
 import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
+import { LargeResponse, returnsKeyRange } from "./large-response.js";
 import type { RpcMethod } from "./method.js";
 import { decodeWith } from "./status.js";
 
@@ -58,10 +58,12 @@ interface UnaryOptions {
   readonly rereadable?: boolean;
 }
 
-interface BytesOptions<Q> extends UnaryOptions {
-  /** Returns the queue in which the request waits for memory, if it may need one. */
-  readonly queueFor?: (request: Q) => ResponseQueue | undefined;
+interface ResponseCodec<Q, A> {
+  bytes(answer: A): Bytes | Promise<Bytes>;
+  /** This serves the requests whose responses may be large, and returns undefined for all others. */
+  serveLarge?<R extends Q>(run: Run<R, A>, context: CallContext, request: R): Promise<Bytes> | undefined;
 }
+type Run<Q, A> = (context: CallContext, request: Q) => Soon<A>;
 
 /** A unary method: decode, ask the api, encode. */
 export function unary<Q, A>(codec: Codec<Q, A>, run: (context: CallContext, request: Q) => Soon<A>, options: UnaryOptions = {}): RpcMethod {
@@ -73,8 +75,8 @@ function unaryBytes<Q, A>(
   path: string,
   read: (bytes: Bytes) => Q,
   run: (context: CallContext, request: Q) => Soon<A>,
-  response: { bytes(answer: A): Bytes | Promise<Bytes> },
-  { logged = false, cancellable = false, rereadable = false, queueFor }: BytesOptions<Q> = {},
+  response: ResponseCodec<NoInfer<Q>, A>,
+  { logged = false, cancellable = false, rereadable = false }: UnaryOptions = {},
 ): RpcMethod {
   const encode = (answer: A): Bytes | Promise<Bytes> => response.bytes(answer);
   const respond = (context: CallContext, request: Q): Soon<Bytes> => {
@@ -90,8 +92,7 @@ function unaryBytes<Q, A>(
     handle: (context, bytes) => {
       const request = read(bytes);
       const callContext = logged ? withBytes(context, bytes) : context;
-      const queue = queueFor?.(request);
-      return queue === undefined ? respond(callContext, request) : withBackPressure(queue, callContext, (c) => respond(c, request));
+      return response.serveLarge?.(run, callContext, request) ?? respond(callContext, request);
     },
   };
 }
@@ -122,23 +123,37 @@ function readTxn(bytes: Bytes): TxnRequest {
 const txnResponseBytes = (a: WithHeader<TxnResult>): Bytes =>
   pb.TxnResponse.bytes({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) });
 
-const inStepsIfLarge = <A extends WithHeader<OpResult>>(encode: (result: A) => Bytes): { bytes(result: A): Bytes | Promise<Bytes> } => ({
-  bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.runToCompletion(encodeLargeResult(result)) : encode(result)),
-});
+function mayBeLarge<A extends WithHeader<OpResult>>(
+  encode: (result: A) => Bytes,
+  queue: ResponseQueue | undefined,
+): ResponseCodec<RequestOp, A> {
+  const serve = async <Q>(run: Run<Q, A>, context: CallContext, request: Q, largeRead: LargeResponse): Promise<Bytes> => {
+    try {
+      const result = await run({ ...context, largeRead }, request);
+      return isLargeResult(result) ? await largeRead.encode(result) : encode(result);
+    } finally {
+      largeRead.close();
+    }
+  };
+  return {
+    bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.runToCompletion(encodeLargeResult(result)) : encode(result)),
+    serveLarge: (run, context, request) =>
+      returnsKeyRange(request) ? serve(run, context, request, new LargeResponse(context, queue)) : undefined,
+  };
+}
 
 const deleteResponseBytes = (a: WithHeader<DeleteRangeResult>): Bytes =>
   pb.DeleteRangeResponse.bytes({ ...fromDeleteResult(a), header: fromHeader(a.header) });
 
 export function kvMethods(api: EtcdApi, queue?: ResponseQueue): RpcMethod[] {
   const S = pb.KVService;
-  const queueFor = (request: RequestOp): ResponseQueue | undefined => (readsKeyRange(request) ? queue : undefined);
   return [
     unaryBytes(
       S.range.path,
       (bytes) => simpleRange(bytes) ?? toRange(decodeWith(S.range.request, bytes)),
       (c, request) => api.range(c, request),
-      inStepsIfLarge(rangeResponseBytes),
-      { rereadable: true, queueFor },
+      mayBeLarge(rangeResponseBytes, queue),
+      { rereadable: true },
     ),
     streamed(S.rangeStream, async function* (c, m) {
       for await (const a of api.rangeStream(c, toRange(m))) {
@@ -157,10 +172,10 @@ export function kvMethods(api: EtcdApi, queue?: ResponseQueue): RpcMethod[] {
       S.deleteRange.path,
       (bytes) => toDelete(decodeWith(S.deleteRange.request, bytes)),
       (c, request) => api.deleteRange(c, request),
-      inStepsIfLarge(deleteResponseBytes),
+      mayBeLarge(deleteResponseBytes, queue),
       { logged: true },
     ),
-    unaryBytes(S.txn.path, readTxn, (c, request) => api.txn(c, request), inStepsIfLarge(txnResponseBytes), { logged: true, queueFor }),
+    unaryBytes(S.txn.path, readTxn, (c, request) => api.txn(c, request), mayBeLarge(txnResponseBytes, queue), { logged: true }),
     unary(S.compact, async (c, m) => ({ header: fromHeader((await api.compact(c, toCompact(m))).header) }), { logged: true }),
   ];
 }

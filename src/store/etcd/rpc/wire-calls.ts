@@ -55,7 +55,7 @@ function keep(call: GrpcCall, bytes: Bytes): Bytes {
   return Buffer.from(bytes);
 }
 
-export class UnaryCall implements CallHandler, Caller {
+export class UnaryCall implements CallHandler {
   readonly #call: GrpcCall;
   readonly #parts: ReadParts;
   #request: Bytes | undefined;
@@ -64,10 +64,6 @@ export class UnaryCall implements CallHandler, Caller {
   constructor(call: GrpcCall, parts: ReadParts) {
     this.#call = call;
     this.#parts = parts;
-  }
-
-  get hasEnded(): boolean {
-    return !this.#call.isOpen;
   }
 
   message(bytes: Bytes, last: boolean): void {
@@ -79,32 +75,24 @@ export class UnaryCall implements CallHandler, Caller {
     if (this.#request === undefined) return this.#call.end(NO_REQUEST);
     const { method, context } = this.#parts;
     if (method.rereadable) return new ReadCall(this.#call, this.#parts, this.#request).start();
-    if (!method.cancellable) return this.#run(withCaller(context, this), this.#request);
+    if (!method.cancellable) return this.#run(context, this.#request);
     this.#abort = new AbortController();
     this.#run({ ...context, signal: this.#abort.signal }, this.#request);
   }
 
   #run(context: CallContext, request: Bytes): void {
+    const { method, outlet } = this.#parts;
     let answer: Soon<Bytes>;
     try {
-      answer = this.#parts.method.handle(context, request);
+      answer = method.handle(context, request);
     } catch (error) {
-      return this.#fail(error);
+      return outlet.failed(error);
     }
-    if (answer instanceof Uint8Array) return this.#answer(answer);
+    if (answer instanceof Uint8Array) return outlet.done(answer);
     Promise.resolve(answer).then(
-      (bytes) => this.#answer(bytes),
-      (error: unknown) => this.#fail(error),
+      (bytes) => outlet.done(bytes),
+      (error: unknown) => outlet.failed(error),
     );
-  }
-  #answer(bytes: Bytes): void {
-    this.#parts.observe(0);
-    this.#call.finish(bytes);
-  }
-  #fail(error: unknown): void {
-    const status = statusOf(error);
-    this.#parts.observe(status.code);
-    this.#call.end(status);
   }
 
   cancelled(): void {

@@ -5,15 +5,15 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { type CallHandler, type GrpcCall, GrpcServerSession, type RequestHead } from "../../../lib/wire/grpc/index.js";
 import { type HttpExchange, type HttpHandler, UNHEARD } from "../../../lib/wire/http/index.js";
 import { type Http2Socket, Http2Sockets, type SessionEvents } from "../../../lib/wire/socket/index.js";
-import { type CallContext, type Caller, GRPC, Later, type Listener, type Soon } from "../api/index.js";
+import { type CallContext, GRPC, Later, type Soon } from "../api/index.js";
 import { AnswerLine } from "./answer-line.js";
 import { CallClock } from "./call-clock.js";
 import { Deadlines } from "./deadlines.js";
 import { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepAlive } from "./grpc-server.js";
 import type { RpcMethod, RpcStatus } from "./method.js";
 import { ReadCall } from "./read-call.js";
-import { statusOf } from "./status.js";
 import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall, withCaller } from "./wire-calls.js";
+import { WireOutlet } from "./wire-outlet.js";
 
 /** Requests over HTTP/2 that are not gRPC; `serverName`: what the client called us in its TLS handshake. */
 export type HttpService = (exchange: HttpExchange, serverName?: string) => HttpHandler;
@@ -75,28 +75,6 @@ interface Shared {
 export const serverNameOf = (socket: Socket): string | undefined =>
   ("servername" in socket && (socket as TLSSocket).servername) || undefined;
 
-/** A call whose answer comes later. */
-class Answering implements Listener<Bytes>, Caller {
-  /** Set after the method has started, but before any later response. A call that completes immediately does not need it. */
-  call: GrpcCall | undefined;
-  readonly #observe: (code: number) => void;
-  constructor(observe: (code: number) => void) {
-    this.#observe = observe;
-  }
-  get hasEnded(): boolean {
-    return this.call?.isOpen === false;
-  }
-  done(bytes: Bytes): void {
-    this.#observe(0);
-    this.call?.finish(bytes);
-  }
-  failed(error: unknown): void {
-    const status = statusOf(error);
-    this.#observe(status.code);
-    this.call?.end(status);
-  }
-}
-
 /** From calls of one connection to methods. */
 class WireConnection {
   readonly #shared: Shared;
@@ -134,42 +112,32 @@ class WireConnection {
     return session;
   }
 
-  /** What nearly all calls are: one request that came whole, no deadline, and no cancellation. They need no call
-   *  while they are answered at once, and no handler while they wait. */
+  /** Nearly all calls are one request that came whole, without a deadline or cancellation. They need no handler while they wait. */
   #whole(session: GrpcServerSession, streamId: number, head: RequestHead, request: Bytes): boolean {
     const known = this.#shared.refusal === undefined ? this.#shared.methods.get(head.path) : undefined;
     if (known === undefined || known.method.kind !== "unary" || known.method.cancellable || head.timeoutMs !== undefined) return false;
     const { method } = known;
     const observe = timing(known, this.#shared.clock);
-    const context = contextOf(head, this.#shared.options, this.#shared.commonName);
     const line = this.#line;
-    if (method.rereadable && line.isFull) {
-      new ReadCall(session.adopt(streamId, head), { method, context, observe, line }, request).start();
+    const call = session.adopt(streamId, head);
+    const outlet = new WireOutlet(this.#socket, observe, call);
+    const context = withCaller(contextOf(head, this.#shared.options, this.#shared.commonName), outlet);
+    if (method.rereadable) {
+      new ReadCall(call, { method, context, outlet, line }, request).start();
       return true;
     }
-    const answering = method.rereadable ? undefined : new Answering(observe);
     let answer: Soon<Bytes>;
     try {
-      answer = method.handle(answering === undefined ? context : withCaller(context, answering), request);
+      answer = method.handle(context, request);
     } catch (error) {
       answer = Later.failed(error);
     }
-    if (answer instanceof Uint8Array) {
-      this.#shared.clock.refresh();
-      observe(0);
-      session.answer(streamId, head, answer);
-      return true;
-    }
-    if (answering === undefined) {
-      new ReadCall(session.adopt(streamId, head), { method, context, observe, line }, request).follow(answer);
-      return true;
-    }
-    answering.call = session.adopt(streamId, head);
-    if (answer instanceof Later) answer.tell(answering);
+    if (answer instanceof Uint8Array) outlet.done(answer);
+    else if (answer instanceof Later) answer.tell(outlet);
     else
       answer.then(
-        (bytes) => answering.done(bytes),
-        (error: unknown) => answering.failed(error),
+        (bytes) => outlet.done(bytes),
+        (error: unknown) => outlet.failed(error),
       );
     return true;
   }
@@ -192,8 +160,15 @@ class WireConnection {
 
   #handler(call: GrpcCall, method: RpcMethod, { context, observe }: Beginning): CallHandler {
     switch (method.kind) {
-      case "unary":
-        return new UnaryCall(call, { method, context, observe, line: this.#line });
+      case "unary": {
+        const outlet = new WireOutlet(this.#socket, observe, call);
+        return new UnaryCall(call, {
+          method,
+          context: method.cancellable ? context : withCaller(context, outlet),
+          outlet,
+          line: this.#line,
+        });
+      }
       case "serverStream":
         return new ServerStreamCall(call, method, context, observe, this.#socket);
       case "bidi":

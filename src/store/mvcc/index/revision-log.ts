@@ -1,5 +1,6 @@
 import { check } from "../../../lib/base/index.js";
-import { LOG_BLOCK_BITS, LOG_BLOCK_SPARSE, LOG_BLOCKS_MAX } from "../limits.js";
+import { KEY_ORDER_AFTER_MISSES, KEY_ORDER_SEARCH_SKIPS, LOG_BLOCK_BITS, LOG_BLOCK_SPARSE, LOG_BLOCKS_MAX } from "../limits.js";
+import { isWithin, type KeyBounds, KeyOrder } from "./key-order.js";
 
 const BLOCK = 1 << LOG_BLOCK_BITS;
 const OFFSET_MASK = BLOCK - 1;
@@ -24,9 +25,13 @@ class Block {
   readonly older: Uint32Array;
   readonly newer: Uint32Array;
   readonly bytes: Uint32Array;
+  /** The encoded record is shorter than `bytes` by this much, because that includes a fixed overhead instead of tags and numbers. */
+  readonly slack: Uint8Array;
+  /** This is dropped when a record is removed or moved. */
+  keyOrder: KeyOrder | undefined;
   constructor(id: number) {
     this.id = id;
-    const buffer = new ArrayBuffer(BLOCK * 36);
+    const buffer = new ArrayBuffer(BLOCK * 37);
     this.main = new Float64Array(buffer, 0, BLOCK);
     this.freed = new Float64Array(buffer, BLOCK * 8, BLOCK);
     this.sub = new Uint32Array(buffer, BLOCK * 16, BLOCK);
@@ -34,6 +39,7 @@ class Block {
     this.older = new Uint32Array(buffer, BLOCK * 24, BLOCK);
     this.newer = new Uint32Array(buffer, BLOCK * 28, BLOCK);
     this.bytes = new Uint32Array(buffer, BLOCK * 32, BLOCK);
+    this.slack = new Uint8Array(buffer, BLOCK * 36, BLOCK);
   }
 }
 
@@ -44,6 +50,17 @@ export interface NewRecord {
   readonly slot: number;
   readonly older: number;
   readonly bytes: number;
+  readonly encodedBytes: number;
+}
+
+/** Gets the records of a range of keys. Both methods return false to end the walk. */
+export interface KeyWalker {
+  readonly bounds: KeyBounds;
+  /** These are the keys by their slots. */
+  readonly keys: readonly (string | undefined)[];
+  take(pos: number): boolean;
+  /** Reports that the walk has reached revision `main`, and has spent the work of passing over `skips` records. */
+  pass(main: number, skips: number): boolean;
 }
 
 /**
@@ -97,6 +114,9 @@ export class RevisionLog {
   bytes(pos: number): number {
     return this.#block(pos).bytes[pos & OFFSET_MASK] as number;
   }
+  encodedBytes(pos: number): number {
+    return this.bytes(pos) - (this.#block(pos).slack[pos & OFFSET_MASK] as number);
+  }
 
   /** The record must be later in (main, sub) order than all others. Returns its position. */
   append(record: NewRecord): number {
@@ -112,6 +132,7 @@ export class RevisionLog {
     block.older[offset] = record.older;
     block.newer[offset] = NONE;
     block.bytes[offset] = record.bytes;
+    block.slack[offset] = record.bytes - record.encodedBytes;
     if (record.older !== NONE) {
       const older = this.#block(record.older);
       const at = record.older & OFFSET_MASK;
@@ -145,6 +166,7 @@ export class RevisionLog {
     if (older !== NONE) this.#block(older).newer[older & OFFSET_MASK] = newer;
     if (newer !== NONE) this.#block(newer).older[newer & OFFSET_MASK] = older;
     block.slot[offset] = HOLE;
+    block.keyOrder = undefined;
     block.live--;
     this.#live--;
     this.#noteSparse(block);
@@ -203,6 +225,13 @@ export class RevisionLog {
     }
   }
 
+  /** Visits the records of the walker's keys from revision `main` on, in their order. */
+  walkKeys(main: number, walker: KeyWalker): void {
+    const start = this.#seek(main, 0);
+    for (let i = start.block; i < this.#order.length; i++)
+      if (!walkBlock(this.#order[i] as Block, i === start.block ? start.offset : 0, walker)) return;
+  }
+
   /** The first position, hole or not, whose revision is at or above (main, sub). */
   #seek(main: number, sub: number): { block: number; offset: number } {
     let low = 0;
@@ -259,6 +288,7 @@ export class RevisionLog {
   #join(into: Block, from: Block): void {
     const used = into.used;
     into.used = 0;
+    into.keyOrder = undefined;
     for (let i = 0; i < used; i++) if (into.slot[i] !== HOLE) this.#move(into, i, into);
     for (let i = 0; i < from.used; i++) if (from.slot[i] !== HOLE) this.#move(from, i, into);
     into.live = into.used;
@@ -280,8 +310,32 @@ export class RevisionLog {
     into.older[j] = older;
     into.newer[j] = newer;
     into.bytes[j] = from.bytes[i] as number;
+    into.slack[j] = from.slack[i] as number;
     if (older !== NONE) this.#block(older).newer[older & OFFSET_MASK] = to;
     if (newer === NONE) this.#onMove(slot, to);
     else this.#block(newer).older[newer & OFFSET_MASK] = to;
   }
+}
+
+/** A hole gets the empty key, which lies below every range. */
+const keyAt = (block: Block, keys: KeyWalker["keys"], offset: number): string =>
+  block.slot[offset] === HOLE ? "" : (keys[block.slot[offset] as number] as string);
+
+const createKeyOrder = (block: Block, keys: KeyWalker["keys"]): KeyOrder => new KeyOrder((offset) => keyAt(block, keys, offset));
+
+function walkBlock(block: Block, start: number, walker: KeyWalker): boolean {
+  if (start === block.used) return true;
+  block.keyOrder ??= createKeyOrder(block, walker.keys);
+  const order = block.keyOrder;
+  if (!walker.pass(block.main[start] as number, order.isWorthSorting ? KEY_ORDER_AFTER_MISSES : KEY_ORDER_SEARCH_SKIPS)) return false;
+  if (order.isWorthSorting) order.sort(block.used);
+  const base = block.id * BLOCK;
+  const selected = order.select(walker.bounds);
+  if (selected !== undefined) for (const offset of selected) if (offset >= start && !walker.take(base + offset)) return false;
+  for (let offset = selected === undefined ? start : Math.max(start, order.sortedEnd); offset < block.used; offset++) {
+    const isWanted = isWithin(walker.bounds, keyAt(block, walker.keys, offset));
+    if (!isWanted && offset >= order.sortedEnd) order.misses++;
+    if (!(isWanted ? walker.take(base + offset) : walker.pass(block.main[offset] as number, 1))) return false;
+  }
+  return true;
 }

@@ -24,19 +24,28 @@ function deletedKv(key: string, modRevision: number): KeyValue {
   return new IndexKeyValue(key, { createRevision: 0, modRevision, version: 0 });
 }
 
-/** The value before this record; undefined for a create, and if that revision was compacted. */
-function previousOf(store: Store, pos: number): KeyValue | undefined {
-  const { log } = store;
+/** Returns the position of the value before this record. It is NONE for a creation, and if that revision was compacted. */
+function previousPosition({ log, compactRevision }: Store, pos: number): number {
   const main = log.main(pos);
-  if (main - 1 < store.compactRevision) return undefined;
+  if (main - 1 < compactRevision) return NONE;
   let older = log.older(pos);
   while (older !== NONE && log.main(older) === main) {
     // A transaction has deleted the key and created it again.
-    if (log.isTombstone(older) && !log.isTombstone(pos)) return undefined;
+    if (log.isTombstone(older) && !log.isTombstone(pos)) return NONE;
     older = log.older(older);
   }
-  if (older === NONE || log.isTombstone(older)) return undefined;
-  return store.keyValueAt(older);
+  return older === NONE || log.isTombstone(older) ? NONE : older;
+}
+
+function previousOf(store: Store, pos: number): KeyValue | undefined {
+  const previous = previousPosition(store, pos);
+  return previous === NONE ? undefined : store.keyValueAt(previous);
+}
+
+/** Returns an upper bound for the size of a record's event, without reading it. The index's overhead covers the event's own. */
+export function storedEventBytes(store: Store, pos: number, prevKv: boolean): number {
+  const previous = prevKv ? previousPosition(store, pos) : NONE;
+  return store.log.bytes(pos) + (previous === NONE ? 0 : store.log.bytes(previous));
 }
 
 export function eventOf(store: Store, change: Change, prevKv: boolean): WatchEvent {

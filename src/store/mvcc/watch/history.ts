@@ -1,9 +1,10 @@
 import { fromLatin1 } from "../../../lib/base/index.js";
-import { NONE } from "../index/revision-log.js";
+import type { KeyBounds } from "../index/key-order.js";
+import { type KeyWalker, NONE } from "../index/revision-log.js";
 import { CATCH_UP_BATCH_BYTES, CATCH_UP_CHAIN_MAX, CATCH_UP_SKIPS_PER_RECORD } from "../limits.js";
-import type { Change, Store } from "../store.js";
-import { changeAt, type EventOptions, eventBytes, isWanted, RevisionEvents } from "./events.js";
-import { covers, type WatchTarget } from "./interests.js";
+import type { Store } from "../store.js";
+import { changeAt, type EventOptions, isWanted, RevisionEvents, storedEventBytes } from "./events.js";
+import type { WatchTarget } from "./interests.js";
 
 export interface HistoryRequest {
   readonly target: WatchTarget;
@@ -27,61 +28,72 @@ export interface HistoryPart {
 export function readHistory(store: Store, request: HistoryRequest, recordsMax: number): HistoryPart {
   const reader = new Reader(store, request, recordsMax);
   const chain = request.target.isPoint ? chainSince(store, request) : undefined;
-  if (chain === undefined) store.log.walk(request.next, 0, (pos) => reader.take(pos));
+  if (chain === undefined) store.log.walkKeys(request.next, reader);
   else for (const pos of chain) if (!reader.take(pos)) break;
   return reader.part();
 }
 
-class Reader {
+/** Chooses the records of a part by the sizes that the index has, and reads only those. */
+class Reader implements KeyWalker {
+  readonly bounds: KeyBounds;
+  readonly keys: KeyWalker["keys"];
   readonly #store: Store;
-  readonly #request: HistoryRequest;
+  readonly #options: EventOptions;
   readonly #recordsMax: number;
-  readonly #changes: Change[] = [];
+  readonly #positions: number[] = [];
   #bytes = 0;
   #cost = 0;
   #main = 0;
+  /** The part had this size before the revision `#main`. */
+  #countBefore = 0;
+  #bytesBefore = 0;
   #stoppedAt: number | undefined;
 
-  constructor(store: Store, request: HistoryRequest, recordsMax: number) {
+  constructor(store: Store, { target, options }: HistoryRequest, recordsMax: number) {
+    this.bounds = { from: target.from, to: target.isPoint ? `${target.from}\0` : target.to };
+    this.keys = store.table.keys;
     this.#store = store;
-    this.#request = request;
+    this.#options = options;
     this.#recordsMax = recordsMax;
   }
 
-  /** Returns false when the part is full, at the first record of a revision. */
-  take(pos: number): boolean {
-    const { log, table } = this.#store;
-    const { target, options } = this.#request;
-    const main = log.main(pos);
+  pass(main: number, skips: number): boolean {
     if (main !== this.#main) {
-      if (this.#cost >= this.#recordsMax || this.#bytes >= CATCH_UP_BATCH_BYTES) {
-        this.#stoppedAt = main;
-        return false;
-      }
+      if (this.#cost >= this.#recordsMax) return this.#stopAt(main);
       this.#main = main;
+      this.#countBefore = this.#positions.length;
+      this.#bytesBefore = this.#bytes;
     }
-    const key = table.keys[log.slot(pos)] as string;
-    const type = log.isTombstone(pos) ? "delete" : "put";
-    if (!covers(target, key) || !isWanted(type, options)) {
-      this.#cost += 1 / CATCH_UP_SKIPS_PER_RECORD;
-      return true;
-    }
-    const change = changeAt(this.#store, pos, key);
-    this.#changes.push(change);
-    this.#bytes += change.encoded.length;
-    this.#cost += options.prevKv ? 2 : 1;
+    this.#cost += skips / CATCH_UP_SKIPS_PER_RECORD;
     return true;
   }
 
+  take(pos: number): boolean {
+    const { log } = this.#store;
+    const { prevKv } = this.#options;
+    const main = log.main(pos);
+    if (!isWanted(log.isTombstone(pos) ? "delete" : "put", this.#options)) return this.pass(main, 1);
+    if (!this.pass(main, CATCH_UP_SKIPS_PER_RECORD * (prevKv ? 2 : 1))) return false;
+    this.#positions.push(pos);
+    this.#bytes += storedEventBytes(this.#store, pos, prevKv);
+    if (this.#bytes <= CATCH_UP_BATCH_BYTES || this.#countBefore === 0) return true;
+    this.#positions.length = this.#countBefore;
+    this.#bytes = this.#bytesBefore;
+    return this.#stopAt(main);
+  }
+
+  #stopAt(main: number): false {
+    this.#stoppedAt = main;
+    return false;
+  }
+
   part(): HistoryPart {
-    const events = new RevisionEvents(this.#store, this.#changes);
-    return {
-      events,
-      bytes: events.events(this.#request.options).reduce((sum, event) => sum + eventBytes(event), 0),
-      isEmpty: this.#changes.length === 0,
-      next: this.#stoppedAt ?? this.#store.current + 1,
-      cost: Math.max(1, Math.ceil(this.#cost)),
-    };
+    const store = this.#store;
+    const changes = this.#positions.map((pos) => changeAt(store, pos, this.keys[store.log.slot(pos)] as string));
+    const events = new RevisionEvents(store, changes);
+    // The previous values are read now, so that a damaged record throws before the watcher advances.
+    const isEmpty = events.events(this.#options).length === 0;
+    return { events, isEmpty, bytes: this.#bytes, next: this.#stoppedAt ?? store.current + 1, cost: Math.max(1, Math.floor(this.#cost)) };
   }
 }
 

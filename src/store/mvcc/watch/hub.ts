@@ -175,7 +175,7 @@ export class Hub implements WatchHub {
       // Move the stream to the end of the queue first, so that each stream gets one turn before any gets a second.
       this.#lagging.delete(stream);
       this.#lagging.add(stream);
-      const [watcher] = stream.lagging;
+      const watcher = stream.nextLagging();
       if (watcher !== undefined) left -= this.#turn(watcher, Math.min(left, CATCH_UP_TURN_RECORDS));
       this.queue(stream);
     }
@@ -199,9 +199,6 @@ export class Hub implements WatchHub {
     if (part.next > this.current) {
       this.#unlag(watcher);
       this.#interests.add(watcher);
-    } else {
-      stream.lagging.delete(watcher);
-      stream.lagging.add(watcher);
     }
     if (!part.isEmpty) this.#deliver(watcher, part.events, part.events.events(watcher.options));
     return cost;

@@ -25,9 +25,6 @@ export interface Interested {
 export const targetName = (t: WatchTarget): string =>
   t.isPoint ? t.from : `${t.from.length}:${t.from}${t.to === undefined ? "<" : `>${t.to}`}`;
 
-export const covers = (t: WatchTarget, key: string): boolean =>
-  t.isPoint ? key === t.from : t.from <= key && (t.to === undefined || key < t.to);
-
 /** Synced watchers by the key or span that they watch. */
 export class Interests<W extends Interested> {
   readonly #points = new Map<string, Interest<W>>();

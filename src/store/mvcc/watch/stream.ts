@@ -45,6 +45,7 @@ export class Watcher implements Interested {
 export class Stream implements HubStream {
   readonly sink: HubSink;
   readonly lagging = new Set<Watcher>();
+  #turns: Iterator<Watcher, undefined> | undefined;
   #hub: Hub;
   readonly #watchers = new Map<bigint, Watcher>();
   /** As in etcd, the cancellation of a watch that a compaction has ended still gets a response. */
@@ -61,6 +62,14 @@ export class Stream implements HubStream {
   }
   get isOpen(): boolean {
     return this.#state === "open";
+  }
+
+  /** Returns the lagging watchers in turn. The iterator is kept, because a new one passes over all entries that were deleted lately. */
+  nextLagging(): Watcher | undefined {
+    const watcher = this.#turns?.next().value;
+    if (watcher !== undefined) return watcher;
+    this.#turns = this.lagging.values();
+    return this.#turns.next().value;
   }
 
   moveTo(hub: Hub): void {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CallClock } from "../../../../src/store/etcd/rpc/call-clock.js";
 
-test("calls of one chunk share a look at the clock; long work and the next turn have another", async () => {
+test("calls of one chunk share a look at the clock; the next turn has another", async () => {
   let [ms, looks] = [100, 0];
   const clock = new CallClock(() => {
     looks++;
@@ -10,9 +10,7 @@ test("calls of one chunk share a look at the clock; long work and the next turn 
   expect([clock.now(), clock.now(), looks]).toEqual([100, 100, 1]);
   ms = 250;
   expect(clock.now()).toBe(100);
-  clock.refresh();
-  expect(clock.now()).toBe(250);
   await Promise.resolve();
   ms = 300;
-  expect([clock.now(), looks]).toEqual([300, 3]);
+  expect([clock.now(), looks]).toEqual([300, 2]);
 });

@@ -98,7 +98,7 @@ test("the gateway writes a large nested transaction in pieces", async () => {
   expect(pieces.join("") === messageToJson("TxnResponse", pb.TxnResponse.decode(Reader.create(bytes)))).toBe(true);
 });
 
-test("long reads wait for memory, and short ranges pass", async () => {
+test("long reads wait for memory, and those with small responses pass", async () => {
   const memory = new ConnectionMemoryBudget(100);
   const unread = { heldBytes: 50, lastReportedBytes: 0, disconnect: () => {} };
   memory.add(unread);
@@ -111,7 +111,7 @@ test("long reads wait for memory, and short ranges pass", async () => {
   const range = (limit: number) => ask(pb.KVService.range.path, pb.RangeRequest.bytes({ ...SPAN, limit }));
   const reads = [range(0), range(0), ask(pb.KVService.txn.path, pb.TxnRequest.bytes({ success: [{ requestRange: SPAN }] }))];
   await until("all wait", async () => queue.length === reads.length);
-  expect(await range(10)).toBeGreaterThan(0);
+  expect(await range(1_000)).toBeGreaterThan(0);
   unread.heldBytes = 0;
   for (const bytes of await Promise.all(reads)) expect(bytes).toBeGreaterThan(KEYS);
 });

@@ -1,4 +1,4 @@
-import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort, type Steps } from "../../../../lib/base/index.js";
+import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort } from "../../../../lib/base/index.js";
 import type { Soon } from "../../../../lib/host/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Backend } from "../../../backend/types.js";
@@ -65,7 +65,7 @@ import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "../versions.js";
 import { type AuthApiPort, MemberAuth } from "./auth-api.js";
 import { accessOf } from "./auth-faults.js";
 import { type Gate, refuse } from "./gate.js";
-import { LongReads } from "./long-reads.js";
+import { LongReads, type StartRead } from "./long-reads.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
 import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } from "./require-leader.js";
@@ -151,12 +151,12 @@ export class MemberApi implements EtcdApi {
   }
   #range(context: CallContext, request: RangeRequest, identity: Identity | undefined): Soon<WithHeader<RangeResult>> {
     const short = this.#read((mvcc) => mvcc.shortRange(request));
-    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.rangeSteps(request));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc, hooks) => mvcc.rangeSteps(request, hooks));
     const { kind, kvs, more, count } = short;
     return { kind, kvs, more, count, header: this.#member.header() };
   }
   /** Withholds the result if permissions changed meanwhile, because the read may have begun after the change. */
-  async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+  async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: StartRead<T>): Promise<WithHeader<T>> {
     const wasOn = this.#gate.on;
     const result = await this.#longReads.run(context, begin);
     if (this.#gate.on && !wasOn) throw new EtcdError("authOldRevision");
@@ -191,7 +191,7 @@ export class MemberApi implements EtcdApi {
     await this.#readGate(context, serializableOnly(request));
     const identity = this.#gate.on ? await this.#checkRead(context, (access) => txnFault(access, request)) : undefined;
     const short = this.#read((mvcc) => runIfShort(mvcc.readTxnSteps(request)));
-    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.readTxnSteps(request));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc, hooks) => mvcc.readTxnSteps(request, hooks));
     return { ...short, header: this.#member.header() };
   }
 

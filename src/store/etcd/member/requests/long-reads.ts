@@ -1,12 +1,13 @@
 import type { Steps } from "../../../../lib/base/index.js";
-import { JobQueue } from "../../../../lib/host/index.js";
-import type { Mvcc } from "../../../mvcc/types.js";
+import { JobQueue, RoundRobin } from "../../../../lib/host/index.js";
+import type { Mvcc, RangeRecords, ReadHooks } from "../../../mvcc/types.js";
 import { type CallContext, EtcdError, hasEnded, type WithHeader } from "../../api/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
 import { toClientError } from "../state-store.js";
+import { MemberRecordStream } from "./record-stream.js";
 
-/** Limits on running and queued long reads. Each running read holds its whole result in memory. */
+/** Limits on running and queued long reads. A running read may hold its whole result in memory. */
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
 
 /**
@@ -14,6 +15,11 @@ const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
  * as compacted. This limits the attempts.
  */
 const ATTEMPTS_MAX = 3;
+
+export type StartRead<T> = (mvcc: Mvcc, hooks: ReadHooks | undefined) => Steps<T>;
+
+/** This abandons a read, so that it holds neither memory nor a place among the running reads while it waits. */
+class MemoryShort extends Error {}
 
 export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
   /** The member's own dependencies, of which only the host's clock is used here. */
@@ -29,6 +35,7 @@ export interface LongReadsDeps extends ClockPort, HeaderPort, Pick<StatePort, "m
 export class LongReads {
   readonly #member: LongReadsDeps;
   #queue: JobQueue | undefined;
+  #scheduler: RoundRobin | undefined;
 
   constructor(member: LongReadsDeps) {
     this.#member = member;
@@ -38,30 +45,55 @@ export class LongReads {
    * Reads at the revision that is current when the read is dequeued. That moment lies between request and response, so
    * linearizability is preserved.
    */
-  async run<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
-    // The RPC layer applies back pressure here: it waits for a free slot in its queue of large responses.
+  async run<T>(context: CallContext, startRead: StartRead<T>): Promise<WithHeader<T>> {
     if (context.admitLongRead !== undefined) await context.admitLongRead();
+    try {
+      return await this.#enqueue(context, startRead);
+    } catch (error) {
+      if (!(error instanceof MemoryShort)) throw error;
+      await context.largeRead?.waitForMemory();
+      return this.#enqueue(context, startRead);
+    }
+  }
+
+  #hooksFor({ largeRead, needsKeyValues }: CallContext): ReadHooks | undefined {
+    if (largeRead === undefined) return undefined;
+    const reserve = (responseBytes: number, bytesIfStreamed: number): void => {
+      if (!largeRead.reserve(responseBytes, bytesIfStreamed)) throw new MemoryShort();
+    };
+    const stream = (records: RangeRecords): MemberRecordStream => {
+      const { clock } = this.#member.parts.host;
+      this.#scheduler ??= new RoundRobin(clock);
+      const opened = new MemberRecordStream(records, { member: this.#member, clock, scheduler: this.#scheduler });
+      largeRead.own(opened);
+      return opened;
+    };
+    return { reserve, stream: needsKeyValues ? undefined : stream };
+  }
+
+  #enqueue<T>(context: CallContext, startRead: StartRead<T>): Promise<WithHeader<T>> {
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
     if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
     return this.#queue.runToCompletion(this.#runWithRetries(context, startRead));
   }
 
-  *#runWithRetries<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+  *#runWithRetries<T>(context: CallContext, startRead: StartRead<T>): Steps<WithHeader<T>> {
     for (let attempt = 1; ; attempt++) {
       try {
         return yield* this.#runOnce(context, startRead);
       } catch (error) {
         if (attempt === ATTEMPTS_MAX || !(error instanceof EtcdError && error.code === "compacted")) throw toClientError(error);
+        context.largeRead?.reset();
       }
     }
   }
 
-  *#runOnce<T>(context: CallContext, startRead: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+  *#runOnce<T>(context: CallContext, startRead: StartRead<T>): Steps<WithHeader<T>> {
     const member = this.#member;
     const { mvcc } = member;
     this.#assertMayContinue(context, mvcc);
     const header = member.header();
-    const steps = startRead(mvcc);
+    const steps = startRead(mvcc, this.#hooksFor(context));
     for (;;) {
       const next = steps.next();
       if (next.done) return { ...next.value, header };

@@ -117,7 +117,9 @@ export class Installation {
 
   async #load(members: ClusterMembers, applied: LogPosition): Promise<void> {
     const { parts, store, hooks, state, checkpoints, counters, stateReplaced } = this.#with;
+    const replaced = state.mvcc;
     Object.assign(state, await loadState(parts, { store, hooks, members, applied }));
+    state.mvcc.adoptRanges(replaced);
     store.setCondition("sound");
     checkpoints.stateReplaced();
     stateReplaced();

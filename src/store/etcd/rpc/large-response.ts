@@ -1,0 +1,136 @@
+import { type Bytes, borrowExactly, NO_BYTES, releaseBuffer } from "../../../lib/base/index.js";
+import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
+import {
+  type CallContext,
+  EtcdError,
+  hasEnded,
+  type LargeReadPort,
+  type OpResult,
+  type RecordStream,
+  type RequestOp,
+  type WithHeader,
+} from "../api/index.js";
+import { encodeLargeResult, type Gap } from "../codec/index.js";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
+import { COPIED_PIECE_BYTES, LONG_READS_WAITING_MAX, UNQUEUED_BYTES_MAX, WHOLE_RESPONSE_BYTES_MAX } from "./limits.js";
+import { WireOutlet } from "./wire-outlet.js";
+
+/** Requests for single keys get no `LargeResponse`, which would double their cost. */
+export function returnsKeyRange(op: RequestOp): boolean {
+  if (op.kind === "txn") return op.success.some(returnsKeyRange) || op.failure.some(returnsKeyRange);
+  return (op.kind === "range" || (op.kind === "deleteRange" && op.prevKv)) && op.rangeEnd.length > 0;
+}
+
+/** Owns the memory and the open ranges of one call whose response may be large, from its admission to its last byte. */
+export class LargeResponse implements LargeReadPort {
+  readonly #context: CallContext;
+  readonly #queue: ResponseQueue | undefined;
+  /** Only our own gRPC server can send a message in pieces. */
+  readonly #outlet: WireOutlet | undefined;
+  readonly #streams: RecordStream[] = [];
+  /** The queue counts these bytes until the connection does. */
+  #reservedBytes = 0;
+  /** The current attempt of the read has requested these bytes. */
+  #neededBytes = 0;
+  #isAdmitted = false;
+
+  constructor(context: CallContext, queue: ResponseQueue | undefined) {
+    this.#context = context;
+    this.#queue = queue;
+    this.#outlet = context.caller instanceof WireOutlet ? context.caller : undefined;
+  }
+
+  get hasEnded(): boolean {
+    return hasEnded(this.#context);
+  }
+
+  reserve(responseBytes: number, bytesIfStreamed: number): boolean {
+    this.#neededBytes += this.#outlet === undefined ? responseBytes : bytesIfStreamed;
+    if (this.#neededBytes <= UNQUEUED_BYTES_MAX) return true;
+    this.#isAdmitted ||= this.#queue?.isOpen ?? true;
+    if (this.#isAdmitted) this.#setReserved(Math.max(this.#reservedBytes, this.#neededBytes));
+    return this.#isAdmitted;
+  }
+
+  async waitForMemory(): Promise<void> {
+    const bytes = this.#neededBytes;
+    this.reset();
+    if (this.#queue === undefined) return;
+    if (this.#queue.length >= LONG_READS_WAITING_MAX) throw new EtcdError("tooManyRequests");
+    this.#isAdmitted = await this.#queue.enter(bytes, this);
+    if (!this.#isAdmitted) throw new EtcdError("requestCanceled");
+    this.#reservedBytes = bytes;
+  }
+
+  own(stream: RecordStream): void {
+    this.#streams.push(stream);
+  }
+
+  reset(): void {
+    this.#neededBytes = 0;
+    for (const stream of this.#streams.splice(0)) stream.close();
+  }
+
+  /** Resolves with the response, or with no bytes if the outlet has got them. */
+  async encode(result: WithHeader<OpResult>): Promise<Bytes> {
+    const gaps: Gap[] = [];
+    const rest = await ENCODING_SCHEDULER.runToCompletion(encodeLargeResult(result, gaps));
+    const outlet = this.#outlet;
+    if (gaps.length === 0 && (outlet === undefined || rest.length <= WHOLE_RESPONSE_BYTES_MAX)) return rest;
+    const bytes = gaps.reduce((sum, { records }) => sum + records.bytes, rest.length);
+    if (outlet === undefined) return this.#collect(this.#pieces(rest, gaps), bytes);
+    outlet.begin(bytes, Math.max(this.#neededBytes, rest.length));
+    this.#handOverMemory();
+    for await (const piece of this.#pieces(rest, gaps)) await outlet.write(piece);
+    return NO_BYTES;
+  }
+
+  /** The gateway, grpc-js and the API's thread need a whole message. */
+  async #collect(pieces: AsyncIterable<Bytes>, bytes: number): Promise<Bytes> {
+    const whole = Buffer.allocUnsafeSlow(bytes);
+    let offset = 0;
+    for await (const piece of pieces) {
+      await ENCODING_SCHEDULER.runOnce(() => whole.set(piece, offset));
+      offset += piece.length;
+      releaseBuffer(piece);
+    }
+    return whole;
+  }
+
+  async *#pieces(rest: Bytes, gaps: readonly Gap[]): AsyncGenerator<Bytes> {
+    for await (const piece of fillGaps(rest, gaps)) {
+      yield piece;
+      if (this.hasEnded) throw new EtcdError("requestCanceled");
+    }
+  }
+
+  close(): void {
+    this.reset();
+    this.#handOverMemory();
+  }
+
+  /** The connection counts the response at the end of this iteration of the event loop. */
+  #handOverMemory(): void {
+    if (this.#reservedBytes > 0) setImmediate(() => this.#setReserved(0));
+  }
+
+  #setReserved(bytes: number): void {
+    this.#queue?.adjust(bytes - this.#reservedBytes);
+    this.#reservedBytes = bytes;
+  }
+}
+
+/** The consumer releases each piece, so the parts of `rest` are copies. */
+async function* fillGaps(rest: Bytes, gaps: readonly Gap[]): AsyncGenerator<Bytes> {
+  let offset = 0;
+  for (const gap of [...gaps, { offset: rest.length, records: undefined }]) {
+    while (offset < gap.offset) {
+      const piece = borrowExactly(Math.min(COPIED_PIECE_BYTES, gap.offset - offset));
+      piece.set(rest.subarray(offset, offset + piece.length));
+      offset += piece.length;
+      yield piece;
+    }
+    for (let piece = await gap.records?.next(); piece !== undefined; piece = await gap.records?.next()) yield piece;
+  }
+  releaseBuffer(rest);
+}

@@ -1,0 +1,67 @@
+import { type Bytes, releaseBuffer } from "../../../lib/base/index.js";
+import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
+import type { Http2Socket } from "../../../lib/wire/socket/index.js";
+import type { Caller } from "../api/index.js";
+import { statusOf } from "./status.js";
+
+type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit">;
+
+/** Sends the response of one unary call, either whole or in pieces at the pace of its client. */
+export class WireOutlet implements Caller {
+  readonly #call: GrpcCall;
+  hasBegun = false;
+  readonly #socket: Socket;
+  readonly #observe: (code: number) => void;
+  #resume: (() => void) | undefined;
+
+  constructor(socket: Socket, observe: (code: number) => void, call: GrpcCall) {
+    this.#socket = socket;
+    this.#observe = observe;
+    this.#call = call;
+  }
+
+  get hasEnded(): boolean {
+    return !this.#call.isOpen;
+  }
+
+  /** Announces the size of the message. `heldBytes` are charged to the connection until the call ends. */
+  begin(bytes: number, heldBytes: number): void {
+    // As in etcd, the time that a client takes to read does not count as the time of its request.
+    this.#observe(0);
+    this.hasBegun = true;
+    this.#call.beginMessage(bytes, heldBytes, () => this.drained());
+  }
+
+  /** Sends and releases a piece. It resolves when there is room for the next one, or the call has ended. */
+  async write(piece: Bytes): Promise<void> {
+    if (!this.#call.writePiece(piece)) await this.#untilDrained();
+    // A call that has ended may still have the piece in its queue.
+    if (this.hasEnded) return;
+    releaseBuffer(piece);
+    if (!this.#socket.isBusy) return;
+    this.#socket.waitForDrain(this);
+    await this.#untilDrained();
+    this.#socket.forget(this);
+  }
+
+  #untilDrained(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#resume = resolve;
+    });
+  }
+  drained(): void {
+    this.#resume?.();
+  }
+
+  done(bytes: Bytes): void {
+    if (this.hasBegun) return this.#call.end({ code: 0, message: "" });
+    this.#observe(0);
+    this.#call.finish(bytes);
+  }
+  failed(error: unknown): void {
+    const status = statusOf(error);
+    if (!this.hasBegun) this.#observe(status.code);
+    else if (!this.hasEnded) this.#socket.reportLimit(`a response was cut short: ${status.message}`);
+    this.#call.end(status);
+  }
+}

@@ -1,0 +1,169 @@
+import { type Bytes, borrowExactly, check, releaseBuffer, type Steps, WorkMeter } from "../../lib/base/index.js";
+import { EtcdError } from "../etcd/api/index.js";
+import { isWithin, type KeyBounds } from "./index/key-order.js";
+import { NONE } from "./index/revision-log.js";
+import {
+  BYTES_PER_WORK,
+  CACHE_ENTRY_BYTES,
+  READ_AHEAD_BYTES_MAX,
+  READ_AHEAD_BYTES_MIN,
+  READ_STEP_WORK,
+  RECORD_WORK,
+  RESCUED_BYTES_MAX,
+} from "./limits.js";
+import { fieldBytes, KVS_TAG, type Piece, type RangePlan } from "./range-plan.js";
+import { writeBytes } from "./record.js";
+import { indexesByInteger } from "./sort.js";
+import { recordKey } from "./space-keys.js";
+import type { Store } from "./store.js";
+import type { RangeRecords } from "./types.js";
+
+/** The sort takes 32-bit keys. A wrapped revision changes only the order of the reads. */
+const SORT_KEY_END = 2 ** 32;
+
+/**
+ * Encodes a large range while its client reads it. A record never changes, and has the same backend key on every member, so the
+ * response shows one revision for as long as the planned records can be read.
+ */
+export class OpenRange implements RangeRecords {
+  readonly #plan: RangePlan;
+  /** A closed range holds its failure instead, so that a stalled client cannot keep a replaced index in memory. */
+  #source: Store | EtcdError;
+  /** These pieces are encoded, but not taken yet. */
+  #ready: Bytes[] = [];
+  #nextPiece = 0;
+  /** A compaction has deleted these records from the backend. */
+  readonly #rescued = new Map<string, Bytes>();
+  rescuedBytes = 0;
+  aheadBytes = 0;
+
+  constructor(store: Store, plan: RangePlan) {
+    this.#source = store;
+    this.#plan = plan;
+    store.openRanges.add(this);
+  }
+
+  get #store(): Store {
+    if (this.#source instanceof EtcdError) throw this.#source;
+    return this.#source;
+  }
+  get bytes(): number {
+    return this.#plan.bytes;
+  }
+  get hasUnreadRecords(): boolean {
+    return this.#nextPiece < this.#plan.pieces.length;
+  }
+
+  take(): Bytes | undefined {
+    const piece = this.#ready.shift();
+    this.aheadBytes -= piece?.length ?? 0;
+    return piece;
+  }
+
+  *readAhead(): Steps<void> {
+    const pieces = this.#choosePieces();
+    this.aheadBytes = pieces.reduce((sum, { bytes }) => sum + bytes, 0);
+    this.#ready = yield* this.#encode(pieces);
+    this.#nextPiece += pieces.length;
+  }
+
+  /**
+   * The backend stores records in packs, in the order of their writes. The more pieces are encoded together, the less often a pack is
+   * read again, so a range takes half of the memory that is free for this. It first sends one piece, which shows that its client reads.
+   */
+  #choosePieces(): readonly Piece[] {
+    let freeBytes = READ_AHEAD_BYTES_MAX;
+    for (const other of this.#store.openRanges) if (other !== this) freeBytes -= other.aheadBytes;
+    let leftBytes = this.#nextPiece === 0 ? 0 : Math.max(READ_AHEAD_BYTES_MIN, freeBytes / 2);
+    const { pieces } = this.#plan;
+    let end = this.#nextPiece;
+    do leftBytes -= (pieces[end++] as Piece).bytes;
+    while (leftBytes >= (pieces[end]?.bytes ?? Number.POSITIVE_INFINITY));
+    return pieces.slice(this.#nextPiece, end);
+  }
+
+  *#encode(pieces: readonly Piece[]): Steps<Bytes[]> {
+    const { mains, sizes } = this.#plan;
+    const meter = new WorkMeter(READ_STEP_WORK / 2);
+    const first = (pieces[0] as Piece).from;
+    const count = (pieces.at(-1) as Piece).to - first;
+    const [pieceOf, offsetOf, sortKeys] = [new Uint16Array(count), new Uint32Array(count), new Uint32Array(count)];
+    for (const [index, { from, to }] of pieces.entries()) {
+      for (let record = from, offset = 0; record < to; offset += fieldBytes(sizes[record++] as number)) {
+        pieceOf[record - first] = index;
+        offsetOf[record - first] = offset;
+        sortKeys[record - first] = (mains[record] as number) % SORT_KEY_END;
+      }
+      if (meter.spend(to - from)) yield;
+    }
+    const order = yield* indexesByInteger(sortKeys, meter);
+    const buffers = pieces.map(({ bytes }) => borrowExactly(bytes));
+    for (let i = 0; i < count; i++) {
+      const at = order[i] as number;
+      const record = this.#read(first + at);
+      writeBytes(buffers[pieceOf[at] as number] as Bytes, offsetOf[at] as number, KVS_TAG, record);
+      if (meter.spend(RECORD_WORK + record.length / BYTES_PER_WORK)) yield;
+    }
+    return buffers;
+  }
+
+  #read(index: number): Bytes {
+    const { mains, subs, sizes } = this.#plan;
+    const { space } = this.#store.options;
+    const key = recordKey(mains[index] as number, subs[index] as number);
+    const record = (this.#rescued.size > 0 ? this.#rescued.get(key) : undefined) ?? space.peek?.(key) ?? space.get(key);
+    check(record !== undefined && record.length === sizes[index], "a record has the size that the index holds");
+    return record;
+  }
+
+  /** Copies a record that the sweep is about to delete, if the rest of the response may contain it. */
+  rescue(pos: number): void {
+    const { log, table } = this.#store;
+    const { revision, pieces } = this.#plan;
+    const unread: KeyBounds | undefined = pieces[this.#nextPiece]?.remainingKeys;
+    const newer = log.newer(pos);
+    const isVisible = !log.isTombstone(pos) && log.main(pos) <= revision && (newer === NONE || log.main(newer) > revision);
+    if (!isVisible || unread === undefined || !isWithin(unread, table.keys[log.slot(pos)] as string)) return;
+    try {
+      this.#rescued.set(recordKey(log.main(pos), log.sub(pos)), this.#store.recordAt(pos));
+      this.rescuedBytes += log.encodedBytes(pos) + CACHE_ENTRY_BYTES;
+    } catch (cause) {
+      // The backend has reported its own failure. It must not stop the sweep, which otherwise reads nothing.
+      this.close(new EtcdError("unhealthy", { cause }));
+    }
+  }
+
+  /** Continues in the state that a snapshot has brought, if that still has the revision. */
+  moveTo(store: Store): void {
+    const { revision } = this.#plan;
+    if (revision < store.compactRevision || revision > store.current) return this.close(overtaken());
+    this.#store.openRanges.delete(this);
+    this.#source = store;
+    store.openRanges.add(this);
+  }
+
+  close(failure = new EtcdError("requestCanceled")): void {
+    if (this.#source instanceof EtcdError) return;
+    this.#source.openRanges.delete(this);
+    this.#source = failure;
+    this.#rescued.clear();
+    // A reader must not take the dropped pieces for the end of the range.
+    this.#nextPiece -= this.#ready.length;
+    for (const piece of this.#ready.splice(0)) releaseBuffer(piece);
+  }
+}
+
+/** Clients may repeat a read after this error. In etcd, a read of the newest revision never fails as compacted. */
+const overtaken = (): EtcdError => new EtcdError("timeout", { more: "the range was compacted before its client had read it" });
+
+/** Lets the open ranges keep a record that the sweep deletes. Beyond the limit, the range that has kept the most fails. */
+export function rescueForOpenRanges({ openRanges }: Store, pos: number): void {
+  let totalBytes = 0;
+  let largest: OpenRange | undefined;
+  for (const range of openRanges) {
+    range.rescue(pos);
+    totalBytes += range.rescuedBytes;
+    if (range.rescuedBytes > (largest?.rescuedBytes ?? 0)) largest = range;
+  }
+  if (totalBytes > RESCUED_BYTES_MAX) largest?.close(overtaken());
+}

@@ -1,0 +1,112 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { utf8 } from "../../src/lib/base/index.js";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
+import { type EtcdApi, putRequest } from "../../src/store/etcd/api/index.js";
+import { alternate, type BenchOptions, type Field } from "./options.js";
+import { prepared, RawStream } from "./raw-stream.js";
+import { inTime, leaderOf, type Member, others, processorSeconds, ready, type System, withApi } from "./systems.js";
+import type { Row } from "./table.js";
+
+const CHANGES_PER_WATCHER = 20;
+const PUTS_PER_TXN = 100;
+const WRITE_EVERY_MS = 10;
+const RUN_MS_MAX = 120_000;
+
+/** Each watcher has a quiet prefix of its own, so it resumes from a revision far behind. `--watchers` sets their number. */
+export async function returningWatchers(field: Field, { watchers, pairs }: BenchOptions): Promise<Row[]> {
+  const runs = await alternate(field, pairs, (system) => play(system, watchers));
+  const row = (name: string, key: keyof Run): Row => {
+    const [ours = [], peer = []] = [runs.ours, runs.peer].map((side) => side.map((run) => run[key]));
+    return { name, unit: "ms", better: "lower", ours, peer };
+  };
+  return [
+    row(`${watchers} prefix watchers behind ${watchers * CHANGES_PER_WATCHER} changes, CPU time`, "catchUpMs"),
+    row("SIGKILL of their leader -> each has an event of the next leader", "failoverMs"),
+  ];
+}
+
+type Run = Readonly<Record<"catchUpMs" | "failoverMs", number>>;
+
+async function play(system: System, count: number): Promise<Run> {
+  const leader = await leaderOf(system);
+  const survivor = others(system, leader)[0] as Member;
+  const run = await withApi(survivor, async (api) => {
+    const writeOthers = () => putAll(api, count * CHANGES_PER_WATCHER, (n) => `busy/${n % PUTS_PER_TXN}`);
+    const writeWatched = () => putAll(api, count, (n) => `quiet/${n}/`);
+    const start = await putAll(api, 1, () => "busy/0");
+    await writeOthers();
+    const seen = await writeWatched();
+    const cpuBefore = processorSeconds(leader);
+    const first = await watchAll(leader, count, start);
+    const catchUpMs = 1_000 * (processorSeconds(leader) - cpuBefore);
+    await writeOthers();
+    const writer = new SteadyWriter(api);
+    try {
+      await writer.nextWrite();
+      const killedMs = performance.now();
+      await system.kill(leader);
+      const [second] = await Promise.all([watchAll(survivor, count, seen + 1), writer.nextWrite().then(writeWatched)]);
+      second.close();
+      return { catchUpMs, failoverMs: performance.now() - killedMs };
+    } finally {
+      writer.stop();
+      first.close();
+    }
+  });
+  system.start(leader);
+  await ready(system);
+  return run;
+}
+
+/** Resolves with the revision of the last write. */
+async function putAll(api: EtcdApi, count: number, keyOf: (n: number) => string): Promise<number> {
+  const txns = Array.from({ length: Math.ceil(count / PUTS_PER_TXN) }, (_, at) => at * PUTS_PER_TXN);
+  let revision = 0;
+  const work = async (): Promise<void> => {
+    for (let from = txns.pop(); from !== undefined; from = txns.pop()) {
+      const keys = Array.from({ length: Math.min(PUTS_PER_TXN, count - from) }, (_, i) => utf8(keyOf(from + i)));
+      const success = keys.map((key) => putRequest({ key, value: key }));
+      const { header } = await api.txn(inTime(RUN_MS_MAX), { kind: "txn", compare: [], success, failure: [] });
+      revision = Math.max(revision, header.revision);
+    }
+  };
+  await Promise.all(Array.from({ length: 30 }, work));
+  return revision;
+}
+
+/** Resolves when each watcher has got its confirmation and its one event. */
+function watchAll({ endpoint }: Member, count: number, startRevision: number): Promise<RawStream> {
+  return new Promise((resolve, reject) => {
+    let left = 2 * count;
+    const failed = (why: string): void => reject(new Error(`the watchers failed with ${left} responses missing: ${why}`));
+    const heard = (messages: number): void => {
+      left -= messages;
+      if (left === 0) resolve(stream);
+    };
+    const sample = (message: Uint8Array): void => (pb.WatchResponse.from(message).canceled ? failed("one was cancelled") : undefined);
+    const stream = new RawStream({ endpoint, path: pb.WatchService.watch.path, heard, sample, sampleEvery: 100, failed });
+    const requests = Array.from({ length: count }, (_, n) => ({ key: utf8(`quiet/${n}/`), rangeEnd: utf8(`quiet/${n}0`), startRevision }));
+    stream.write(Buffer.concat(requests.map((createRequest) => prepared(pb.WatchRequest.bytes({ createRequest })))));
+    void sleep(RUN_MS_MAX, "the time ran out", { ref: false }).then(failed);
+  });
+}
+
+/** Puts a key at a fixed rate, whether or not the earlier puts have succeeded. */
+class SteadyWriter {
+  readonly #timer: NodeJS.Timeout;
+  #onWrite: (result: unknown) => void = () => {};
+
+  constructor(api: EtcdApi) {
+    const put = () => api.put(inTime(), putRequest({ key: utf8("busy/0"), value: utf8("") })).then(this.#onWrite, () => {});
+    this.#timer = setInterval(put, WRITE_EVERY_MS);
+  }
+  /** Resolves when a put that is sent after this call has succeeded. */
+  nextWrite(): Promise<unknown> {
+    return new Promise((resolve) => {
+      this.#onWrite = resolve;
+    });
+  }
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+}
