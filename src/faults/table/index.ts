@@ -1,5 +1,9 @@
 export * from "./events.js";
 export * from "./fault.js";
-export * from "./instances.js";
 export * from "./kinds.js";
 export type { Released } from "./released.js";
+
+// The public types reach this module, and must not reach the following.
+
+/** @internal */
+export * from "./instances.js";
