@@ -72,6 +72,11 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     expect(stderr).toMatch(/no request of replica-2 was seen.*not told apart: system:anonymous may be any replica/s);
   });
 
+  test("ends with the code of a replica that fails beside one that runs on", async () => {
+    const { code, stderr } = await run(["--replicas", "2"], ["sh", "-c", "[ $TRIMAST_REPLICA = 1 ] || exit 7; sleep 600"]);
+    expect(code, stderr).toBe(7);
+  });
+
   test.skipIf(lacks(missingRoot()))("names a refused Unix user", async () => {
     const script = 'process.setuid(4711); fetch(process.env.ETCD_ENDPOINTS.split(",")[0] + "/version").catch(() => {})';
     const { stderr } = await run([], [process.execPath, "-e", script]);

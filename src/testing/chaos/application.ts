@@ -79,7 +79,7 @@ export class Application {
 
   async start(): Promise<void> {
     for (const [i, env] of this.#options.replicaEnvs.entries()) this.#supervisors.push(this.#supervise(i + 1, env, await this.#spawn(env)));
-    void Promise.all(this.#supervisors).then((codes) => this.end(this.#judgeExit(codes.find((code) => code !== 0) ?? 0)));
+    void Promise.all(this.#supervisors).then(() => this.end(this.#judgeCleanExit()));
   }
 
   /** Only the first call decides the outcome. */
@@ -117,9 +117,9 @@ export class Application {
   }
 
   /** A hook that is still failing might have passed within its patience, so the run has neither passed nor failed. */
-  #judgeExit(code: number): ApplicationEnd {
+  #judgeCleanExit(): ApplicationEnd {
     const isUnchecked = this.#options.hooks.length > 0 && (this.#checkedFaults === undefined || this.#hookFailure !== undefined);
-    if (code !== 0 || !isUnchecked) return { kind: "exited", code };
+    if (!isUnchecked) return { kind: "exited", code: 0 };
     const fault = this.#faults.at(-1);
     const when = fault === undefined ? "before the first fault" : `after ${fault}`;
     return { kind: "no verdict", text: `the command exited without a passed check ${when}`, output: this.#hookFailure?.output ?? "" };
@@ -149,6 +149,8 @@ export class Application {
     const fault = this.#faults.at(-1);
     await stopProcessTree(child, env, STOP_GRACE_MS);
     const code = exitCodeOf(child);
+    // The other replicas may be servers, which would hide this failure by never ending.
+    if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
     if (!shouldRestart) return code;
 
     const count = this.#restarts.slice(this.#restartsBeforeFault).filter((other) => other.replica === replica).length;
