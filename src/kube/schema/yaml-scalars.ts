@@ -61,6 +61,14 @@ export function readScalar(node: Scalar, source: string): Json {
   return value;
 }
 
+/** Returns the value that releases up to 0.7.0 gave a scalar. An upgrade must not change the meaning of a configuration. */
+export function readConfigurationScalar(node: Scalar): Json {
+  const { source: text = "", tag, type = Scalar.PLAIN } = node;
+  if (tag === `${STANDARD_TAG}binary`) return readScalar(node, "");
+  if (tag === `${STANDARD_TAG}str` || tag === "!" || type !== Scalar.PLAIN) return text;
+  return plain(isIntegerText(text) && text.startsWith("_") ? text.replaceAll("_", "") : text);
+}
+
 /** The library ends a block scalar's last line even if the source ends within that line. */
 function withoutAddedLineEnd({ source: text = "", type, range }: Scalar, source: string): string {
   const isBlock = type === Scalar.BLOCK_LITERAL || type === Scalar.BLOCK_FOLDED;

@@ -19,7 +19,7 @@ import { isObject, type Json, type JsonObject, type KubeObject, setKey } from ".
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.js";
 import { NESTING_MAX, YAML_NODES_MAX } from "./limits.js";
 import type { KindSchema } from "./types.js";
-import { broken, formatNumberKey, NOT_FINITE, plain, readScalar, STANDARD_TAG } from "./yaml-scalars.js";
+import { broken, formatNumberKey, NOT_FINITE, plain, readConfigurationScalar, readScalar, STANDARD_TAG } from "./yaml-scalars.js";
 
 interface ReadOptions {
   readonly keepsLoneCr?: boolean;
@@ -58,7 +58,8 @@ class Conversion {
     if (this.#aliases === 0 && isNode(node) && node.anchor !== undefined) this.#anchors.set(node.anchor, node);
     if (isMap(node)) return this.#map(node, depth);
     if (isSeq(node)) return node.items.map((item) => this.value(item, depth + 1));
-    return isScalar(node) ? readScalar(node, this.#source) : null;
+    if (!isScalar(node)) return null;
+    return this.#options.isConfiguration ? readConfigurationScalar(node) : readScalar(node, this.#source);
   }
   #alias(alias: Alias, depth: number): Json {
     const node = this.#targets.get(alias) ?? this.#anchors.get(alias.source);

@@ -52,3 +52,7 @@ test.each([parseStrictYaml, parseLegacyYaml])("configurations and stored text ke
 test("stored text with a tab after a block scalar keeps the value that its release read", () => {
   expect(parseLegacyYaml("spec:\n  a: |\n  \t\n  b: 1\n")).toMatchObject({ b: 1 });
 });
+
+test("a configuration keeps the scalars of earlier releases", () => {
+  expect(parseStrictYaml('a: _1\nb: !!int "3"\nname: |\n  key')).toEqual({ a: 1, b: "3", name: "key\n" });
+});
