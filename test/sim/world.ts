@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { DEFAULT_STORE } from "../../src/cluster/settings/index.js";
+import { waitForFormerPeers } from "../../src/compat/etcd/former-peers.js";
 import { type Bytes, type MemberId, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";
@@ -252,6 +253,11 @@ export class World {
     const answerOfOld = (path: string, request: Bytes) => (path === MEMBER_LIST_PATH ? listMembers(api, request) : undefined);
     await serveCalls(parts.host, node.url, guard === undefined ? answerOfOld : (path, request) => guard.handlePeerRequest(path, request));
     await guard?.onMemberOpened(member);
+    // In any other case, this wait of `trimast etcd` only delays the start.
+    if (guard !== undefined && member.id !== node.id && node.unit.members.length === 1) {
+      const config = { name: node.name, dataDir: node.name, cluster: { masters: [{ advertisePeerUrls: [node.url] }] } };
+      await waitForFormerPeers(member, config, parts.host.log);
+    }
     await guard?.waitUntilSafeToServe();
     if (node.life === life) node.api = api;
   }

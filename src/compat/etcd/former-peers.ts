@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { advise } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { hasStarted, StartRefused } from "../../store/etcd/decision/index.js";
@@ -8,6 +7,10 @@ import type { EtcdMemberConfig } from "./member-config.js";
 
 // The first member of a cluster that has grown still has flags that name only itself. If it loses its data, it knows no peer to query, and
 // bootstraps the cluster again. Its former peers still dial it, so it waits for them before it serves clients.
+
+interface Founder extends Pick<EtcdMemberConfig, "name" | "dataDir"> {
+  readonly cluster: { readonly masters: readonly { readonly advertisePeerUrls: readonly string[] }[] };
+}
 
 /** Peers dial every 500 ms, and then need two handshakes. */
 const WAIT_MS = 900;
@@ -24,18 +27,19 @@ const isNewAndAlone = ({ id, state }: StoreMember): boolean => state.members.lis
  * This runs while the peer port is open and the client ports are not. Peers that know this member's IDs stop it in the handshake.
  * After a restore or a move they expect other IDs, and then this function throws StartRefused.
  */
-export async function waitForFormerPeers(member: StoreMember, config: EtcdMemberConfig, log: Log): Promise<void> {
+export async function waitForFormerPeers(member: StoreMember, config: Founder, log: Log): Promise<void> {
   if (!isNewAndAlone(member)) return;
   log.info("waiting for members of an existing cluster before serving a new one", { waitMs: WAIT_MS });
   const deadlineMs = member.nowMs() + WAIT_MS;
-  while (isNewAndAlone(member) && member.nowMs() < deadlineMs) await sleep(POLL_MS);
+  while (isNewAndAlone(member) && member.nowMs() < deadlineMs)
+    await new Promise<void>((resolve) => member.parts.host.clock.after(POLL_MS, resolve));
   if (!isNewAndAlone(member) || !member.peers.wasDialledAsOtherMember || !member.handshakeRejections.hasNoClientWrites) return;
   // A service manager would otherwise restart the member until its peers once dial too late.
   await member.handshakeRejections.retireWipedDirectory();
   throw refusal(config);
 }
 
-function refusal({ name, dataDir, cluster }: EtcdMemberConfig): StartRefused {
+function refusal({ name, dataDir, cluster }: Founder): StartRefused {
   const peerUrls = cluster.masters.flatMap((master) => master.advertisePeerUrls);
   return new StartRefused({
     reason: "otherCluster",
