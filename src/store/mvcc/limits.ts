@@ -17,7 +17,7 @@ export const RANGE_CACHED_BYTES_MAX = (VALUE_CACHE_BYTES_MAX * 7) / 8;
 /** Such a range is sent in pieces of this size. A larger record is a piece by itself. */
 export const PIECE_BYTES = 256 * 1024;
 /** All open ranges together encode this much ahead of their clients, but each may take the minimum. */
-export const READ_AHEAD_BYTES_MAX = 64 * 1024 * 1024;
+export const READ_AHEAD_BYTES_MAX = 128 * 1024 * 1024;
 export const READ_AHEAD_BYTES_MIN = 1024 * 1024;
 /** All open ranges together may keep this much of the records that compactions have deleted. */
 export const RESCUED_BYTES_MAX = 128 * 1024 * 1024;

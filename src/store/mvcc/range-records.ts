@@ -65,6 +65,18 @@ export class OpenRange implements RangeRecords {
     this.aheadBytes = pieces.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#ready = yield* this.#encode(pieces);
     this.#nextPiece += pieces.length;
+    for (const piece of pieces) {
+      if (this.#rescued.size === 0) return;
+      this.#forgetRescued(piece);
+      yield;
+    }
+  }
+
+  #forgetRescued({ from, to }: Piece): void {
+    const { mains, subs, sizes } = this.#plan;
+    for (let i = from; i < to; i++)
+      if (this.#rescued.delete(recordKey(mains[i] as number, subs[i] as number)))
+        this.rescuedBytes -= (sizes[i] as number) + CACHE_ENTRY_BYTES;
   }
 
   /**

@@ -1,10 +1,10 @@
 import { type Bytes, releaseBuffer } from "../../../lib/base/index.js";
 import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
 import type { Http2Socket } from "../../../lib/wire/socket/index.js";
-import type { Caller } from "../api/index.js";
+import { type Caller, EtcdError } from "../api/index.js";
 import { statusOf } from "./status.js";
 
-type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit">;
+type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit" | "destroy">;
 
 /** Sends the response of one unary call, either whole or in pieces at the pace of its client. */
 export class WireOutlet implements Caller {
@@ -60,8 +60,14 @@ export class WireOutlet implements Caller {
   }
   failed(error: unknown): void {
     const status = statusOf(error);
-    if (!this.hasBegun) this.#observe(status.code);
-    else if (!this.hasEnded) this.#socket.reportLimit(`a response was cut short: ${status.message}`);
-    this.#call.end(status);
+    if (!this.hasBegun) {
+      this.#observe(status.code);
+      return this.#call.end(status);
+    }
+    if (this.hasEnded) return;
+    const wasOvertaken = error instanceof EtcdError && error.code === "timeout";
+    if (wasOvertaken) this.#socket.reportLimit(status.message);
+    // Within a message, grpc-go turns any status into an internal error. After a lost connection, its clients repeat the read.
+    this.#socket.destroy();
   }
 }

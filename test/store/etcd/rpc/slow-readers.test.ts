@@ -9,6 +9,7 @@ import { putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.j
 import { fromTxnResult, rangeResponseBytes } from "../../../../src/store/etcd/codec/index.js";
 import { type Pace, pacedCall } from "../../../kit/paced-call.js";
 import { until } from "../../../kit/until.js";
+import { fresh } from "../../mvcc/kit.js";
 
 const MB = 1024 * 1024;
 const SPAN = { key: utf8("k"), rangeEnd: utf8("l") };
@@ -61,6 +62,14 @@ test("a cancelled range releases its memory", async () => {
   expect(heldBytes()).toBeGreaterThan(MB);
   decide("cancel");
   await until("nothing is held", async () => heldBytes() === 0);
+});
+
+test("a range that fails within its message loses its connection, because grpc-go would ignore a status", async () => {
+  const { outcome, decide } = await stalledRange();
+  // This store does not have the range's revision, like a snapshot that is compacted beyond it.
+  fresh().mvcc.adoptRanges(store.member.mvcc);
+  decide("more");
+  expect(await outcome).toEqual({ status: "disconnected" });
 });
 
 test("large ranges in a transaction are sent between its other results", async () => {
