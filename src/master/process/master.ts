@@ -145,6 +145,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   if ("heldBy" in lock) throw directoryLockedError(storeFolder, lock);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
+    disposers.use(logExceededLimits(options.log));
     options.locked?.();
     await waitForEphemeralPorts([spec]);
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
@@ -251,7 +252,6 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const { cluster, start: launchMode, faults } = options;
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
-  disposers.use(logExceededLimits(host.log));
   const metrics = new Metrics();
   const clientPorts: ClientPort[] = [];
   // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
