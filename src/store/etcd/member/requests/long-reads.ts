@@ -71,7 +71,7 @@ export class LongReads {
     return { reserve, stream: needsKeyValues ? undefined : stream };
   }
 
-  #enqueue<T>(context: CallContext, startRead: StartRead<T>): Promise<WithHeader<T>> {
+  async #enqueue<T>(context: CallContext, startRead: StartRead<T>): Promise<WithHeader<T>> {
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
     if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
     return this.#queue.runToCompletion(this.#runWithRetries(context, startRead));
