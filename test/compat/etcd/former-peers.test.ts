@@ -22,6 +22,7 @@ test.each([
     peers: { wasDialledAsOtherMember },
     handshakeRejections: { hasNoClientWrites, retireWipedDirectory },
     nowMs: () => (elapsedMs += 500),
+    parts: { host: { clock: { after: (_: number, run: () => void) => run() } } },
   };
   const outcome = waitForFormerPeers(member as never, CONFIG as never, SILENT);
   expect(await outcome.then(() => (elapsedMs > 0 ? "serves after the wait" : "serves at once"), String)).toContain(expected);
