@@ -370,3 +370,22 @@ test("a member joins under another name of its address, and logs the lines for w
   const restarted = etcd(flags);
   await until("it logs its removal", () => restarted.said().includes("the member has been permanently removed from the cluster"));
 });
+
+test("a first member without its disk stops for good, also if its former peer dials only after it has begun to serve", async () => {
+  const [first, second] = await Promise.all([alone(), alone()]);
+  // These flags give other IDs than the member's own, as a restore does.
+  const members = `--initial-cluster=m=${first.peers[1]},n=${second.peers[1]}`;
+  const [before, peer] = [etcd([...first.flags, members, "--data-dir=lost"]), etcd([...second.flags, "--name=n", members])];
+  await until(READY, () => before.said().includes(READY) && peer.said().includes(READY));
+  await end(before.child);
+  peer.child.kill("SIGSTOP");
+  const empty = etcd(first.flags);
+  await until(READY, () => empty.said().includes(READY)).finally(() => peer.child.kill("SIGCONT"));
+  await until("it ends", () => empty.child.exitCode !== null);
+  expect(empty.said()).toContain("etcdctl member add m");
+
+  await end(peer.child);
+  const again = etcd(first.flags);
+  await until("it serves or ends", () => again.said().includes(READY) || again.child.exitCode !== null);
+  expect(again.said()).not.toContain(READY);
+});

@@ -14,6 +14,8 @@ interface Founder extends Pick<EtcdMemberConfig, "name" | "dataDir"> {
 
 /** Peers dial every 500 ms, and then need two handshakes. */
 const WAIT_MS = 900;
+/** Peers on overloaded machines dial later. After this time, a caller is more likely to be a new member with wrong flags. */
+const LATE_PEERS_MS = 60_000;
 const POLL_MS = 20;
 
 /** A member that advertises no peer URL, as under envtest, is not set up to grow. */
@@ -25,18 +27,27 @@ const isNewAndAlone = ({ id, state }: StoreMember): boolean => state.members.lis
 
 /**
  * This runs while the peer port is open and the client ports are not. Peers that know this member's IDs stop it in the handshake.
- * After a restore or a move they expect other IDs, and then this function throws StartRefused.
+ * After a restore or a move they expect other IDs, and then this function throws StartRefused. If they dial only after it has returned,
+ * the member stops with the same error, unless a client has written by then.
  */
 export async function waitForFormerPeers(member: StoreMember, config: Founder, log: Log): Promise<void> {
   if (!isNewAndAlone(member)) return;
   log.info("waiting for members of an existing cluster before serving a new one", { waitMs: WAIT_MS });
-  const deadlineMs = member.nowMs() + WAIT_MS;
-  while (isNewAndAlone(member) && member.nowMs() < deadlineMs)
+  await retireIfDialled(member, config, WAIT_MS, () => isNewAndAlone(member));
+  if (!isNewAndAlone(member)) return;
+  retireIfDialled(member, config, LATE_PEERS_MS, () => member.handshakeRejections.hasNoClientWrites).catch(member.parts.fatal);
+}
+
+async function retireIfDialled(member: StoreMember, config: Founder, withinMs: number, applies: () => boolean): Promise<void> {
+  const deadlineMs = member.nowMs() + withinMs;
+  while (member.nowMs() < deadlineMs) {
     await new Promise<void>((resolve) => member.parts.host.clock.after(POLL_MS, resolve));
-  if (!isNewAndAlone(member) || !member.peers.wasDialledAsOtherMember || !member.handshakeRejections.hasNoClientWrites) return;
-  // A service manager would otherwise restart the member until its peers once dial too late.
-  await member.handshakeRejections.retireWipedDirectory();
-  throw refusal(config);
+    if (member.stopped || !applies()) return;
+    if (!member.peers.wasDialledAsOtherMember || !member.handshakeRejections.hasNoClientWrites) continue;
+    // A service manager would otherwise restart the member until its peers once dial too late.
+    await member.handshakeRejections.retireWipedDirectory();
+    throw refusal(config);
+  }
 }
 
 function refusal({ name, dataDir, cluster }: Founder): StartRefused {

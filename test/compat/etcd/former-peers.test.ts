@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { waitForFormerPeers } from "../../../src/compat/etcd/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 
-// Real members race the clock, so they are played in `npm run chaos -- procedures`. This table has the decision alone.
+// Real members race the clock, so they are played in `integration/etcd-starts` and `chaos -- procedures`. This table has the decision alone.
 
 const NEW = { name: "a", clientUrls: [] };
 const PUBLISHED = { name: "a", clientUrls: ["http://a:1"] };
@@ -22,7 +22,7 @@ test.each([
     peers: { wasDialledAsOtherMember },
     handshakeRejections: { hasNoClientWrites, retireWipedDirectory },
     nowMs: () => (elapsedMs += 500),
-    parts: { host: { clock: { after: (_: number, run: () => void) => run() } } },
+    parts: { fatal: vi.fn(), host: { clock: { after: (_: number, run: () => void) => run() } } },
   };
   const outcome = waitForFormerPeers(member as never, CONFIG as never, SILENT);
   expect(await outcome.then(() => (elapsedMs > 0 ? "serves after the wait" : "serves at once"), String)).toContain(expected);

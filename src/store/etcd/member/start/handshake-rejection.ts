@@ -116,8 +116,9 @@ export class HandshakeRejectionHandler {
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
-  /** @internal Keeps the member from starting in this directory again. The caller has checked `hasNoClientWrites`, and stops it. */
+  /** @internal Halts the member, and keeps it from starting in this directory again. The caller has checked `hasNoClientWrites`. */
   retireWipedDirectory(): Promise<void> {
+    this.#deps.halt();
     return this.#deps.hardStateFile.update({ isRetired: true, wasWiped: true });
   }
 
