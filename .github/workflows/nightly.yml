@@ -47,6 +47,7 @@ jobs:
           - npm run sim -- writes --seeds 1000
           - npm run sim -- loops --seeds 1000
           - npm run sim -- guarantees --seeds 100
+          - npm run floor
           - npm run mutate
           - npm run chaos -- --minutes 5 --masters 5
           - npm run chaos -- disks --faults 1000

@@ -70,12 +70,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
 export function createCore(config: RaftConfig, start: RaftStart, faults: Faults): Required<Raft> {
   checkConfig(config);
   const s = startState(config, start, faults);
-  const stepAll = (events: readonly RaftEvent[]): Effects => {
-    for (const event of events) if (event.kind === "tick") pass(s, event.ticks);
-    for (const event of events) on(s, event);
-    runTimers(s);
-    return finish(s);
-  };
+  const stepAll = (events: readonly RaftEvent[]): Effects => stepState(s, events);
   return {
     step: (event) => stepAll([event]),
     stepAll,
@@ -91,7 +86,16 @@ export function createCore(config: RaftConfig, start: RaftStart, faults: Faults)
   };
 }
 
-function startState(config: RaftConfig, start: RaftStart, faults: Faults): State {
+/** @internal The model checker calls this and `startState`, because it compares states. */
+export function stepState(s: State, events: readonly RaftEvent[]): Effects {
+  for (const event of events) if (event.kind === "tick") pass(s, event.ticks);
+  for (const event of events) on(s, event);
+  runTimers(s);
+  return finish(s);
+}
+
+/** @internal */
+export function startState(config: RaftConfig, start: RaftStart, faults: Faults): State {
   const log = new RaftLog(start.snapshot, start.entries, start.hardState.commit, start.applied);
   const { term, vote } = start.hardState;
   check(term >= log.lastTerm, `the disk remembers term ${term} but the log has term ${log.lastTerm}`);

@@ -1,0 +1,13 @@
+// This is a short form of `npm run floor`.
+import { expect, test } from "vitest";
+import { violation } from "../../kit/violation.js";
+import { PLANTED, SMALLEST } from "./bounds.js";
+import { explore } from "./explore.js";
+
+test("no order of one proposal, one loss and one election loses a committed entry", () => {
+  expect(explore(SMALLEST).violation, violation("the floor has failed")).toBeUndefined();
+});
+
+test.each(["ownVoteIgnoresFloor", "anyCandidateHasWholeTerm"] as const)("the bug %s is found, with its history", (bug) => {
+  expect(explore(PLANTED[bug], { [bug]: true }).violation).toMatch(/without a committed entry\n.*"crash"/s);
+});
