@@ -1,4 +1,5 @@
 import { Later } from "../../src/store/etcd/api/index.js";
+import { createCore } from "../../src/store/raft/core.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
 import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { LOOPS_BUGS } from "./loops/bugs.js";
@@ -11,6 +12,7 @@ const TABLE = {
   none: { says: "nothing is wrong", seed: 1 },
   ackBeforeSync: {
     says: "an entry is acknowledged before it is durable",
+    caughtAs: /before its sync/,
     seed: 2,
     wal: (wal) => {
       let last: Promise<void> = Promise.resolve();
@@ -65,6 +67,12 @@ const TABLE = {
     member: (member) => {
       Object.defineProperty(member, "readable", { value: () => Later.of(undefined) });
     },
+  },
+  readJoinsSentRound: {
+    says: "a read is confirmed by heartbeats that were sent before it began",
+    caughtAs: /no majority of voters has confirmed/,
+    seed: 1,
+    raft: (config, start) => createCore(config, start, { readJoinsSentRound: true }),
   },
   watchSkips: {
     says: "a watcher misses an event now and then",

@@ -31,3 +31,17 @@ export function checkLeases({ leader, world }: Stage, promisedMs: ReadonlyMap<Le
       throw new Violation(`lease ${id} will end before ${endsBeforeMs} ms, though it was promised until ${promised}`);
   }
 }
+
+/** Checks an expiry when the newest leader proposes it, because a lost proposal would hide it. */
+export function watchExpiries({ member }: Node, { world }: Stage, promisedMs: ReadonlyMap<LeaseId, number>): void {
+  if (member === undefined) return;
+  const propose = member.proposeAsLeader.bind(member);
+  member.proposeAsLeader = (command) => {
+    const isNewest = member.status.term === world.record.newestLeaderTerm;
+    if (command.kind === "leaseRevoke" && isNewest && world.nowMs < (promisedMs.get(command.id) ?? 0))
+      world.fail(
+        new Violation(`lease ${command.id} expires at ${world.nowMs} ms, though it was promised until ${promisedMs.get(command.id)}`),
+      );
+    return propose(command);
+  };
+}

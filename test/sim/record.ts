@@ -1,6 +1,7 @@
 import { check, equalBytes, type Index, type MemberId } from "../../src/lib/base/index.js";
 import { reaches } from "../../src/store/raft/index.js";
 import type { Effects, Entry, Raft, RaftConfig, RaftEvent, RaftStart } from "../../src/store/raft/types.js";
+import { ReadCheck } from "./read-check.js";
 
 /** What a world must never see; the message names the rule. */
 export class Violation extends Error {
@@ -40,8 +41,13 @@ export class RaftRecord {
     return (config, start) => {
       const raft = createRaft(config, start);
       const votes = new Map<number, MemberId>();
+      let reads: ReadCheck | undefined;
       const stepAll = (events: readonly RaftEvent[]): Effects => {
+        const { voters } = raft.membership();
         const effects = raft.stepAll(events);
+        if (reads?.accepts(events, effects, [voters, raft.membership().voters]) === false)
+          throw new Violation(`member ${config.id} answers a read that no majority of voters has confirmed`);
+        if (effects.status !== null) reads = effects.status.role === "leader" && !config.leaseReads ? new ReadCheck(config.id) : undefined;
         this.#checkVotes(config.id, events, effects);
         this.#seen(config.id, raft, effects);
         checkOneVote(config.id, votes, effects);

@@ -275,7 +275,7 @@ export const RECOVERY_BUGS = {
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
     seed: 85,
-    caughtAs: /votes twice|two leaders/,
+    caughtAs: /votes twice|two leaders|sends voteAnswer .* before its sync/,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
   },
   revealedLossIgnored: {

@@ -7,7 +7,7 @@ import { Clients } from "./clients.js";
 import { earlierRelease, FIRST_FORMAT_VERSION, LAST_VERSION } from "./earlier-releases.js";
 import { ENDINGS } from "./endings.js";
 import { Truth } from "./history.js";
-import { checkLeases, checkMember, checkStart } from "./invariants.js";
+import { checkLeases, checkMember, checkStart, watchExpiries } from "./invariants.js";
 import { blockedCandidates, hasFault } from "./known-faults.js";
 import { healDisk, Nemesis } from "./nemesis.js";
 import { Operator } from "./operator.js";
@@ -89,6 +89,7 @@ class Scenario {
     world.observer = {
       started: (node) => {
         stage.spawn(async () => checkStart(node));
+        if (node.release === TODAY) watchExpiries(node, stage, this.clients.leases);
         if (!stage.gone.has(node)) stage.spawn(() => operator.publish(node));
       },
       died: (node) => operator.restartLater(node),

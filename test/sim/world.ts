@@ -20,6 +20,7 @@ import { type BackendStep, StoreFaults, withFaults } from "./faulty-backend.js";
 import { CLUSTER_ID, flagsOf, founderNamed, guardParts, serveCalls, type Unit } from "./guarded.js";
 import { RaftRecord, Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
+import { SyncCheck } from "./sync-check.js";
 import { CALM, pick, type Weather } from "./weather.js";
 
 /** A simulated master: its disk and store outlive its processes. */
@@ -44,6 +45,7 @@ export interface Node {
   /** Set while a process of today's release runs in a guarded world. */
   guard: StartGuard | undefined;
   clock: SimClock;
+  syncs: SyncCheck;
   /** undefined while the process is down or opening. */
   member: StoreMember | undefined;
   api: MemberApi | undefined;
@@ -179,6 +181,7 @@ export class World {
       otherRecords: undefined,
       guard: undefined,
       clock: new SimClock(this.schedule),
+      syncs: new SyncCheck(),
       member: undefined,
       api: undefined,
       isStarting: false,
@@ -209,6 +212,7 @@ export class World {
     node.clock.die();
     node.disk.kill();
     node.clock = this.#newClock(node, life);
+    node.syncs = new SyncCheck();
     node.isStarting = true;
     try {
       const parts = this.#parts(node, life);
@@ -244,6 +248,7 @@ export class World {
     const recorded = { ...parts, createRaft: this.#recordOf(node, parts.config.clusterId).wrap(parts.createRaft) };
     const member = await release.StoreMember.open(this.#bug(node).parts?.(recorded, node, this) ?? recorded);
     if (node.life !== life) return;
+    node.syncs.watchSends(member, (violation) => (node.life === life ? this.fail(violation) : undefined));
     this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
     const api = new release.MemberApi(member);
     Object.assign(node, { member, guard, api: guard === undefined ? api : undefined, isStarting: false });
@@ -310,9 +315,9 @@ export class World {
 
   #parts(node: Node, life: number): MemberDeps {
     const bug = this.#bug(node);
-    const { release, clock } = node;
+    const { release, clock, syncs } = node;
     const random = this.random.fork(`${node.name} life ${life}`);
-    const wrapWal = (wal: Wal): Wal => bug.wal?.(wal) ?? wal;
+    const wrapWal = (wal: Wal): Wal => bug.wal?.(syncs.watchWal(wal)) ?? syncs.watchWal(wal);
     const limits = { firstSegmentBytes: this.weather.segmentBytes, segmentBytes: this.weather.segmentBytes };
     const log = this.logOf(node);
     return {
@@ -329,7 +334,7 @@ export class World {
         return { wal: wrapWal(opened.wal), contents: bug.contents?.(opened.contents, node) ?? opened.contents };
       },
       createWal: async (options) => wrapWal(await release.createWal({ ...options, limits })),
-      createRaft: (config, start) => (bug.raft ?? release.createRaft)(config, start),
+      createRaft: syncs.watchRaft(bug.raft ?? release.createRaft),
       beginLoad: (options) => release.beginLoad(bug.mvcc?.(options, this.nodes.indexOf(node)) ?? options),
       auth: PLAIN_AUTH,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },

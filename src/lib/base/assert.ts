@@ -11,7 +11,7 @@ export function check(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Bug(message);
 }
 
-const VERIFY = process.env["TRIMAST_VERIFY"] === "1";
+export const VERIFY = process.env["TRIMAST_VERIFY"] === "1";
 
 /** A costly invariant: evaluated only with TRIMAST_VERIFY=1 (tests and simulation set it). */
 export function verify(what: string, holds: () => boolean): void {

@@ -1,4 +1,4 @@
-import { check } from "./assert.js";
+import { check, VERIFY } from "./assert.js";
 import type { Bytes } from "./bytes.js";
 
 // V8 collects its whole heap whenever some tens of megabytes of buffers have been allocated, however briefly they lived. With large
@@ -41,7 +41,7 @@ const CLASSES = [...Object.entries(KEPT_BY_SIZE), ...LARGE_SIZES.map((mib) => [m
   }),
 );
 const BY_MEMORY = new WeakMap<ArrayBufferLike, Pooled>();
-let overwrites = false;
+let overwrites = VERIFY;
 
 /** For tests and simulations: a reader that comes after a release then sees garbage every time, and not only under load. */
 export function overwriteReleasedBuffers(): void {

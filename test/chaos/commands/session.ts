@@ -81,7 +81,7 @@ export class Session {
 
   run(command: string, { signal, afterMs }: Interruption = HANG): Promise<Outcome> {
     const env = {
-      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_/.test(name))),
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_(?!VERIFY$)/.test(name))),
       ...(this.options.imitatesMacOs && { NODE_OPTIONS: MACOS_OPTIONS }),
       [MARKER]: this.directory,
       KUBECONFIG: join(this.directory, "config"),

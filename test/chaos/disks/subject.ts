@@ -90,7 +90,7 @@ export class Subject {
   /** If `command` is given, all steps of the process are reported under that phase. */
   spawn(args: readonly string[], command?: "restore" | "import"): void {
     const settings = { root: this.directory, planFile: `${this.directory}.plan`, clientPort: this.#options.clientPort, command };
-    const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_/.test(name));
+    const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_(?!VERIFY$)/.test(name));
     const env = {
       ...Object.fromEntries(inherited),
       NODE_OPTIONS: nodeOptionsWith(`--require "${PRELOAD}"`),

@@ -37,3 +37,13 @@ test.each(["Succeeded", "Failed"])("a pod that has %s leaves its room to the nex
   expect(await nodeOf(first)).toBe("n");
   await pods().patch(second, "merge", { status: { phase } }, { subresource: "status" });
 });
+
+test("a pod whose binding has failed leaves its room to the next one", async () => {
+  const fault = await cluster.fault({ user: "system:kube-scheduler", kind: "write-error", target: "pods", object: "default/refused" });
+  await pods().create(pod("refused"));
+  await until("its binding has failed", () => fault.hits > 0);
+  await pods().create(pod("next"));
+  await until("the next one has the node", async () => (await nodeOf("next")) === "n");
+  expect(await nodeOf("refused")).toBeUndefined();
+  for (const name of ["refused", "next"]) await pods().patch(name, "merge", { status: { phase: "Failed" } }, { subresource: "status" });
+});

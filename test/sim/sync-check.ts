@@ -1,0 +1,70 @@
+import type { MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { Entry, Message, RaftEvent } from "../../src/store/raft/types.js";
+import type { Wal } from "../../src/store/wal/index.js";
+import { delegate } from "./bug-hooks.js";
+import { Violation } from "./record.js";
+
+/** Fails when a vote or an acknowledgement leaves one process before its sync. Otherwise only a crash in that moment would show it. */
+export class SyncCheck {
+  /** Raft has given these entries to the log, each while it was in `term`, and they are not durable yet. */
+  readonly #unsynced: { readonly entry: Entry; readonly term: number }[] = [];
+  #durable: { readonly term: number; readonly vote: bigint } | undefined;
+
+  watchRaft(createRaft: MemberDeps["createRaft"]): MemberDeps["createRaft"] {
+    return (config, start) => {
+      const raft = createRaft(config, start);
+      this.#durable = start.hardState;
+      const stepAll = (events: readonly RaftEvent[]) => {
+        const effects = raft.stepAll(events);
+        for (const entry of effects.persist?.entries ?? []) this.#unsynced.push({ entry, term: raft.status().term });
+        return effects;
+      };
+      return { ...raft, stepAll, step: (event) => stepAll([event]) };
+    };
+  }
+
+  watchWal(wal: Wal): Wal {
+    return delegate(wal, {
+      append: (batch) =>
+        observe(wal.append(batch), () => {
+          if (!batch.sync) return;
+          this.#durable = batch.hardState ?? this.#durable;
+          this.#unsynced.splice(0, this.#unsynced.findLastIndex(({ entry }) => entry === batch.entries.at(-1)) + 1);
+        }),
+      reset: (start, hardState) =>
+        observe(wal.reset(start, hardState), () => {
+          this.#durable = hardState;
+        }),
+    });
+  }
+
+  watchSends({ peers }: StoreMember, fail: (violation: Violation) => void): void {
+    const send = peers.send.bind(peers);
+    peers.send = (messages) => {
+      const early = messages.find((message) => this.#isEarly(message));
+      if (early !== undefined) fail(new Violation(`member ${early.from} sends ${early.kind} in term ${early.term} before its sync`));
+      send(messages);
+    };
+  }
+
+  #isEarly(m: Message): boolean {
+    const { term = 0, vote } = this.#durable ?? {};
+    const lacksVoteFor = (candidate: bigint): boolean => term < m.term || (term === m.term && vote !== candidate);
+    switch (m.kind) {
+      case "appendAccepted":
+        return term < m.term || this.#unsynced.some((each) => each.term <= m.term && each.entry.index <= m.match);
+      case "vote":
+        return !m.preVote && lacksVoteFor(m.from);
+      case "voteAnswer":
+        return !m.preVote && (m.granted || m.objection !== undefined) && lacksVoteFor(m.to);
+      default:
+        return false;
+    }
+  }
+}
+
+/** Returns the same promise, because a chained one would change the order of events, and with it every seed's history. */
+function observe(write: Promise<void>, onDone: () => void): Promise<void> {
+  write.then(onDone, () => {});
+  return write;
+}
