@@ -102,7 +102,6 @@ export const tombstoneOf = (key: Bytes): RecordFields => ({
   value: NO_BYTES,
   lease: NO_LEASE,
 });
-export const encodeTombstone = (key: Bytes): Bytes => encodeRecord(tombstoneOf(key));
 
 /** True if the stored record has no field after its key. */
 export function isTombstone(record: Bytes): boolean {

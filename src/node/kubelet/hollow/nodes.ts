@@ -145,9 +145,6 @@ export class HollowNodes {
   bound(): readonly Pod[] {
     return this.#informers.of<Pod>(RESOURCES.pods, { fieldSelector: "spec.nodeName!=" }).lister.list();
   }
-  get podCount(): number {
-    return this.#seen.size;
-  }
   /** The nodes stay in the cluster, which later finds them dead, like machines that were switched off. */
   async stop(): Promise<void> {
     this.#pods.stop();
