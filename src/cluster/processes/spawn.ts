@@ -44,6 +44,8 @@ export const ENGINE_FLAGS = [
   "--min-semi-space-size=4",
   // By default a heap may grow fourfold between full collections: a used master took 385 MB instead of 323. At 50, puts are a tenth slower.
   "--heap-growing-percent=70",
+  // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time. An idle one still shrinks.
+  "--initial-old-space-size=64",
   // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
   ...(process.platform === "win32" ? ["--title=trimast"] : []),
 ] as const;
