@@ -11,6 +11,8 @@ const PACKAGES = {
 const FROM_CONDA = [
   { folder: "control-plane", program: "kube-apiserver", name: "kubernetes-server=1.34" },
   { folder: "coredns", program: "coredns", name: "coredns=1.8.4" },
+  // Debian's jq 1.6 takes ten times as long to start, and the oracle's scenarios start it for each poll.
+  { folder: "jq", program: "jq", name: "jq=1.8" },
   ...[20, 24, 26].map((major) => ({ folder: `node-${major}`, program: "node", name: `nodejs=${major}` })),
 ];
 const PROGRAMS = ["kubectl", "helm"];

@@ -43,7 +43,7 @@ export class Workspace {
         : { KUBECONFIG: kubeconfig };
     const places = { PATH: `${bin}:${process.env["PATH"]}`, HOME: this.directory, KUBECACHEDIR: join(this.directory, ".cache") };
     // By default, kubectl spends much of its start on collecting garbage and on idle threads.
-    this.#env = { ...places, ...access, GOGC: "400", GOMAXPROCS: "1", TERM: "dumb", LC_ALL: "C", TZ: "UTC" };
+    this.#env = { ...places, ...access, GOGC: "off", GOMAXPROCS: "1", TERM: "dumb", LC_ALL: "C", TZ: "UTC" };
   }
 
   /** Replaces `${NAME}` by a captured value. Unknown names stay. */
