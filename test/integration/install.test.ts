@@ -22,6 +22,8 @@ const TSC = join(dirname(createRequire(import.meta.url).resolve("typescript/pack
 /** Not in the sources, or not needed to build them. */
 const LEFT_OUT = /^(\..*|node_modules|dist(\..*)?|test|coverage)$/;
 const NO_REGISTRY = /ENOTFOUND|ECONNREFUSED|ECONNRESET|ETIMEDOUT|EAI_AGAIN|ENOTCACHED|ENETUNREACH/;
+/** Building, packing and installing take over a minute of CPU time, and run beside the heaviest files. */
+const INSTALL_MS_MAX = 900_000;
 const exec = promisify(execFile);
 
 const entries = Object.keys((JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { readonly exports: object }).exports).filter(
@@ -62,7 +64,7 @@ describe("the packed package", () => {
       if (!NO_REGISTRY.test(error.message)) throw error;
       isThere = false;
     });
-  });
+  }, INSTALL_MS_MAX);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test.for([
