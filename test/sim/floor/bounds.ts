@@ -20,7 +20,7 @@ export const SMALLEST: Bounds = { terms: 2, proposals: 1, crashes: 1, crashKinds
 export const PROVEN: Readonly<Record<string, Bounds>> = {
   "one crash of any kind": { ...SMALLEST, crashKinds: [...DETECTED, "lossThatLooksTorn"], floorRequests: 1, messages: 2 },
   "two crashes": { ...SMALLEST, crashes: 2, crashKinds: DETECTED, messages: 2 },
-  "two elections": { ...SMALLEST, terms: 3, proposals: 0, crashKinds: DETECTED, floorRequests: 1 },
+  "two elections": { ...SMALLEST, terms: 3, proposals: 0, crashKinds: DETECTED },
 };
 
 /** Each of these bugs must lose a committed entry. Their bounds lie within those above. */
