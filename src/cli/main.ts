@@ -7,15 +7,19 @@ import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
 import { hideSecrets } from "./terminal/index.js";
 
+/** These commands run a master in their own process. */
+const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
+
 /** Verbs load when they are used: a start must not wait for what it does not need. */
-hideSecrets();
-const out = processOut();
-// stdout may close early (`trimast up | head`); `up` must survive that.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  if (error.code !== "EPIPE") throw error;
-  if (process.argv[2] !== "up") process.exit(0);
-});
 async function main(): Promise<void> {
+  if (SERVER_COMMANDS.has(process.argv[2])) (await import("../cluster/processes/index.js")).restartWithEngineSettings();
+  hideSecrets();
+  const out = processOut();
+  // stdout may close early (`trimast up | head`); `up` must survive that.
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    if (process.argv[2] !== "up") process.exit(0);
+  });
   try {
     process.exitCode = await runProgram(process.argv.slice(2), out);
   } catch (error) {

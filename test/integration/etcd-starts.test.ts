@@ -4,6 +4,7 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { ENGINE_FLAGS } from "../../src/cluster/processes/index.js";
 import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
@@ -238,6 +239,29 @@ describe.skipIf(lacks(missing))("systemd's Type=notify", () => {
       if (CAN_EXEC || process.getuid?.() === 0) expect(manager.said()).toContain(`READY=1 [${child.pid}]`);
     },
   );
+});
+
+describe.skipIf(lacks(missingLinux()))("the settings of Node.js", () => {
+  async function startFromShell(script: string, env: Readonly<Record<string, string>> = {}) {
+    const { flags } = await alone();
+    const { child, said } = begin("sh", ["-c", script, "sh", process.execPath, PROGRAM, "etcd", ...flags], env);
+    await until(READY, () => said().includes(READY));
+    const read = (name: string) => readFileSync(`/proc/${child.pid}/${name}`, "utf8").split("\0");
+    return { pid: child.pid, args: read("cmdline"), env: read("environ") };
+  }
+
+  test("are those of up's masters if Node.js can start again, but the user's own win", async () => {
+    const { args, env } = await startFromShell('node=$1; shift; exec "$node" --min_semi_space_size=2 "$@"', { UV_THREADPOOL_SIZE: "5" });
+    const added = CAN_EXEC ? ENGINE_FLAGS.filter((flag) => !flag.startsWith("--min-semi-space-size")) : [];
+    expect(args.slice(1, args.indexOf(PROGRAM))).toEqual([...added, "--min_semi_space_size=2"]);
+    expect(env).toContain("UV_THREADPOOL_SIZE=5");
+    expect(env.includes("MALLOC_ARENA_MAX=1")).toBe(CAN_EXEC);
+  });
+
+  test("do not cost a script the lock that it has passed on", async () => {
+    const { pid } = await startFromShell('exec 9>lock; exec "$@"');
+    expect(readlinkSync(`/proc/${pid}/fd/9`)).toBe(join(directory, "lock"));
+  });
 });
 
 describe("etcd's other programs", () => {

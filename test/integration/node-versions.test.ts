@@ -20,6 +20,11 @@ const BRANCHES = [
   { source: "node/images/uncompressed.ts", tests: ["test/node/images/unzstd.test.ts"], majors: [20, 24, 26] },
   { source: "lib/wire/socket/upgrade.ts", tests: ["test/lib/http/upgrades.test.ts"], majors: [24, 26] },
   { source: "compat/etcd/service-manager.ts", tests: [testAt("test/integration/etcd-starts.test.ts", "Type=notify")], majors: [20, 24] },
+  {
+    source: "cluster/processes/engine-settings.ts",
+    tests: [testAt("test/integration/etcd-starts.test.ts", "the settings of Node.js")],
+    majors: [20, 24],
+  },
 ];
 /** These report the version, and do nothing else with it. */
 const REPORTS = ["operations/doctor/probes.ts"];
@@ -44,7 +49,7 @@ for (const major of new Set(BRANCHES.flatMap(({ majors }) => majors))) {
       stdout: `${error.stdout}${error.stderr}`,
     }));
     expect(stdout).toMatch(/Tests +[1-9]\d* passed/);
-    expect(stdout).toContain(`Test Files  ${tests.length} passed`);
+    expect(stdout).toContain(`Test Files  ${new Set(tests.map((name) => name.split(":")[0])).size} passed`);
     expect(stdout).not.toMatch(/FAIL|Unhandled/);
   });
 }

@@ -3,6 +3,7 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../src/cluster/processes/index.js";
 import { type ClusterSpec, DEFAULT_STORE, type GrpcAdapter, type StoreSettings } from "../../src/cluster/settings/index.js";
 import type { TlsSettings } from "../../src/lib/host/index.js";
 import type { EtcdApi } from "../../src/store/etcd/api/index.js";
@@ -112,7 +113,10 @@ export class TestCluster {
     const file = join(this.directory, `${m.name}.json`);
     writeFileSync(file, JSON.stringify({ cluster: this.spec, name: m.name, dataDir: m.dataDir, initialState: "new", ...more }));
     const log = openSync(join(this.directory, `${m.name}.log`), "a");
-    m.process = spawn(process.execPath, [PROGRAM, file], { stdio: ["ignore", log, log] });
+    m.process = spawn(process.execPath, [...ENGINE_FLAGS, PROGRAM, file], {
+      env: { ...MASTER_ENVIRONMENT, ...process.env },
+      stdio: ["ignore", log, log],
+    });
   }
 
   /** Starts those that a test killed: the next one gets a whole cluster. */

@@ -4,8 +4,9 @@ import { signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
 import { type ClusterFile, isAlive, signal } from "../directory/index.js";
 import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.js";
+import { ONE_ARENA } from "./engine-settings.js";
 import { offerSockets, type SharedSockets } from "./shared-sockets.js";
-import { bundledScriptPath, ONE_ARENA, ownProgram, releaseChild } from "./spawn.js";
+import { bundledScriptPath, ownProgram, releaseChild } from "./spawn.js";
 
 export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: bundledScriptPath("supervisor-process.js") });
 

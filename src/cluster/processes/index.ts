@@ -5,6 +5,7 @@ export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } from "./detached-supervisor.js";
+export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings } from "./engine-settings.js";
 export { connectedMajority, type Links, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
@@ -36,6 +37,6 @@ export {
 } from "./ports.js";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 export { borrowSocket, receiveSockets } from "./shared-sockets.js";
-export { bundledScriptPath, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram, type SpawnArguments } from "./spawn.js";
+export { bundledScriptPath, ownProgram, type SpawnArguments } from "./spawn.js";
 export { type StartComponentResponse, startComponent } from "./start-component.js";
 export { Supervisor, type SupervisorEvent } from "./supervisor.js";

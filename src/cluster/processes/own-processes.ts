@@ -19,9 +19,10 @@ import { kubeconfigPath } from "../pki/index.js";
 import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.js";
 import { confirmRecord } from "./child-start.js";
 import { containerNodeProcess } from "./container-nodes.js";
+import { ENGINE_FLAGS, ONE_ARENA } from "./engine-settings.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-import { bundledScriptPath, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog, releaseChild } from "./spawn.js";
+import { bundledScriptPath, isDetached, openLog, releaseChild } from "./spawn.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */

@@ -8,6 +8,7 @@ import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import type { SharedAddresses } from "./addresses.js";
 import { confirmRecord } from "./child-start.js";
+import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "./engine-settings.js";
 import { turnOver } from "./own-log.js";
 import { offerSockets, type SharedSockets } from "./shared-sockets.js";
 
@@ -34,21 +35,6 @@ export interface SpawnHandlers {
   line(text: string): void;
   exit(code: number | null, signal: NodeJS.Signals | null): void;
 }
-
-/** glibc gives each thread a part of memory of its own, and what was free in one when it was last used stays there: 60 MB a master. */
-export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
-/** The log's syncs share libuv's threads with the backend's batches: four are too few (a sync of 0.1 ms waits 2 ms). */
-export const MASTER_ENVIRONMENT = { UV_THREADPOOL_SIZE: "8", ...ONE_ARENA };
-export const ENGINE_FLAGS = [
-  // V8 begins with 1 MB for new objects, and collecting that took a sixth of the CPU time of a start.
-  "--min-semi-space-size=4",
-  // By default a heap may grow fourfold between full collections: a used master took 385 MB instead of 323. At 50, puts are a tenth slower.
-  "--heap-growing-percent=70",
-  // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time. An idle one still shrinks.
-  "--initial-old-space-size=64",
-  // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
-  ...(process.platform === "win32" ? ["--title=trimast"] : []),
-] as const;
 
 export interface SpawnedMaster {
   readonly name: string;

@@ -1,0 +1,76 @@
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+
+/** glibc gives each thread a part of memory of its own, and what was free in one when it was last used stays there: 60 MB a master. */
+export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
+/** The log's syncs share libuv's threads with the backend's batches: four are too few (a sync of 0.1 ms waits 2 ms). */
+export const MASTER_ENVIRONMENT = { UV_THREADPOOL_SIZE: "8", ...ONE_ARENA };
+export const ENGINE_FLAGS = [
+  // V8 begins with 1 MB for new objects, and collecting that took a sixth of the CPU time of a start.
+  "--min-semi-space-size=4",
+  // By default a heap may grow fourfold between full collections: a used master took 385 MB instead of 323. At 50, puts are a tenth slower.
+  "--heap-growing-percent=70",
+  // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time. An idle one still shrinks.
+  "--initial-old-space-size=64",
+  // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
+  ...(process.platform === "win32" ? ["--title=trimast"] : []),
+] as const;
+
+type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
+
+/**
+ * Gives a master that was started by hand the settings of those that `up` starts. V8 and glibc read them only at a start, so Node.js
+ * starts again in the same process. The user's own flags and variables win. It returns if no restart is needed or safe.
+ */
+export function restartWithEngineSettings(): void {
+  const execve = (process as { readonly execve?: Execve }).execve?.bind(process);
+  const isNode = !("Bun" in globalThis || "Deno" in globalThis);
+  if (execve === undefined || !isNode || process.platform !== "linux") return;
+  const flagName = (flag: string): string => flag.replace(/=.*/s, "").replaceAll("_", "-");
+  const userFlags = new Set([...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")].map(flagName));
+  const missingFlags = ENGINE_FLAGS.filter((flag) => !userFlags.has(flagName(flag)));
+  if (missingFlags.length === 0 || !keepsInheritedFiles()) return;
+  const args = [process.argv0, ...missingFlags, ...process.execArgv, ...process.argv.slice(1)];
+  execve(process.execPath, args, { ...MASTER_ENVIRONMENT, ...process.env });
+}
+
+const FIRST_AFTER_STDIO = 3;
+const O_CLOEXEC = 0o2000000;
+const ACCESS_MODE = 0o3;
+
+interface Descriptor {
+  readonly target: string;
+  readonly flags: number;
+}
+
+/** Node.js marks some inherited descriptors as close-on-exec, so a restart could release a script's lock or close a channel to the parent. */
+function keepsInheritedFiles(): boolean {
+  const closing = listDescriptors()?.filter(({ flags }) => (flags & O_CLOEXEC) !== 0);
+  const hasOtherEnd = ({ target, flags }: Descriptor): boolean =>
+    target.startsWith("pipe:") && closing?.some((other) => other.target === target && ((other.flags ^ flags) & ACCESS_MODE) !== 0) === true;
+  const belongsToNode = (each: Descriptor): boolean =>
+    each.target.startsWith("anon_inode:") || each.target === "/dev/null" || hasOtherEnd(each);
+  return closing?.every(belongsToNode) ?? false;
+}
+
+/** Returns undefined if /proc is not mounted. */
+function listDescriptors(): readonly Descriptor[] | undefined {
+  try {
+    return readdirSync("/proc/self/fd")
+      .filter((fd) => Number(fd) >= FIRST_AFTER_STDIO)
+      .flatMap(describe);
+  } catch {
+    return undefined;
+  }
+}
+
+function describe(fd: string): readonly Descriptor[] {
+  try {
+    const target = readlinkSync(`/proc/self/fd/${fd}`);
+    const [, octal = ""] = /^flags:\s+(\d+)$/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, "utf8")) ?? [];
+    return [{ target, flags: octal === "" ? O_CLOEXEC : Number.parseInt(octal, 8) }];
+  } catch (error) {
+    // The listing includes its own descriptor, which is closed by now.
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+}
