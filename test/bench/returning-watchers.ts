@@ -1,9 +1,11 @@
+import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { utf8 } from "../../src/lib/base/index.js";
+import { utf8, utf8Text } from "../../src/lib/base/index.js";
 import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
+import { MessageReader } from "../../src/lib/wire/grpc/messages.js";
 import { type EtcdApi, putRequest } from "../../src/store/etcd/api/index.js";
+import { frameOf } from "./h2load.js";
 import { alternate, type BenchOptions, type Field } from "./options.js";
-import { prepared, RawStream } from "./raw-stream.js";
 import { inTime, leaderOf, type Member, others, processorSeconds, ready, type System, withApi } from "./systems.js";
 import type { Row } from "./table.js";
 
@@ -11,6 +13,7 @@ const CHANGES_PER_WATCHER = 20;
 const PUTS_PER_TXN = 100;
 const WRITE_EVERY_MS = 10;
 const RUN_MS_MAX = 120_000;
+const WINDOW_BYTES = 16 * 1024 * 1024;
 
 /** Each watcher has a quiet prefix of its own, so it resumes from a revision far behind. `--watchers` sets their number. */
 export async function returningWatchers(field: Field, { watchers, pairs }: BenchOptions): Promise<Row[]> {
@@ -46,11 +49,11 @@ async function play(system: System, count: number): Promise<Run> {
       const killedMs = performance.now();
       await system.kill(leader);
       const [second] = await Promise.all([watchAll(survivor, count, seen + 1), writer.nextWrite().then(writeWatched)]);
-      second.close();
+      second.destroy();
       return { catchUpMs, failoverMs: performance.now() - killedMs };
     } finally {
       writer.stop();
-      first.close();
+      first.destroy();
     }
   });
   system.start(leader);
@@ -59,13 +62,13 @@ async function play(system: System, count: number): Promise<Run> {
 }
 
 /** Resolves with the revision of the last write. */
-async function putAll(api: EtcdApi, count: number, keyOf: (n: number) => string): Promise<number> {
+export async function putAll(api: EtcdApi, count: number, keyOf: (n: number) => string, value?: Uint8Array): Promise<number> {
   const txns = Array.from({ length: Math.ceil(count / PUTS_PER_TXN) }, (_, at) => at * PUTS_PER_TXN);
   let revision = 0;
   const work = async (): Promise<void> => {
     for (let from = txns.pop(); from !== undefined; from = txns.pop()) {
       const keys = Array.from({ length: Math.min(PUTS_PER_TXN, count - from) }, (_, i) => utf8(keyOf(from + i)));
-      const success = keys.map((key) => putRequest({ key, value: key }));
+      const success = keys.map((key) => putRequest({ key, value: value ?? key }));
       const { header } = await api.txn(inTime(RUN_MS_MAX), { kind: "txn", compare: [], success, failure: [] });
       revision = Math.max(revision, header.revision);
     }
@@ -74,20 +77,29 @@ async function putAll(api: EtcdApi, count: number, keyOf: (n: number) => string)
   return revision;
 }
 
-/** Resolves when each watcher has got its confirmation and its one event. */
-function watchAll({ endpoint }: Member, count: number, startRevision: number): Promise<RawStream> {
+/** Resolves when each watcher has got the event of its own prefix. */
+function watchAll({ endpoint }: Member, count: number, startRevision: number): Promise<ClientHttp2Session> {
+  const session = connect(endpoint, { settings: { initialWindowSize: WINDOW_BYTES } });
+  session.on("connect", () => session.setLocalWindowSize(WINDOW_BYTES));
+  const stream = session.request({ ":method": "POST", ":path": pb.WatchService.watch.path, "content-type": "application/grpc" });
+  const requests = Array.from({ length: count }, (_, n) => ({ key: utf8(`quiet/${n}/`), rangeEnd: utf8(`quiet/${n}0`), startRevision }));
+  stream.write(Buffer.concat(requests.map((createRequest) => frameOf(pb.WatchRequest.bytes({ createRequest })))));
+  const [reader, current] = [new MessageReader(WINDOW_BYTES), new Set<number>()];
   return new Promise((resolve, reject) => {
-    let left = 2 * count;
-    const failed = (why: string): void => reject(new Error(`the watchers failed with ${left} responses missing: ${why}`));
-    const heard = (messages: number): void => {
-      left -= messages;
-      if (left === 0) resolve(stream);
+    const fail = (why: unknown): void => reject(new Error(`only ${current.size} of ${count} watchers became current: ${why}`));
+    const check = ({ canceled, watchId, events }: pb.WatchResponse): void => {
+      // Both servers number the watchers of a stream from 0.
+      if (canceled || events.some(({ kv }) => kv === undefined || utf8Text(kv.key) !== `quiet/${watchId}/`))
+        fail(`watcher ${watchId} failed`);
+      if (events.length > 0 && current.add(Number(watchId)).size === count) resolve(session);
     };
-    const sample = (message: Uint8Array): void => (pb.WatchResponse.from(message).canceled ? failed("one was cancelled") : undefined);
-    const stream = new RawStream({ endpoint, path: pb.WatchService.watch.path, heard, sample, sampleEvery: 100, failed });
-    const requests = Array.from({ length: count }, (_, n) => ({ key: utf8(`quiet/${n}/`), rangeEnd: utf8(`quiet/${n}0`), startRevision }));
-    stream.write(Buffer.concat(requests.map((createRequest) => prepared(pb.WatchRequest.bytes({ createRequest })))));
-    void sleep(RUN_MS_MAX, "the time ran out", { ref: false }).then(failed);
+    stream.on("data", (chunk: Buffer) => {
+      const messages = reader.push(chunk);
+      if ("tooLarge" in messages) fail("a message is too large");
+      else for (const { bytes } of messages) check(pb.WatchResponse.from(bytes));
+    });
+    for (const source of [session, stream]) source.on("error", fail).on("close", () => fail("the stream ended"));
+    void sleep(RUN_MS_MAX, "the time ran out", { ref: false }).then(fail);
   });
 }
 

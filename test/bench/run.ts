@@ -13,6 +13,7 @@ import { reloadBench } from "./reload.js";
 import { returningWatchers } from "./returning-watchers.js";
 import { rolloutBench } from "./rollout.js";
 import { servicesBench } from "./services.js";
+import { slowReaders } from "./slow-readers.js";
 import { lease, watch } from "./streams.js";
 import { startEtcd, startTrimast } from "./systems.js";
 import type { Row } from "./table.js";
@@ -41,6 +42,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   latency: { what: "mean time of one call after another", needsH2load: false, run: (f, o) => throughput(f, latencyWorks(), o, "meanMs") },
   failover: { what: "from SIGKILL of the leader to the next put", needsH2load: false, run: failover },
   "watch-failover": { what: "watchers of different prefixes that return after a failover", needsH2load: false, run: returningWatchers },
+  "slow-readers": { what: "a small list beside clients that read a large range slowly", needsH2load: false, run: slowReaders },
   memory: { what: "resident memory, fresh", needsH2load: false, run: memory },
   watch: { what: "one event to many watchers", needsH2load: false, run: watch },
   lease: { what: "keep-alives a second", needsH2load: false, run: lease },
