@@ -2,7 +2,7 @@ import { type ApiSystem, type Called, call, made, startOurs, startPeer } from ".
 import { type Heard, openWatchers } from "./api-watchers.js";
 import { loadHttp, type Shape } from "./h2load.js";
 import { alternate, type BenchOptions, warmUp } from "./options.js";
-import { type Percentiles, percentiles, type Row } from "./table.js";
+import { median, type Percentiles, percentiles, type Row } from "./table.js";
 
 const SHAPE: Shape = { connections: 10, streams: 10 };
 const MAPS = "/api/v1/namespaces/default/configmaps";
@@ -84,15 +84,23 @@ async function measured(sides: Sides, options: BenchOptions): Promise<Row[]> {
   const count = options.keys < LISTED ? LISTED_SHORT : LISTED;
   for (const side of both) await fill(side, count);
   const path = "/api/v1/namespaces/bench-list/configmaps";
-  const runs = await alternate(sides, options.pairs, async (side) => {
-    const from = performance.now();
-    made(await call(side, "GET", path));
-    return performance.now() - from;
-  });
+  const runs = await alternate(sides, options.pairs, (side) => medianListMs(side, path));
   options.progress("list");
   const lag = await lagOf(sides.ours, options.keys < LISTED ? LISTED_SHORT : ADDED);
   options.progress("lag");
   return [...rows, lag, { name: `list of ${count}`, unit: "ms", better: "lower", ours: runs.ours, peer: runs.peer }];
+}
+
+/** Single lists differ by a factor of two, and the first ones are the slowest. */
+const LISTS = 9;
+async function medianListMs(side: ApiSystem, path: string): Promise<number> {
+  const timesMs: number[] = [];
+  while (timesMs.length < LISTS) {
+    const from = performance.now();
+    made(await call(side, "GET", path));
+    timesMs.push(performance.now() - from);
+  }
+  return median(timesMs);
 }
 
 type Load = "get" | "create";
