@@ -19,6 +19,11 @@ const LOOPBACK = "127.0.0.1";
 const ADVERTISED = "192.0.2.1";
 /** Ends the program when its own input ends: so it never outlives the player, whatever becomes of that. */
 const WITH_PLAYER = '"$@" </dev/null & while read -r _; do :; done; kill -9 $!; wait $! 2>/dev/null';
+/**
+ * This gate is on by default from 1.35, and Trimast behaves accordingly. Without it, a Recreate rollout can stall: if a failed pod
+ * remains, nothing wakes the controller when the last terminating pod is gone.
+ */
+const GATES = { "feature-gates": "DeploymentReplicaSetTerminatingReplicas=true" };
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 
 /** A control plane of Kubernetes' own programs, all on loopback, with hollow nodes. Its logs go with it. */
@@ -108,6 +113,7 @@ async function startApi(running: Programs, directory: string, { hasLateWatches =
     "unsafe-no-fsync": true,
   });
   running.start("kube-apiserver", {
+    ...GATES,
     "etcd-servers": storeUrl,
     "bind-address": LOOPBACK,
     "secure-port": api,
@@ -148,6 +154,7 @@ async function startLoops(
     "kube-controller-manager",
     {
       ...common,
+      ...GATES,
       "secure-port": controllers,
       "service-account-private-key-file": tokens,
       "root-ca-file": ca,
