@@ -10,14 +10,11 @@ const STAND_INS: Readonly<Record<string, string>> = {
   MutatingAdmissionPolicy: "ValidatingAdmissionPolicyBinding",
   MutatingAdmissionPolicyBinding: "ValidatingAdmissionPolicyBinding",
 };
-/** kube-apiserver takes these status writes for creations, and Trimast does not. docs/compatibility.md lists the difference. */
-const NOT_CREATED = /^(Service|ValidatingAdmissionPolicy): deleted, (apply of status|(dry )?PUT of status with (neither|resourceVersion))/;
 /** Only the codes of these refusals are compared, because their wording differs. */
 const REWORDED =
   /^(CustomResourceDefinition: created again, DELETE of all with (uid|resourceVersion)|Widget: created again, apply of scale)/;
 
 function expectationOf(write: string, recorded: string): unknown {
-  if (NOT_CREATED.test(write)) return "404 RESOURCE not found";
   return REWORDED.test(write) ? expect.stringMatching(`^${Number.parseInt(recorded, 10)} `) : recorded;
 }
 

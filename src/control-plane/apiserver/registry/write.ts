@@ -90,8 +90,8 @@ const mutate: Stage = ({ change, wanted, live: old }) => next(change.mutate?.(wa
 /** What the system decides: the name, external resources, metadata, and what the kind's strategy fills in. */
 const prepare: Stage = (write, { hooks: ofKind, shared, ids }) => {
   const { target, writer, found } = write;
-  // A status reserves nothing.
-  const hooks = target.part === undefined ? ofKind : undefined;
+  // A status reserves nothing, unless it creates its object.
+  const hooks = target.part === undefined || found === undefined ? ofKind : undefined;
   const object = withOwnMetadata(write.wanted as KubeObject);
   write.object = object;
   if (write.live === undefined || found === undefined) {

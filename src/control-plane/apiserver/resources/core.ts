@@ -180,7 +180,7 @@ export const CORE: readonly ResourceRow[] = [
     all: true,
     prefix: "services/specs",
     strategy: serviceStrategy,
-    subresources: [connect("proxy", "ServiceProxyOptions"), status()],
+    subresources: [connect("proxy", "ServiceProxyOptions"), { ...status(), createOnApply: true }],
     labels: { of: { "spec.clusterIP": (o) => at(o, "spec", "clusterIP"), "spec.type": (o) => at(o, "spec", "type") } },
   }),
 ];

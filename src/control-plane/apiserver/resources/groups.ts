@@ -153,7 +153,7 @@ export const GROUPS: readonly ResourceRow[] = [
   builtin(RESOURCES.validatingAdmissionPolicies, {
     ...extensions,
     strategy: withStatus({ conditionalUpdate: true }),
-    subresources: [status({ keepsMeta: true })],
+    subresources: [{ ...status({ keepsMeta: true }), createOnApply: true }],
   }),
   builtin(RESOURCES.validatingAdmissionPolicyBindings, {
     ...extensions,

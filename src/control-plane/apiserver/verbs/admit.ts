@@ -55,7 +55,9 @@ class Asked implements AdmissionRequest {
     const { row, version } = x.found;
     this.operation = about.operation;
     this.row = row;
-    this.subresource = about.subresource ?? x.info.subresource;
+    // A status write that creates its object is admitted as any other creation, or it would bypass quotas, policies and webhooks.
+    const createsByStatus = x.part !== undefined && about.operation === "CREATE";
+    this.subresource = about.subresource ?? (createsByStatus ? "" : x.info.subresource);
     this.kind = about.kind ?? { group: row.group, version: version.name, kind: row.kind };
     this.namespace = row.resource === "namespaces" && row.group === "" ? about.name : x.info.namespace;
     this.name = about.name;

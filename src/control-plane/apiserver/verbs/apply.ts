@@ -36,7 +36,7 @@ import type { WriteOptions } from "./options.js";
 import { withOwnersOf, writeOf } from "./ownership.js";
 import { isLarge, noteBodySize, pause } from "./pieces.js";
 import type { outputOf } from "./respond.js";
-import { checkName, checkNamespace, saved, write } from "./write.js";
+import { authorizeCreation, checkName, checkNamespace, saved, write } from "./write.js";
 import { parseYamlWithoutBlocking } from "./yaml-body.js";
 
 interface Given {
@@ -54,7 +54,7 @@ export async function applyVerb(
   noteBodySize(x.request, body.length);
   const given = await parseApplied(x, utf8Text(body));
   if (isLarge(x)) await pause(x);
-  const on = x.info.subresource === "" ? "either" : "object";
+  const on = x.info.subresource === "" || x.part?.createOnApply ? "either" : "object";
   return saved(x, await write(x, options, { on, merge: (live) => applied(x, live, given, options) }), output);
 }
 
@@ -114,8 +114,7 @@ function checkApplied(
   }
   checkNamespace(x, object);
   checkName(x, object);
-  const allowed = live === undefined ? x.api.authorize?.(x, "create") : undefined;
-  return allowed === undefined ? object : allowed.then(() => object);
+  return live === undefined ? authorizeCreation(x).then(() => object) : object;
 }
 
 function checkType({ gvk: { group, version, kind } }: KindSchema, value: JsonObject): void {

@@ -1,13 +1,4 @@
-import {
-  badRequest,
-  conflict,
-  copyFields,
-  copyJson,
-  type Json,
-  type KubeObject,
-  notFound,
-  type StatusError,
-} from "../../../kube/meta/index.js";
+import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../../kube/meta/index.js";
 import { ownersProblem } from "../../../kube/patch/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { ParentObject } from "../admission/types.js";
@@ -47,16 +38,19 @@ export async function updateVerb(x: Exchange): Promise<ApiResponse> {
   dropRepeatedOwners(x, sent);
   const merge = (live: KubeObject | undefined): Soon<KubeObject> => {
     checkStored(targetOf(x), live, { uid: sent.metadata.uid });
-    // Kubernetes creates a Service from its status, but that bypasses the admission of new Services.
-    if (live === undefined && x.part !== undefined) throw notFound(groupResource(targetOf(x)), x.info.name);
     // What is sent may be needed again, after a lost race.
     const copy = copyFields(sent);
     copy.metadata = copyFields(sent.metadata);
-    const allowed = live === undefined ? x.api.authorize?.(x, "create") : undefined;
-    return allowed === undefined ? owners(x, live, copy, options) : allowed.then(() => owners(x, live, copy, options));
+    return live === undefined ? authorizeCreation(x).then(() => owners(x, live, copy, options)) : owners(x, live, copy, options);
   };
   const createMissing = x.found.row.strategy.createOnUpdate === true;
   return saved(x, await write(x, options, { on: createMissing ? "either" : "object", merge, keepsLive: true }), output);
+}
+
+/** An update or apply that creates its object needs the right to create. A right to the status alone must not be enough to choose a spec. */
+export async function authorizeCreation(x: Exchange): Promise<void> {
+  await x.api.authorize?.(x, "create");
+  if (x.part !== undefined) await x.api.authorize?.({ ...x, info: { ...x.info, subresource: "" } }, "create");
 }
 
 /** Writes one object with the admission of the request. */
