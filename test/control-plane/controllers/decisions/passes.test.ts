@@ -37,6 +37,12 @@ decisions("deployment", scripted(deploymentRow, withCollisions), [
     [{ put: rollout }, { put: [deployment({ paused: true, replicas: 20 })] }],
     "create ReplicaSet; update old; status | nothing",
   ],
+  [
+    "scale",
+    "it is scaled to the size of its only active set, where Kubernetes stalls",
+    [{ put: [deployment({ replicas: 8 }), owned(withMeta(set("old", { replicas: 8, desired: 10 }), { labels }), WEB)] }],
+    "DiffersFromKubernetes; update old; status",
+  ],
   ["syncDeployment", "it selects everything", [{ put: [deployment({ selector: {} })] }], "SelectingAll; status"],
   ["syncStatusOnly", "it is being deleted", [{ put: [deleting(WEB)] }], "status"],
   [
