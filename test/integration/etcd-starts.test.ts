@@ -406,7 +406,7 @@ test("a first member without its disk stops for good, also if its former peer di
   const empty = etcd(first.flags);
   await until(READY, () => empty.said().includes(READY)).finally(() => peer.child.kill("SIGCONT"));
   await until("it ends", () => empty.child.exitCode !== null);
-  expect(empty.said()).toContain("etcdctl member add m");
+  expect(empty.said()).toMatch(/TE0119.*etcdctl member add m/);
 
   await end(peer.child);
   const again = etcd(first.flags);

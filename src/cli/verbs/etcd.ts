@@ -23,7 +23,7 @@ import {
   watchdogMs,
 } from "../../compat/etcd/index.js";
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
-import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
+import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf, toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 
 /** One member that takes etcd's own flags and variables, so that a script made for etcd starts it unchanged. */
@@ -75,6 +75,7 @@ async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<
         name,
         initialState,
         inspect: async (member) => (master.waitsForFormerPeers ? waitForFormerPeers(member, master, log) : undefined),
+        errorCodeOf: (error) => (refusalOf(error) === undefined ? undefined : toCliError(error).code),
         dataDecides: true,
         dataDir: resolve(master.dataDir),
         ...(forceNewCluster ? { forceNewCluster } : {}),

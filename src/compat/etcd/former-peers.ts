@@ -28,7 +28,7 @@ const isNewAndAlone = ({ id, state }: StoreMember): boolean => state.members.lis
 /**
  * This runs while the peer port is open and the client ports are not. Peers that know this member's IDs stop it in the handshake.
  * After a restore or a move they expect other IDs, and then this function throws StartRefused. If they dial only after it has returned,
- * the member stops and logs the same advice, unless a client has written by then.
+ * the member stops and logs the same code and advice, unless a client has written by then.
  */
 export async function waitForFormerPeers(member: StoreMember, config: Founder, log: Log): Promise<void> {
   if (!isNewAndAlone(member)) return;
@@ -53,7 +53,7 @@ async function retireIfDialled(member: StoreMember, config: Founder, withinMs: n
 function refusal({ name, dataDir, cluster }: Founder): StartRefused {
   const peerUrls = cluster.masters.flatMap((master) => master.advertisePeerUrls);
   return new StartRefused({
-    reason: "otherCluster",
+    reason: "lostData",
     what: `a running cluster has a member at ${peerUrls}: ${name} would bootstrap a second one. If a new cluster is intended, stop all members whose --initial-cluster or data lists that address, and move this directory away`,
     fix: advise("memberLost", "etcd", { name, dataDir, peerUrls }),
   });

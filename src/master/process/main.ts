@@ -26,6 +26,10 @@ import { collectYoungGeneration } from "./young-collector.js";
 export type { MasterArguments } from "../../cluster/settings/index.js";
 
 type ProcessArguments = MasterArguments & Pick<MasterOptions, "checkNextStart">;
+interface Hooks extends Pick<MasterOptions, "inspect"> {
+  /** Returns the command line's code for an error that stops the running member, if there is one. */
+  readonly errorCodeOf?: (error: unknown) => string | undefined;
+}
 
 /** The body of a master process: a specification in, signals honoured, one exit. Resolves when it serves; rejects when it cannot start. */
 export async function runMaster(
@@ -37,11 +41,11 @@ export async function runMaster(
   return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
 }
 
-/** This is `runMaster` with a hook that its public type lacks. All arguments are passed on to `startMaster`. */
-export const runInspectedMaster: (args: ProcessArguments & Pick<MasterOptions, "inspect">, log: Log) => Promise<RunningMaster> = runMaster;
+/** This is `runMaster` with hooks that its public type lacks. All arguments are passed on to `startMaster`. */
+export const runInspectedMaster: (args: ProcessArguments & Hooks, log: Log) => Promise<RunningMaster> = runMaster;
 
 async function startProcess(
-  args: ProcessArguments & SpawnArguments,
+  args: ProcessArguments & SpawnArguments & Hooks,
   log: Log,
   controlled: () => void,
   disposers: Disposers,
@@ -86,7 +90,8 @@ async function startProcess(
   const locked = (): void => {
     if (args.isSupervised) tell({ kind: "locked" });
   };
-  const master = await startMaster({ ...args, log, locked, opened, waiting, fatal: (error) => die(log, error), removed, restart });
+  const fatal = (error: unknown): never => die(log, error, args.errorCodeOf?.(error));
+  const master = await startMaster({ ...args, log, locked, opened, waiting, fatal, removed, restart });
   disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
   const { member } = master;
@@ -119,8 +124,8 @@ function tell(message: MasterMessage): void {
   if (process.connected) process.send?.(message, undefined, undefined, () => {});
 }
 
-function die(log: Log, error: unknown): never {
-  log.error("member failed", { why: String(error), stack: error instanceof Error ? error.stack : undefined });
+function die(log: Log, error: unknown, code?: string): never {
+  log.error("member failed", { ...omitUndefined({ code }), why: String(error), stack: error instanceof Error ? error.stack : undefined });
   process.exit(1);
 }
 
