@@ -129,6 +129,18 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
     expect(dataDigests(machine.dataDir)).toEqual(before);
   });
 
+  test("outlasts the empty start of 0.1.0, and is refused until the advice sets that store aside", async ({ skip }) => {
+    await run();
+    await run();
+    const before = dataDigests(inData("member"));
+    expect(await run(release("0.1.0", skip))).toBe(1);
+    const refusal = String(await run());
+    expect(refusal).toContain("Release 0.1.0");
+    expect(dataDigests(inData("member")), LOST).toEqual(before);
+    execFileSync("sh", ["-c", /to keep the second: (.*)/.exec(refusal)?.[1] ?? "false"]);
+    expect(await run(), LOST).toBe(3);
+  });
+
   test.for(LOG_FOLDERS)("goes back to 0.7.0 and forth, with the log folder '%s'", async (folder, { skip }) => {
     const flags = logFlags(folder);
     expect(await run(TRIMAST, ...flags)).toBe(1);

@@ -87,7 +87,7 @@ export function throwIfBothLayouts(directory: string): void {
   const nestedPaths = listNestedData(directory).map((name) => join(nested, name));
   throw new StartRefused({
     reason: "otherCluster",
-    what: `both ${directory} and ${nested} hold a member's data`,
+    what: `both ${directory} and ${nested} hold a member's data. Release 0.1.0 and earlier libraries start empty in the first, because they overlook the second`,
     fix: `to keep the first: ${adviseSetAside(directory, nestedPaths)}\nto keep the second: ${adviseSetAside(directory, flatPaths)}`,
   });
 }
