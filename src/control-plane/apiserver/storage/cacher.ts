@@ -206,8 +206,9 @@ export class Cacher {
   amount(prefix: string): Amount {
     return this.#amounts.get(resourceOf(prefix)) ?? NOTHING;
   }
-  changesAfter(revision: number, prefix: string): readonly CacheChange[] | undefined {
-    return this.#history.after(revision, prefix, resourceOf(prefix));
+  /** With a term, changes of objects that neither had nor have its value may be left out. */
+  changesAfter(revision: number, prefix: string, term?: FieldMatch): readonly CacheChange[] | undefined {
+    return this.#history.after(revision, prefix, resourceOf(prefix), term);
   }
 
   /** `prefix` names a resource, or a namespace in it. With a term, changes of objects that neither had nor have its value may be left out. */

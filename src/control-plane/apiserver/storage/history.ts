@@ -1,5 +1,7 @@
 import type { CachedObject } from "./cached-object.js";
-import { HISTORY_BYTES_MAX, HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX, NEWS_MS_MIN } from "./limits.js";
+import { ChangeIndex } from "./change-index.js";
+import type { FieldMatch } from "./indexed-fields.js";
+import { HISTORY_BYTES_MAX, HISTORY_CHANGES_MAX, HISTORY_INDEXES_MAX, NEWS_CHANGES_MAX, NEWS_MS_MIN } from "./limits.js";
 import { Packer } from "./packed.js";
 
 /** A change as watchers get it. */
@@ -80,10 +82,13 @@ export class History {
   since(resource: string): number {
     return this.#lines.get(resource)?.since ?? this.#begin;
   }
-  /** Changes of keys below `prefix`, a part of the resource's, after `revision`; undefined when some are not here any more. */
-  after(revision: number, prefix: string, resource: string): readonly CacheChange[] | undefined {
+  /**
+   * Returns the changes of keys below `prefix` after `revision`, or undefined if some are gone. With a term, changes of objects that
+   * neither had nor have its value may be left out.
+   */
+  after(revision: number, prefix: string, resource: string, term?: FieldMatch): readonly CacheChange[] | undefined {
     if (revision < this.since(resource)) return undefined;
-    const changes = this.#lines.get(resource)?.after(revision) ?? [];
+    const changes = this.#lines.get(resource)?.after(revision, term) ?? [];
     return prefix === resource ? changes : changes.filter((c) => c.key.startsWith(prefix));
   }
 
@@ -109,6 +114,8 @@ class ResourceHistory {
   readonly #changes: (CacheChange | undefined)[] = [];
   /** For versions that were replaced: they say nearly the same. */
   readonly packer = new Packer();
+  /** The keys are the ids of fields. The indexes hold positions in `#changes`, so they are dropped when that array is cut. */
+  readonly #indexes = new Map<string, ChangeIndex>();
   #dropped = 0;
   bytes = 0;
   since: number;
@@ -132,17 +139,28 @@ class ResourceHistory {
     if (this.#dropped > this.#changes.length / 2) {
       this.#changes.splice(0, this.#dropped);
       this.#dropped = 0;
+      this.#indexes.clear();
     }
     return oldest;
   }
-  after(revision: number): readonly CacheChange[] {
+  after(revision: number, term: FieldMatch | undefined): readonly CacheChange[] {
     let [low, high] = [this.#dropped, this.#changes.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#changes[middle] as CacheChange).revision <= revision) low = middle + 1;
       else high = middle;
     }
-    return this.#changes.slice(low) as CacheChange[];
+    if (term === undefined || low === this.#changes.length) return this.#changes.slice(low) as CacheChange[];
+    return this.#indexFor(term, low).select(this.#changes, term.value, low);
+  }
+  /** A new index begins where its first watcher does. If another watcher is further behind, it is built again for the whole history. */
+  #indexFor({ field }: FieldMatch, from: number): ChangeIndex {
+    const existing = this.#indexes.get(field.id);
+    if (existing !== undefined && existing.start <= from) return existing;
+    if (existing === undefined && this.#indexes.size >= HISTORY_INDEXES_MAX) this.#indexes.clear();
+    const index = new ChangeIndex(field, existing === undefined ? from : this.#dropped);
+    this.#indexes.set(field.id, index);
+    return index;
   }
 }
 

@@ -21,6 +21,8 @@ export const LARGE_DECODED_MS = 30_000;
 export const CREATED_TOGETHER_MAX = 100;
 /** Changes kept for watches that begin in the past, over all resources. */
 export const HISTORY_CHANGES_MAX = 8_192;
+/** The history of one resource is indexed by at most this many fields, because clients choose the labels. This is Trimast's choice. */
+export const HISTORY_INDEXES_MAX = 8;
 /** The newest changes, whose encoded forms are shared between watchers. Ours: few watchers are further behind. */
 export const NEWS_CHANGES_MAX = 512;
 /** Changes that were news for a shorter time are kept as they are. Ours: some 500 changes a second. */

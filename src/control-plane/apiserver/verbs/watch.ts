@@ -132,7 +132,8 @@ class Watch {
     if (!this.#over) this.#followKind();
     if (this.#over) return handlers;
     const since = this.#x.found.row.custom?.sinceRevision ?? 0;
-    const missed = begin.kind === "state" ? [] : begin.revision < since ? undefined : cacher.changesAfter(begin.revision, prefix);
+    const missed =
+      begin.kind === "state" ? [] : begin.revision < since ? undefined : cacher.changesAfter(begin.revision, prefix, filter.term);
     if (missed === undefined) {
       const revision = begin.kind === "after" ? begin.revision : 0;
       this.#outlet?.announceExpiry();

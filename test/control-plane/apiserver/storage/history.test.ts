@@ -1,8 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/codec.js";
 import { History } from "../../../../src/control-plane/apiserver/storage/history.js";
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.js";
+import { UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
 import {
   HISTORY_BYTES_MAX,
   HISTORY_CHANGES_MAX,
@@ -32,6 +33,28 @@ test.each([
   for (const other of others) push(other);
   expect(encodings(first)).toBe(2);
   expect(encodings(others.at(-1) as CachedObject)).toBe(1);
+});
+
+test("returning watchers share one pass over the history, and get what had, has or may have their value", () => {
+  const history = new History(0, () => 0);
+  const nodeOf = (revision: number) => (revision % 50 === 0 ? UNKNOWN : revision % 11 === 0 ? undefined : `n${revision % 7}`);
+  const field = { id: "node", read: vi.fn(({ revision }: CachedObject) => nodeOf(revision)) };
+  const value = Buffer.alloc(HISTORY_BYTES_MAX / 200);
+  const at = (revision: number) => new CachedObject({ key: "k/a", value, revision });
+  // The history holds about 200 of these changes, so its array is cut several times.
+  for (let newest = 150; newest <= 750; newest += 150) {
+    for (let revision = newest - 149; revision <= newest; revision++)
+      history.push({ key: "k/a", revision, object: at(revision), previous: at(revision - 1) }, "k/");
+    field.read.mockClear();
+    for (let behind = 1; behind < 150; behind++) {
+      const node = `n${behind % 7}`;
+      const missed = history.after(newest - behind, "k/", "k/") ?? [];
+      const expected = missed.filter(({ revision }) => [nodeOf(revision), nodeOf(revision - 1)].some((n) => n === node || n === UNKNOWN));
+      const selected = history.after(newest - behind, "k/", "k/", { field, value: node });
+      expect(selected?.map(({ revision }) => revision)).toEqual(expected.map(({ revision }) => revision));
+    }
+    expect(field.read.mock.calls.length).toBeLessThan(500);
+  }
 });
 
 test("a resource that changes all the time does not cost watches of others their place", () => {

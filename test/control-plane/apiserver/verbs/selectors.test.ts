@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { History } from "../../../../src/control-plane/apiserver/storage/history.js";
 import { INDEXED_OBJECTS_MIN } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
@@ -93,4 +94,17 @@ test("pages and watches that use an index show what the selector wants of all ob
     }
   }
   over.abort();
+});
+
+test("a watch that resumes gets the changes that enter, stay in and leave its selection, and asks the cache for no others", async () => {
+  const { resourceVersion } = (await create("default", { name: "moves" })).metadata;
+  for (const app of ["other", "mine", "other", "another", "mine"])
+    await podsIn("default").patch("moves", "merge", { metadata: { labels: { app } } });
+  await podsIn("default").patch("moves", "merge", { metadata: { annotations: { a: "b" } } });
+  const after = vi.spyOn(History.prototype, "after");
+  const types: string[] = [];
+  for await (const { type } of await podsIn().watch({ labelSelector: "app=mine", resourceVersion })) if (types.push(type) === 4) break;
+  expect(types).toEqual(["ADDED", "DELETED", "ADDED", "MODIFIED"]);
+  expect(after.mock.results.at(-1)?.value.length).toBeLessThanOrEqual(4);
+  after.mockRestore();
 });
