@@ -93,6 +93,21 @@ describe("large responses", () => {
     expect([holder.disconnect, watcher.disconnect].map((f) => f.mock.calls.length)).toEqual([reads ? 0 : 1, 0]);
   });
 
+  test.each([
+    [30, MEMORY_WAIT_MS_MAX / 25],
+    [80, MEMORY_WAIT_MS_MAX],
+  ])("wait by their size beside a slow reader of %d MB, unless memory is nearly full", async (heldMb, waitMs) => {
+    vi.useFakeTimers();
+    const memory = new ConnectionMemoryBudget(100 * MB);
+    const [holder, begun] = [holderOf(memory, heldMb * MB), vi.fn()];
+    setInterval(() => holder.sentBytes++, STALLED_MS_MAX / 2);
+    void new ResponseQueue(memory).enter(MB, { hasEnded: false }).then(begun);
+    await vi.advanceTimersByTimeAsync(waitMs - MEMORY_POLL_MS);
+    expect(begun).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(2 * MEMORY_POLL_MS);
+    expect(begun).toHaveBeenCalledWith(true);
+  });
+
   test("leave a slow reader open, and begin one by one beside it", async () => {
     const { holder, begun } = blocked();
     setInterval(() => holder.sentBytes++, STALLED_MS_MAX / 2);

@@ -26,6 +26,8 @@ export const MEMORY_POLL_MS = 50;
 export const MEMORY_WAIT_MS_MAX = 10_000;
 /** Large responses are produced only while the thread's connections use less than this fraction of the memory limit. */
 export const RESPONSES_SHARE = 1 / 4;
+/** A response that would take the connections beyond this fraction waits for MEMORY_WAIT_MS_MAX, however small it is. */
+export const RESPONSES_SHARE_MAX = 3 / 4;
 /** At most this many exceeded limits are logged in one period, so that a flood of connections cannot fill the disk. */
 export const LIMIT_LOG_LINES_MAX = 20;
 export const LIMIT_LOG_PERIOD_MS = 10_000;

@@ -1,4 +1,4 @@
-import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_SHARE, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_SHARE, RESPONSES_SHARE_MAX, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
 import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.js";
 
 /** The state of one connection at the last poll. It is compared with the next poll to detect a client that has stopped reading. */
@@ -61,7 +61,7 @@ export class ResponseQueue {
   #admit(): void {
     for (const waiting of this.#waiting) {
       if (this.#dropIfEnded(waiting)) continue;
-      if (!this.#mayBegin()) break;
+      if (!this.#mayBegin(waiting.bytes)) break;
       this.#waiting.delete(waiting);
       this.#reservedBytes += waiting.bytes;
       this.#blockedMs = 0;
@@ -76,11 +76,14 @@ export class ResponseQueue {
     return this.#waiting.delete(waiting);
   }
   /**
-   * After MEMORY_WAIT_MS_MAX, one response starts even without free memory. Otherwise clients that read very slowly could block the queue
-   * indefinitely, because `#closeStalled` spares every client whose progress it can see.
+   * Without free memory, a response waits in proportion to its size, and then starts anyway. Otherwise one slow reader of a huge response
+   * would block all lists, because `#closeStalled` spares every client whose progress it can see.
    */
-  #mayBegin(): boolean {
-    return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX;
+  #mayBegin(bytes: number): boolean {
+    const { buffered, bytesMax } = this.#memory;
+    const isNearLimit = buffered + bytes > bytesMax * RESPONSES_SHARE_MAX;
+    const shareOfWait = isNearLimit ? 1 : Math.min(1, bytes / (bytesMax * RESPONSES_SHARE));
+    return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX * shareOfWait;
   }
   /** True while the connections' buffers use less than the fraction RESPONSES_SHARE of the memory limit. */
   get #hasFreeMemory(): boolean {
