@@ -734,6 +734,7 @@ export class Http2Connection<App = unknown> {
   /**
    * Sends the complete answer to a request that arrived as a whole, with `prefix` and `bytes` as its data. Returns false, without sending
    * anything, if it cannot be sent at once: use `adopt` then.
+   * @deprecated Trimast's server always uses `adopt`.
    */
   answer(streamId: number, blocks: AnswerBlocks, prefix: Bytes, bytes: Bytes): boolean {
     const length = prefix.length + bytes.length;

@@ -24,7 +24,7 @@ export interface CallContext {
   readonly requireLeader?: boolean;
   /** The client's own protobuf bytes of this very request: what goes into the log, so that nothing is encoded twice. */
   readonly encoded?: Bytes;
-  /** Provides backpressure: a read that turns out to be long calls this once, and starts when it resolves. */
+  /** @deprecated Trimast admits reads by their size, and never sets this. A long read still calls it once, and starts when it resolves. */
   readonly admitLongRead?: () => Promise<void>;
   /** @internal With this, a large range may return `records` instead of `kvs`. */
   readonly largeRead?: LargeReadPort;
