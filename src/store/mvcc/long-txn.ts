@@ -52,8 +52,9 @@ export class ReadOnlyTxn {
     if (errorCode !== undefined) throw new EtcdError(errorCode);
     const revision = revisionToRead(this.#store, request, this.#revision);
     const result = yield* readRangeInSteps(this.#store, request, revision, this.#meter, { hooks });
-    // `readRangeInSteps` counts no work for a single key. Count it here, because a transaction may read many large keys one by one.
+    // `readRangeInSteps` counts neither work nor memory for a single key. Count them here, because a transaction may read many large keys one by one.
     const firstRecordBytes = result.kvs[0]?.encoded?.length ?? 0;
+    if (request.rangeEnd.length === 0) hooks?.reserve(firstRecordBytes, firstRecordBytes);
     if (this.#meter.spend(RECORD_WORK + firstRecordBytes / BYTES_PER_WORK)) yield;
     return result;
   }

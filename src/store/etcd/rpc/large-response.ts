@@ -12,14 +12,18 @@ import {
 } from "../api/index.js";
 import { encodeLargeResult, type Gap } from "../codec/index.js";
 import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
-import { COPIED_PIECE_BYTES, LONG_READS_WAITING_MAX, UNQUEUED_BYTES_MAX, WHOLE_RESPONSE_BYTES_MAX } from "./limits.js";
+import { COPIED_PIECE_BYTES, FEW_KEYS_MAX, LONG_READS_WAITING_MAX, UNQUEUED_BYTES_MAX, WHOLE_RESPONSE_BYTES_MAX } from "./limits.js";
 import { WireOutlet } from "./wire-outlet.js";
 
-/** Requests for single keys get no `LargeResponse`, which would double their cost. */
-export function returnsKeyRange(op: RequestOp): boolean {
-  if (op.kind === "txn") return op.success.some(returnsKeyRange) || op.failure.some(returnsKeyRange);
-  return (op.kind === "range" || (op.kind === "deleteRange" && op.prevKv)) && op.rangeEnd.length > 0;
+/** Requests for a few single keys get no `LargeResponse`, which would double their cost. */
+export const mayReturnManyKeys = (op: RequestOp): boolean => countReturnedKeys(op) > FEW_KEYS_MAX;
+
+function countReturnedKeys(op: RequestOp): number {
+  if (op.kind === "txn") return Math.max(op.success.reduce(addReturnedKeys, 0), op.failure.reduce(addReturnedKeys, 0));
+  if (op.kind !== "range" && !op.prevKv) return 0;
+  return op.kind === "put" || op.rangeEnd.length === 0 ? 1 : Number.POSITIVE_INFINITY;
 }
+const addReturnedKeys = (sum: number, op: RequestOp): number => sum + countReturnedKeys(op);
 
 /** Owns the memory and the open ranges of one call whose response may be large, from its admission to its last byte. */
 export class LargeResponse implements LargeReadPort {

@@ -31,7 +31,9 @@ export const LONG_READS_WAITING_MAX = 10_000;
 /** A response that takes no more memory than this never waits for the responses of other clients. */
 export const UNQUEUED_BYTES_MAX = 1024 * 1024;
 /** A larger response goes to its connection in pieces, even if it was encoded whole, so that it never counts as a flood of output. */
-export const WHOLE_RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
+export const WHOLE_RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
+/** A response with this many single keys stays below that size, with values up to the default limit of a request. */
+export const FEW_KEYS_MAX = 4;
 export const COPIED_PIECE_BYTES = 256 * 1024;
 /** Bytes of JSON that the gateway produces at a time. */
 export const JSON_PIECE_BYTES = 64 * 1024;

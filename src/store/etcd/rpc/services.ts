@@ -40,7 +40,7 @@ import {
   toTxn,
 } from "../codec/index.js";
 import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
-import { LargeResponse, returnsKeyRange } from "./large-response.js";
+import { LargeResponse, mayReturnManyKeys } from "./large-response.js";
 import type { RpcMethod } from "./method.js";
 import { decodeWith } from "./status.js";
 
@@ -138,7 +138,7 @@ function mayBeLarge<A extends WithHeader<OpResult>>(
   return {
     bytes: (result) => (isLargeResult(result) ? ENCODING_SCHEDULER.runToCompletion(encodeLargeResult(result)) : encode(result)),
     serveLarge: (run, context, request) =>
-      returnsKeyRange(request) ? serve(run, context, request, new LargeResponse(context, queue)) : undefined,
+      mayReturnManyKeys(request) ? serve(run, context, request, new LargeResponse(context, queue)) : undefined,
   };
 }
 
