@@ -1,8 +1,9 @@
 import { gzipSync } from "node:zlib";
 import type * as grpc from "@grpc/grpc-js";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { decodeMessage } from "../../../src/lib/wire/grpc/index.js";
 import { ERROR, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
+import { logExceededLimits } from "../../../src/lib/wire/socket/index.js";
 import { until } from "../../kit/until.js";
 import { call, Field, soon } from "./field.js";
 import { BOMB, FLOODS, id, many, NO_WINDOW, open } from "./floods.js";
@@ -291,11 +292,13 @@ test("wrong prefaces and garbage behind the right one end their connection", asy
 test("thousands of silent connections keep nobody out: the oldest go", async () => {
   // Not because they are silent: their time never comes.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  const before = liveMb();
+  const [before, warn] = [liveMb(), vi.fn()];
+  onTestFinished(logExceededLimits({ warn }).stop);
   const crowd: Raw[] = [];
   for (let i = 0; i < 1_200; i++) crowd.push(await attacker(Buffer.alloc(0)));
   await realUntil(() => crowd.slice(0, 150).every((r) => r.isOver));
   expect(crowd.at(-1)?.closed).toBe(false);
+  expect(warn).toHaveBeenCalledWith(expect.any(String), expect.objectContaining({ why: expect.stringContaining("the oldest") }));
   vi.useRealTimers();
   const late = field.client();
   expect((await call(late, "/t.T/Echo", "in", soon())).toString()).toBe("in");

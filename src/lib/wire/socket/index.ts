@@ -8,7 +8,7 @@ export {
   untilDrained,
   whenMemoryForBody,
 } from "./http1-memory.js";
-export { logExceededLimits } from "./limit-log.js";
+export { logExceededLimits, reportExceededLimit } from "./limit-log.js";
 export { CONNECTIONS_BYTES_MAX } from "./limits.js";
 export { ConnectionMemoryBudget, getMemoryBudget } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";

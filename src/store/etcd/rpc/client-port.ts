@@ -6,6 +6,7 @@ import {
   getMemoryBudget,
   hasUnanswered,
   OpenSockets,
+  reportExceededLimit,
   serveAsOrdinary,
   serveHttp1,
   trackHttp1Memory,
@@ -143,6 +144,7 @@ const keyOf = (socket: Socket): string =>
 /** Beyond the limit the oldest is closed, so that silent ones do not block others. */
 function dropOldest(undecided: Map<string, Socket>): void {
   for (const [key, oldest] of undecided) {
+    reportExceededLimit(oldest, `it is the oldest of ${SNIFFING_MAX} connections that have not shown their protocol`);
     oldest.destroy();
     undecided.delete(key);
     return;

@@ -1,7 +1,7 @@
 import { type Bytes, releaseBuffer } from "../../../lib/base/index.js";
 import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
 import type { Http2Socket } from "../../../lib/wire/socket/index.js";
-import { type Caller, EtcdError } from "../api/index.js";
+import type { Caller } from "../api/index.js";
 import { statusOf } from "./status.js";
 
 type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit" | "destroy">;
@@ -65,8 +65,7 @@ export class WireOutlet implements Caller {
       return this.#call.end(status);
     }
     if (this.hasEnded) return;
-    const wasOvertaken = error instanceof EtcdError && error.code === "timeout";
-    if (wasOvertaken) this.#socket.reportLimit(status.message);
+    this.#socket.reportLimit(`its response cannot be completed: ${status.message}`);
     // Within a message, grpc-go turns any status into an internal error. After a lost connection, its clients repeat the read.
     this.#socket.destroy();
   }

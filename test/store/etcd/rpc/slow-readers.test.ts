@@ -2,11 +2,19 @@ import { connect } from "node:http2";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { utf8 } from "../../../../src/lib/base/index.js";
 import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
-import { getMemoryBudget, logExceededLimits } from "../../../../src/lib/wire/socket/index.js";
+import {
+  ConnectionMemoryBudget,
+  getMemoryBudget,
+  type Http2Socket,
+  logExceededLimits,
+  ResponseQueue,
+} from "../../../../src/lib/wire/socket/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { openLoopbackPort } from "../../../../src/master/process/client-ports/loopback.js";
-import { putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
+import { EtcdError, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { fromTxnResult, rangeResponseBytes } from "../../../../src/store/etcd/codec/index.js";
+import { MemberRecordStream } from "../../../../src/store/etcd/member/requests/record-stream.js";
+import { etcdMethods } from "../../../../src/store/etcd/rpc/index.js";
 import { type Pace, pacedCall } from "../../../kit/paced-call.js";
 import { until } from "../../../kit/until.js";
 import { fresh } from "../../mvcc/kit.js";
@@ -35,13 +43,13 @@ function session() {
 const heldBytes = (): number => [...getMemoryBudget().accounts].reduce((sum, account) => sum + account.heldBytes, 0);
 
 /** Starts a range, and resolves when its client has stopped after the first bytes. */
-async function stalledRange(on = session()) {
+async function stalledRange(on = session(), path = pb.KVService.range.path, request = pb.RangeRequest.bytes(SPAN)) {
   let decide: (verdict: Awaited<ReturnType<Pace>>) => void = () => {};
   const verdict: ReturnType<Pace> = new Promise((resolve) => {
     decide = resolve;
   });
   const pace = vi.fn(() => verdict);
-  const outcome = pacedCall(on, pb.KVService.range.path, pb.RangeRequest.bytes(SPAN), pace);
+  const outcome = pacedCall(on, path, request, pace);
   await until("the response begins", async () => pace.mock.calls.length > 0);
   return { outcome, decide };
 }
@@ -78,6 +86,37 @@ test("large ranges in a transaction are sent between its other results", async (
   const success = [{ requestRange: SPAN }, { requestTxn: { success: [{ requestRange: { ...SPAN, limit: 3 } }, { requestRange: SPAN }] } }];
   const { message } = await pacedCall(session(), pb.KVService.txn.path, pb.TxnRequest.bytes({ success }));
   expect(message?.equals(pb.TxnResponse.bytes({ ...fromTxnResult(txn, txn.header.revision), header: txn.header }))).toBe(true);
+});
+
+const SINGLE_READS = pb.TxnRequest.bytes({ success: Array.from({ length: 100 }, (_, n) => ({ requestRange: { key: utf8(`k${n}`) } })) });
+
+test("a transaction of many single keys goes to its connection in pieces", async () => {
+  const { outcome, decide } = await stalledRange(session(), pb.KVService.txn.path, SINGLE_READS);
+  const { unsentBytes } = getMemoryBudget().recount() as Http2Socket;
+  expect(unsentBytes).toBeLessThan(MB);
+  decide("more");
+  expect((await outcome).message?.length).toBeGreaterThan(12 * MB);
+});
+
+test("a transaction of many single keys waits for memory, and leaves the queue when its client does", async () => {
+  const [queue, caller] = [new ResponseQueue(new ConnectionMemoryBudget(100)), { hasEnded: false }];
+  queue.adjust(100);
+  const method = etcdMethods(store.api, queue).find(({ path }) => path === pb.KVService.txn.path);
+  const response = method?.kind === "unary" ? method.handle({ caller }, SINGLE_READS) : undefined;
+  await until("it waits", async () => queue.length === 1);
+  caller.hasEnded = true;
+  await expect(response).rejects.toThrow("request canceled");
+});
+
+test("a response that fails within its message is logged, whatever the cause", async () => {
+  const warn = vi.fn();
+  onTestFinished(logExceededLimits({ warn }).stop);
+  const { outcome, decide } = await stalledRange();
+  const next = vi.spyOn(MemberRecordStream.prototype, "next").mockRejectedValue(new EtcdError("unhealthy"));
+  onTestFinished(() => next.mockRestore());
+  decide("more");
+  await outcome;
+  expect(warn.mock.calls).toEqual([[expect.any(String), expect.objectContaining({ why: expect.stringContaining("unhealthy") })]]);
 });
 
 test("a connection that is closed for a limit is logged with its client and the reason", async () => {
