@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
+import { assertDefined, runAll, utf8 } from "../../src/lib/base/index.js";
+import { putRequest, type RecordStream, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.js";
+import type { RangeRecords } from "../../src/store/mvcc/index.js";
 import { type Node, World } from "./world.js";
 
 const START_MS = 3_000;
@@ -36,6 +37,17 @@ async function filled(seed: number): Promise<World> {
 }
 const lagOf = (world: World, node: Node): number => memberOf(leaderOf(world)).state.appliedIndex - memberOf(node).state.appliedIndex;
 const keptOf = (node: Node): number => memberOf(node).state.appliedIndex - memberOf(node).raft.firstIndex();
+
+/** Opens a range of all large values, like a client that has not begun to read. */
+function openRange(node: Node): RangeRecords {
+  let opened: RangeRecords | undefined;
+  const stream = (records: RangeRecords): RecordStream => {
+    opened = records;
+    return { bytes: records.bytes, next: async () => undefined, close: () => {} };
+  };
+  runAll(memberOf(node).mvcc.rangeSteps(rangeRequest({ key: utf8("large/"), rangeEnd: utf8("large0") }), { reserve: () => {}, stream }));
+  return assertDefined(opened, "a streamed range");
+}
 
 test.each(["follower", "leader"])(
   "a %s that was away for a while catches up from the log, where a snapshot would be far larger",
@@ -76,7 +88,13 @@ test("nothing is kept for one that stays away, and one snapshot is enough for it
   expect(memberOf(leaderOf(world)).raft.firstIndex()).toBeGreaterThan(appliedIndex + 1);
   memberOf(leaderOf(world)).setFault(id, { drop: false, delayMs: 400 });
   void world.start(away);
+  await world.run(world.nowMs + START_MS, () => away.member !== undefined);
+  const range = openRange(away);
+  expect(memberOf(away).counters.snapshotsInstalled).toBe(0);
   await writeFor(world, 40_000);
   expect(memberOf(away).counters.snapshotsInstalled).toBe(1);
+  // The range was opened in the old state, and continues in the snapshot's.
+  runAll(range.readAhead());
+  expect(range.take()?.length).toBeGreaterThan(STORE_VALUE.length);
   expect(lagOf(world, away)).toBeLessThan(100);
 });

@@ -86,7 +86,7 @@ test("RevisionLog keeps order and links while most of it is removed and its bloc
   const random = seededRandom(5);
   const heads = new Map<number, number>();
   const log = new RevisionLog((slot, to) => heads.set(slot, to));
-  let kept: { main: number; sub: number; slot: number }[] = [];
+  let kept: { main: number; sub: number; slot: number; encodedBytes: number }[] = [];
   let main = 1;
   for (let round = 0; round < 8; round++) {
     for (let i = 0; i < 10_000; i++) {
@@ -94,8 +94,9 @@ test("RevisionLog keeps order and links while most of it is removed and its bloc
       if (sub === 0) main++;
       const slot = random.below(500);
       const older = heads.get(slot) ?? NONE;
-      heads.set(slot, log.append({ main, sub, tombstone: false, slot, older, bytes: 1, encodedBytes: 1 }));
-      kept.push({ main, sub, slot });
+      const encodedBytes = 100 - (i % 60);
+      heads.set(slot, log.append({ main, sub, tombstone: false, slot, older, bytes: 100, encodedBytes }));
+      kept.push({ main, sub, slot, encodedBytes });
     }
     const floor = main - 2000;
     const superseded: number[] = [];
@@ -110,8 +111,12 @@ test("RevisionLog keeps order and links while most of it is removed and its bloc
     for (const [i, r] of kept.entries()) if (r.main <= floor) last.set(r.slot, i);
     kept = kept.filter((r, i) => r.main > floor || last.get(r.slot) === i);
   }
-  const got: { main: number; sub: number; slot: number }[] = [];
-  log.walk(0, 0, (pos) => got.push({ main: log.main(pos), sub: log.sub(pos), slot: log.slot(pos) }) > 0);
+  const got: typeof kept = [];
+  log.walk(
+    0,
+    0,
+    (pos) => got.push({ main: log.main(pos), sub: log.sub(pos), slot: log.slot(pos), encodedBytes: log.encodedBytes(pos) }) > 0,
+  );
   expect(got).toEqual(kept);
   expect(log.live).toBe(kept.length);
   for (const [slot, head] of heads) {
