@@ -20,7 +20,7 @@ export const mayReturnManyKeys = (op: RequestOp): boolean => countReturnedKeys(o
 
 function countReturnedKeys(op: RequestOp): number {
   if (op.kind === "txn") return Math.max(op.success.reduce(addReturnedKeys, 0), op.failure.reduce(addReturnedKeys, 0));
-  if (op.kind !== "range" && !op.prevKv) return 0;
+  if (op.kind === "empty" || (op.kind !== "range" && !op.prevKv)) return 0;
   return op.kind === "put" || op.rangeEnd.length === 0 ? 1 : Number.POSITIVE_INFINITY;
 }
 const addReturnedKeys = (sum: number, op: RequestOp): number => sum + countReturnedKeys(op);

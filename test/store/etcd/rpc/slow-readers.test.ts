@@ -43,7 +43,7 @@ function session() {
 const heldBytes = (): number => [...getMemoryBudget().accounts].reduce((sum, account) => sum + account.heldBytes, 0);
 
 /** Starts a range, and resolves when its client has stopped after the first bytes. */
-async function stalledRange(on = session(), path = pb.KVService.range.path, request = pb.RangeRequest.bytes(SPAN)) {
+async function stalledRange(on = session(), path: string = pb.KVService.range.path, request = pb.RangeRequest.bytes(SPAN)) {
   let decide: (verdict: Awaited<ReturnType<Pace>>) => void = () => {};
   const verdict: ReturnType<Pace> = new Promise((resolve) => {
     decide = resolve;
