@@ -20,6 +20,8 @@ export interface BugHooks {
   readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops" | "guarantees";
   /** The scenario "guarantees" plays only this story. */
   readonly story?: StoryName;
+  /** Turns off the check of syncs, which would report this bug before the checker that it is meant to test. */
+  readonly skipsSyncCheck?: true;
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Required<Raft>;

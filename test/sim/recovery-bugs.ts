@@ -275,7 +275,14 @@ export const RECOVERY_BUGS = {
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
     seed: 85,
-    caughtAs: /votes twice|two leaders|sends voteAnswer .* before its sync/,
+    caughtAs: /votes twice/,
+    skipsSyncCheck: true,
+    raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
+  },
+  objectionBeforeSync: {
+    says: "a vote with an objection is sent although it is not durable",
+    seed: 85,
+    caughtAs: /sends voteAnswer .* before its sync/,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
   },
   revealedLossIgnored: {

@@ -248,7 +248,8 @@ export class World {
     const recorded = { ...parts, createRaft: this.#recordOf(node, parts.config.clusterId).wrap(parts.createRaft) };
     const member = await release.StoreMember.open(this.#bug(node).parts?.(recorded, node, this) ?? recorded);
     if (node.life !== life) return;
-    node.syncs.watchSends(member, (violation) => (node.life === life ? this.fail(violation) : undefined));
+    if (!this.#bug(node).skipsSyncCheck)
+      node.syncs.watchSends(member, (violation) => (node.life === life ? this.fail(violation) : undefined));
     this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
     const api = new release.MemberApi(member);
     Object.assign(node, { member, guard, api: guard === undefined ? api : undefined, isStarting: false });
