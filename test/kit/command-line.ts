@@ -4,6 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { type ClusterFile, isAlive } from "../../src/cluster/directory/index.js";
 import type { ProcessRef } from "../../src/lib/host/process/index.js";
 import { type Ended, runCommand } from "./commands.js";
+import { longRunChecks } from "./long-run-checks.js";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
@@ -41,7 +42,7 @@ export class Workshop {
     const named = args[args.indexOf("--data-dir") + 1];
     if (args.includes("--data-dir") && named !== undefined) this.#dataDirs.add(resolve(cwd, named));
     const inherited = Object.entries(process.env).filter(([k]) => !/^(ETCD|TRIMAST)_/.test(k));
-    const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", ...options.env };
+    const env = { ...Object.fromEntries(inherited), ...longRunChecks(), NO_COLOR: "1", ...options.env };
     return runCommand({ program: PROGRAM, args, env, cwd, timeoutMs: COMMAND_MS_MAX, needsOwnProcess: options.env !== undefined });
   }
   /** What it prints; anything but success is an error with its words. */

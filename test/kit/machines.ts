@@ -4,6 +4,7 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { outputOf, stopCommandHosts } from "./commands.js";
 import { has } from "./etcd.js";
+import { longRunChecks } from "./long-run-checks.js";
 import { type Missing, missingRoot, missingUnless } from "./missing.js";
 
 /** TRIMAST_CLI: another build of the same. */
@@ -168,5 +169,6 @@ export class Lan {
 
 export const cleanEnvironment = (): NodeJS.ProcessEnv => ({
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)|^KUBECONFIG$/.test(name))),
+  ...longRunChecks(),
   NO_COLOR: "1",
 });

@@ -51,9 +51,9 @@ export class Machine {
     const clients = ["--listen-client-urls", this.clientUrl, "--advertise-client-urls", this.clientUrl];
     const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];
     const log = openSync(`${this.disk}.log`, "a");
-    const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE } = process.env;
+    const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY } = process.env;
     const launch = this.launch([...place, ...clients, ...peers, ...this.flags]);
-    const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, ...launch.env };
+    const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY, ...launch.env };
     this.#child = spawn(program, [...args, ...launch.args], { env, stdio: ["ignore", log, log] });
     closeSync(log);
   }
