@@ -19,7 +19,7 @@ createRunCgroup();
 
 export default defineConfig(({ mode }) => {
   const hasNames = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length > 0;
-  const tier = !hasNames && (mode === "quick" || mode === "rest") ? mode : "all";
+  const tier = !hasNames && (mode === "quick" || mode === "change" || mode === "rest") ? mode : "all";
   const { together, alone, unbundled } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
   // A few files load faster than the bundle is built, and watch mode must see changes. A second try in CI runs as its first did.
   const isBundled = process.argv.includes("run") && (!hasNames || process.env["TRIMAST_TEST_RECORD"] !== undefined);

@@ -1,3 +1,4 @@
+// Tier change: it is costly, but checks what many changes can break.
 import { expect, test } from "vitest";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {

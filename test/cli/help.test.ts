@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import type { Out } from "../../src/cli/out.js";

@@ -1,4 +1,5 @@
 // Needs Unix: its credential helpers are shell scripts, and a node's images are served on a Unix socket.
+// Tier change: it is too slow for the quick tier.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";

@@ -1,4 +1,5 @@
 // Needs Unix: it removes files that are open.
+// Tier change: it is too slow for the quick tier.
 import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

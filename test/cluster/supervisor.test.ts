@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { connect } from "node:net";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { connect } from "node:http2";
 import { request as requestHttp1 } from "node:https";
 import fc from "fast-check";

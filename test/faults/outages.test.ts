@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { describe, expect, onTestFinished, test } from "vitest";

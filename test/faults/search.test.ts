@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import {
   type Baseline,

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { expect, onTestFinished, test } from "vitest";
 import type { FaultKind } from "../../src/faults/table/index.js";
 import { leaseId, NO_BYTES, utf8, utf8Text } from "../../src/lib/base/index.js";

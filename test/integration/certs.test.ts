@@ -1,4 +1,5 @@
 // The folders that `trimast certs` makes for masters on several machines.
+// Tier change: it is cheap for its folder.
 import { X509Certificate } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

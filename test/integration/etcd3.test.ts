@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { Etcd3, type Watcher } from "etcd3";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestCluster } from "../kit/masters.js";

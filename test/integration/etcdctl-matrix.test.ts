@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

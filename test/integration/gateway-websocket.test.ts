@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { has, startRealEtcd } from "../kit/etcd.js";
 import { TestCluster } from "../kit/masters.js";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import * as grpc from "@grpc/grpc-js";
 import protobuf from "protobufjs";
 import descriptor from "protobufjs/ext/descriptor.js";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { memberId } from "../../src/lib/base/index.js";
 import type { AlarmKind } from "../../src/store/etcd/api/index.js";

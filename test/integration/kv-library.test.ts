@@ -1,4 +1,5 @@
 // Tests `trimast/kv` against etcd and etcdctl, and with several members. install.test.ts runs it in three processes.
+// Tier change: it is cheap for its folder.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,5 @@
 // This is the only test with a real cluster in the quick tier. It follows the README's first steps, without kubectl.
+// Tier quick: it shows the product, whatever it costs.
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { connect } from "../../src/library/entries/kv.js";

@@ -1,4 +1,5 @@
 // Needs Unix: it pauses processes.
+// Tier change: it is costly, but checks what many changes can break.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync } from "node:fs";

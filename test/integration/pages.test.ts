@@ -1,4 +1,5 @@
 // What a web page can do to a cluster on the same machine: nothing. With raw clients, then with a real browser.
+// Tier change: it is cheap for its folder.
 import { createServer, type Server } from "node:http";
 import http2 from "node:http2";
 import type { AddressInfo } from "node:net";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";

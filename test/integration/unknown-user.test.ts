@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { expect, onTestFinished, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
 import { missingLinux } from "../kit/missing.js";

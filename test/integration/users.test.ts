@@ -1,4 +1,5 @@
 // Loopback is everybody's on a machine with several users: the store's plain-text ports answer their owner. Needs root, to be somebody else.
+// Tier change: it is cheap for its folder.
 import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { utf8Text } from "../../src/lib/base/index.js";
 import { TestApi } from "../kit/api.js";

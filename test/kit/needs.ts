@@ -10,7 +10,7 @@ declare module "vitest" {
 
 /**
  * Returns true, for `skipIf`, if a prerequisite is missing. The reason is reported at the end of the run. A file that calls this needs
- * more than Node.js, so it runs in `npm run test:all` but not in `npm test`.
+ * more than Node.js, so it does not run in `npm test`.
  */
 export function lacks(...reasons: readonly Missing[]): boolean {
   const reason = reasons.find((each) => each !== undefined);

@@ -31,15 +31,17 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
 /** Seeds have 32 bits. This limit leaves room for a sweep to count up from the run's seed. */
 const SEED_MAX = 2 ** 31 - 1;
 const HASH_DIGITS = 7;
-/** This seed is used without Git, as in a downloaded archive. It is above the simulators' fixed seeds. */
-const SEED_WITHOUT_HISTORY = 1_000_000;
+/** `npm run test:change` plays this seed, and so does a run without Git. It is above the simulators' own fixed seeds. */
+const FIXED_SEED = 122_930_838;
 
 /** Returns `TRIMAST_SEED`, or the first digits of the Git hash of src/, so that a commit always runs with the same seeds. */
 export function seedOfRun(env: NodeJS.ProcessEnv): number {
   const given = env["TRIMAST_SEED"];
   if (given === undefined) {
+    // A contributor's failure must come from the change, and not from the new seeds that any change of src/ brings.
+    if (env["npm_lifecycle_event"] === "test:change") return FIXED_SEED;
     const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD:src"], { encoding: "utf8" });
-    return status === 0 ? Number.parseInt(stdout.slice(0, HASH_DIGITS), 16) : SEED_WITHOUT_HISTORY;
+    return status === 0 ? Number.parseInt(stdout.slice(0, HASH_DIGITS), 16) : FIXED_SEED;
   }
   if (!/^\d+$/.test(given) || Number(given) > SEED_MAX) throw new Error(`TRIMAST_SEED is "${given}": give a number from 0 to ${SEED_MAX}`);
   return Number(given);

@@ -1,4 +1,5 @@
 // Runs Vitest on generated test files, to check that the reporter records each kind of outcome as the CI verdict expects.
+// Tier change: it is too slow for the quick tier.
 import { execFile } from "node:child_process";
 import { existsSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -72,6 +73,11 @@ test("the seed that was given is printed, and properties draw from it", () => {
 
 test.each(["", "-1", "1.5", "seven", "9999999999"])("the seed %j is refused", (seed) => {
   expect(() => seedOfRun({ TRIMAST_SEED: seed })).toThrow("give a number");
+});
+
+test("`npm run test:change` has a fixed seed, unless another is given", () => {
+  const env = { npm_lifecycle_event: "test:change" };
+  expect([seedOfRun(env), seedOfRun({ ...env, TRIMAST_SEED: "7" })]).toEqual([122_930_838, 7]);
 });
 
 test("each file of the allowed skips exists", () => {

@@ -1,10 +1,11 @@
+// Tier change: it is too slow for the quick tier.
 import { readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { GROUPS } from "../rooms.js";
 import { COSTS } from "./costs.js";
 import { parseShard } from "./shards.js";
-import { runsOn, type Tier, testFiles } from "./tiers.js";
+import { declaredTier, runsOn, type Tier, testFiles } from "./tiers.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const filesOf = (tier: Tier, shard?: string): string[] => Object.values(testFiles(ROOT, tier, parseShard(shard))).flat();
@@ -23,6 +24,28 @@ test("the quick tier has tests of every group, and the record names no file that
   const quick = filesOf("quick");
   expect(GROUPS.filter((group) => !quick.some((file) => file.startsWith(`test/${group}/`)))).toEqual([]);
   expect(Object.keys(COSTS).filter((file) => !ALL.includes(file))).toEqual([]);
+});
+
+test("the tier of a change has the quick tier, and the simulator with its planted bugs", () => {
+  const change = filesOf("change");
+  expect(filesOf("quick").filter((file) => !change.includes(file))).toEqual([]);
+  expect(change).toEqual(expect.arrayContaining(["test/sim/sim.test.ts", "test/sim/canaries.test.ts"]));
+  expect(change).not.toContain("test/integration/install.test.ts");
+});
+
+test.each([
+  ["store/a.test.ts", "", "quick"],
+  ["sim/loops/a.test.ts", "", "change"],
+  ["integration/a.test.ts", "", "all"],
+  ["store/a.test.ts", "// A heading.\n// Tier change: it is slow.", "change"],
+  ["integration/a.test.ts", "// Tier quick: it shows the product.", "quick"],
+  ["store/a.test.ts", "needing(root)", "change"],
+])("%s with %j is in the tier %s", (name, source, tier) => {
+  expect(declaredTier(name, source)).toBe(tier);
+});
+
+test("a misspelt tier is refused", () => {
+  expect(() => declaredTier("store/a.test.ts", "// Tier slow: it is slow.")).toThrow("write one of quick, change, all");
 });
 
 test.each([

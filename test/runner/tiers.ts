@@ -1,23 +1,26 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { GROUPS } from "../rooms.js";
-import { COSTS } from "./costs.js";
 import { filesOfShard, type Shard } from "./shards.js";
 
-/** `quick` is `npm test`, `all` is `npm run test:all`, and `rest` is what `.ci/run` adds to `quick`. */
-export type Tier = "quick" | "rest" | "all";
+/** These are `npm test`, `npm run test:change` and `npm run test:all`. Each has the files of the tiers before it. */
+const NESTED_TIERS = ["quick", "change", "all"] as const;
+type DeclaredTier = (typeof NESTED_TIERS)[number];
+/** `rest` is what `.ci/run` adds to `quick`. */
+export type Tier = DeclaredTier | "rest";
 
-/** Files with these path prefixes, relative to test/, belong to the quick tier unless they were recorded as costly. */
-const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "runner/", "oracle/player/", "sim/"];
-/** These show the product, so they belong to the quick tier whatever they cost. */
-const ALWAYS_QUICK = ["store/raft/", "store/wal/", "store/mvcc/", "sim/few-seeds.test.ts", "integration/leader-killed.test.ts"];
+/** A file is in the tier of its folder below test/. All other folders hold end-to-end tests, and are only in the tier `all`. */
+const QUICK_FOLDERS: readonly string[] = [...GROUPS.filter((group) => group !== "testing"), "runner"];
+const CHANGE_FOLDERS: readonly string[] = ["testing", "sim", "tidy", "guarantees", "libraries", "mutation", "operator"];
+/** A file declares another tier than its folder's in a comment such as `// Tier change: it is too slow for the quick tier.` */
+const OWN_TIER = /^\/\/ Tier (\w+): \S/m;
 /** A file cannot take the source from the bundle if it mocks a module, or must see modules being evaluated. */
 const NEEDS_OWN_MODULES = /\bvi\.(mock|doMock|resetModules)\(/;
 /** A file needs its own process if it mocks timers, changes the environment, or measures memory. Spies are restored. */
 const NEEDS_OWN_PROCESS =
   /\bvi\.(stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;
 
-/** A file declares its system in a comment such as `// Needs Linux: it reads /proc.` Other systems leave it out of their quick tier. */
+/** A file declares its system in a comment such as `// Needs Linux: it reads /proc.` On other systems it is only in the tier `all`. */
 const NEEDS_SYSTEM = /^\/\/ Needs (Linux|Unix): \S/m;
 
 export function runsOn(platform: string, source: string): boolean {
@@ -32,11 +35,24 @@ export interface TestFiles {
   readonly unbundled: string[];
 }
 
+/** Returns the first tier that has the file. `name` is its path below test/. */
+export function declaredTier(name: string, source: string): DeclaredTier {
+  const declared = OWN_TIER.exec(source)?.[1] ?? tierOfFolder(name.split("/")[0] ?? "");
+  const tier = NESTED_TIERS.find((each) => each === declared);
+  if (tier === undefined) throw new Error(`test/${name} declares the tier "${declared}": write one of ${NESTED_TIERS.join(", ")}`);
+  const needsMoreThanNode = /\b(lacks|needing)\(/.test(source);
+  return tier === "quick" && needsMoreThanNode ? "change" : tier;
+}
+
+function tierOfFolder(folder: string): DeclaredTier {
+  if (QUICK_FOLDERS.includes(folder)) return "quick";
+  return CHANGE_FOLDERS.includes(folder) ? "change" : "all";
+}
+
 function isInTier(tier: Tier, name: string, source: string): boolean {
-  const needsMore = /\b(lacks|needing)\(/.test(source) || !runsOn(process.platform, source);
-  const isIn = (prefixes: readonly string[]): boolean => prefixes.some((prefix) => name.startsWith(prefix));
-  const isQuick = !needsMore && (isIn(ALWAYS_QUICK) || (isIn(QUICK) && COSTS[`test/${name}`] === undefined));
-  return { quick: isQuick, rest: !isQuick, all: true }[tier];
+  if (tier === "rest") return !isInTier("quick", name, source);
+  const first = runsOn(process.platform, source) ? declaredTier(name, source) : "all";
+  return NESTED_TIERS.indexOf(first) <= NESTED_TIERS.indexOf(tier);
 }
 
 function projectOf(source: string): keyof TestFiles {

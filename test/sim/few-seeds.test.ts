@@ -1,4 +1,5 @@
 // The quick tier's share of the simulator. `new-seeds.test.ts` plays the seeds that follow these.
+// Tier quick: it shows the product, whatever it costs.
 import { test } from "vitest";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import { expectClean, QUICK_SEEDS } from "./clean.js";

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
 import { type LeaseId, NO_LEASE } from "../../src/lib/base/index.js";
 import { cluster, MEGABYTE } from "./three-members.js";

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { START_RULES } from "../../src/store/etcd/decision/index.js";

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
 import { cluster } from "./three-members.js";
 

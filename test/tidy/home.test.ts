@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join, resolve } from "node:path";

@@ -1,4 +1,5 @@
 // The yaml library's own entry points take quadratic time for errors, and overflow the stack on deep texts: see src/lib/base/yaml.
+// Tier quick: it is cheap for its folder.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

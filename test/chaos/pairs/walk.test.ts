@@ -1,3 +1,4 @@
+// Tier change: it is cheap for its folder.
 import { expect, test } from "vitest";
 import { allPairs } from "./run.js";
 

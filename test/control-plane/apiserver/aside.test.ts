@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { Agent, get } from "node:https";

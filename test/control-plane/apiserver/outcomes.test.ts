@@ -1,4 +1,5 @@
 // A request takes effect at most once, and its work stops when it ends. The tests inject store and webhook failures at exact points.
+// Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { StepAsideGate } from "../../../src/control-plane/apiserver/step-aside-gate.js";
 import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";

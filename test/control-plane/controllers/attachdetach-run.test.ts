@@ -1,4 +1,5 @@
 // The loop beside the real API, with a clock that the test sets forward. The test is the driver's attacher.
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { UNMOUNT_MS_MAX } from "../../../src/control-plane/controllers/attachdetach/plan.js";
 import { attachDetachRow } from "../../../src/control-plane/controllers/attachdetach/reconcile.js";

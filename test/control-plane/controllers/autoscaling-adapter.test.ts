@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { deploymentRow } from "../../../src/control-plane/controllers/deployment/reconcile.js";
 import { type RunningControllers, runControllers } from "../../../src/control-plane/controllers/framework/manager.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

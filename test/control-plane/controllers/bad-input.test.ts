@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";

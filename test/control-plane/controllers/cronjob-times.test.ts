@@ -1,4 +1,5 @@
 // Compares the plan with a plain model of Kubernetes' `mostRecentScheduleTime` and `nextScheduleTimeDuration`, which shares no code with it.
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { expect } from "vitest";
 import { plan } from "../../../src/control-plane/controllers/cronjob/plan.js";

@@ -1,4 +1,5 @@
 // A client deletes objects that the control plane keeps writing.
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
 import { RESOURCES, startCluster, type TestCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";

@@ -1,4 +1,5 @@
 // A finalizer that is set here needs a loop here that takes it off: one object of every kind is made and deleted.
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type ApiObject,

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Pod, ResourceClaim } from "../../../src/kube/api/index.js";
 import { RESOURCES } from "../../../src/testing/cluster/index.js";

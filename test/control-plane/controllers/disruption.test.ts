@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES, resource } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";

@@ -1,4 +1,5 @@
 // Owners whose kind goes with them, and those whose kind is only out of reach.
+// Tier change: it is too slow for the quick tier.
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isAlone, isCovered } from "../../../src/control-plane/controllers/servicecidr/plan.js";
 import type { Service, ServiceCIDR } from "../../../src/kube/api/index.js";

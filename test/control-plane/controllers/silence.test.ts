@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { taintPlan } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
 import type { Node } from "../../../src/kube/api/index.js";

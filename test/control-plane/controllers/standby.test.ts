@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startControllers } from "../../../src/control-plane/controllers/index.js";
 import { startScheduler } from "../../../src/control-plane/scheduler/index.js";

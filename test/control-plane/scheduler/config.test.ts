@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WRITES_MAX } from "../../../src/control-plane/scheduler/limits.js";
 import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Packr } from "msgpackr";
 import { describe, expect, test } from "vitest";

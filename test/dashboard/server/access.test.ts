@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { TestApi } from "../../kit/api.js";

@@ -1,3 +1,4 @@
+// Tier all: it drives a browser against a real cluster.
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier all: it drives a browser against a real cluster.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { statSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { tests as suite } from "@bufbuild/cel-spec/testdata/conformance.js";
 import { describe, expect, test } from "vitest";
 import { CelList, CelMap, type CelType, type CelValue, celTypes, compile, environment, evaluate } from "../../../src/kube/cel/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import { type CelValue, compile, evaluate, type SchemaJson } from "../../../src/kube/cel/index.js";
 import type { Json } from "../../../src/kube/meta/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CelList, CelMap, type CelType, type CelValue, compile, evaluate, Optional } from "../../../src/kube/cel/index.js";

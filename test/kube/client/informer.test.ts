@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, describe, expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, Informer, RestClient, TransportError } from "../../../src/kube/client/index.js";

@@ -1,4 +1,5 @@
 // Tests the public API of `trimast/client`. `npm run check` verifies the lines that must not compile.
+// Tier change: it is too slow for the quick tier.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";

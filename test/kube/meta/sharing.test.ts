@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sharing } from "../../../src/kube/meta/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import { parseApiVersion } from "../../../src/kube/meta/index.js";
 import {

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { copyJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

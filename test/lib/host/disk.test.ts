@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createHash, randomBytes } from "node:crypto";
 import type { Readable, Writable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createSecureServer } from "node:http2";

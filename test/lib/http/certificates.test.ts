@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { X509Certificate } from "node:crypto";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { connect } from "node:net";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import type { IncomingRequest } from "../../../src/lib/http/types.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";

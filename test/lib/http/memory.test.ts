@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { once } from "node:events";
 import { connect } from "node:net";
 import tls from "node:tls";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";

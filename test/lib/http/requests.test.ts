@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import type { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { ByteSink } from "../../../src/lib/http/types.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { verifyChains } from "../../../src/lib/pki/chain.js";

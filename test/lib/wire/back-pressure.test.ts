@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.js";

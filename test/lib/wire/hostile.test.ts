@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { gzipSync } from "node:zlib";
 import type * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as etcd from "../../../src/lib/wire/gen/etcd-rpc.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import * as http2 from "node:http2";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import * as library from "../../../src/library/entries/kv.js";

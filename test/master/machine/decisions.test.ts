@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test, vi } from "vitest";
 import { memberId } from "../../../src/lib/base/index.js";

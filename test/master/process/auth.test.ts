@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createHmac, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { spawnSync } from "node:child_process";
 import { fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

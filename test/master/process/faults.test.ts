@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Disk, DiskFile } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";

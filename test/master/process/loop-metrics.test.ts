@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { type Selection, sumOf } from "../../kit/samples.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

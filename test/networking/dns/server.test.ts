@@ -1,4 +1,5 @@
 // The server with Node.js' own resolver, and with packets where that cannot say what is tested.
+// Tier change: it is too slow for the quick tier.
 import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";

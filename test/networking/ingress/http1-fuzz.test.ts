@@ -1,5 +1,6 @@
 // Differential fuzzing of the ingress proxy's HTTP/1.1 parser against Node's (llhttp), over in-memory streams. Request smuggling needs two
 // parsers that accept the same bytes and disagree on where a message ends.
+// Tier change: it is too slow for the quick tier.
 import http, { type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";

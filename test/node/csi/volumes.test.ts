@@ -1,5 +1,6 @@
 // A volume's way to a pod and back: the real API and its controllers, a driver of the test's own, and the node's side between them.
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
+// Tier change: it is too slow for the quick tier.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // Each row tests one rule of the registry client. The rules follow containerd's core/remotes/docker, unless the row names another source.
+// Tier change: it is too slow for the quick tier.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { OutgoingHttpHeaders } from "node:http";
 import { type AddressInfo, connect } from "node:net";

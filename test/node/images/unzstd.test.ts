@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { expect, test } from "vitest";
 import { ZstdFrames } from "../../../src/node/images/format/index.js";
 import { uncompressed } from "../../../src/node/images/uncompressed.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { get } from "node:https";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";

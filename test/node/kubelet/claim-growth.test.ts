@@ -1,4 +1,5 @@
 // Needs Linux: local volumes belong to nodes that run containers.
+// Tier change: it is too slow for the quick tier.
 import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Node, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
 import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";

@@ -1,4 +1,5 @@
 // Needs Unix: its journalctl is a shell script.
+// Tier change: it is too slow for the quick tier.
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

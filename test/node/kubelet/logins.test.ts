@@ -1,4 +1,5 @@
 // Needs Unix: its credential helpers are shell scripts.
+// Tier change: it is too slow for the quick tier.
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

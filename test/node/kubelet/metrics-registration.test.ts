@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { temporaryFrontProxy } from "../../../src/cluster/pki/index.js";
 import { RESOURCES, type Service } from "../../../src/kube/api/index.js";

@@ -1,4 +1,5 @@
 // Needs Linux: it opens files through /proc.
+// Tier change: it is too slow for the quick tier.
 import { execFileSync, spawn } from "node:child_process";
 import {
   existsSync,

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,5 @@
 // This is a short form of `npm run floor`.
+// Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
 import { violation } from "../../kit/violation.js";
 import { PLANTED, SMALLEST } from "./bounds.js";

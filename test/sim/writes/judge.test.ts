@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
 import type { Attempt, Call, Change, Get, History, List, Outcome, Proposal, Review, State, Verb, Watch, WatchEvent } from "./history.js";
 import { judge } from "./judge.js";

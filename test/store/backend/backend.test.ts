@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";

@@ -1,4 +1,5 @@
 // Needs Unix: it changes modes, and damages files that are open.
+// Tier change: it is too slow for the quick tier.
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

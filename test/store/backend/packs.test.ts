@@ -1,4 +1,5 @@
 // Needs Unix: it copies a database that is open.
+// Tier change: it is too slow for the quick tier.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { etcdConformance } from "../../conformance/etcd/suite.js";
 import { ModelApi } from "../../conformance/model-api.js";
 import { openAlone } from "../../kit/alone.js";

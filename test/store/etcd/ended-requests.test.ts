@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { request as httpRequest } from "node:http";
 import { type ClientHttp2Stream, connect, constants } from "node:http2";
 import { MessageChannel } from "node:worker_threads";

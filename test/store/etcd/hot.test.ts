@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { clusterId, index, leaseId, memberId, revision, term } from "../../../src/lib/base/index.js";

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ApiObject, RESOURCES, type RestClient, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 

@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";

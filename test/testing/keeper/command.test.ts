@@ -1,3 +1,4 @@
+// Tier quick: it is cheap for its folder.
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
 import { startCommand } from "../../../src/testing/keeper/index.js";

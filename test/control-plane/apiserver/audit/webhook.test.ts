@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, expect, test } from "vitest";
 import { Auditor, type AuditWebhook, parsePolicy } from "../../../../src/control-plane/apiserver/audit/index.js";
 import { ATTEMPTS_MAX, BATCHES_BYTES_MAX } from "../../../../src/control-plane/apiserver/audit/limits.js";

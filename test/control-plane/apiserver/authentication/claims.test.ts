@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { OidcTokens, parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.js";

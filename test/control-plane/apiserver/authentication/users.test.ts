@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import type { ServerResponse } from "node:http";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { stringify } from "yaml";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { temporaryPki } from "../../../../src/cluster/pki/index.js";
 import { type Advertised, type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.js";

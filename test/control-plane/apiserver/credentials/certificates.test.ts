@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { generateKeyPairSync } from "node:crypto";
 import type { ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

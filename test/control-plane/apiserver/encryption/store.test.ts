@@ -1,4 +1,5 @@
 // Needs Unix: a KMS listens on a Unix socket.
+// Tier change: it is too slow for the quick tier.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { setMaxListeners } from "node:events";
 import { expect, test } from "vitest";
 import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { makeRequest } from "../../../../src/lib/pki/index.js";
 import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { documentV3, encodeDocument, groupOf, OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../../../src/kube/client/index.js";

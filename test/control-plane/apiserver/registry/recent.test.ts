@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { beforeEach, describe, expect, test } from "vitest";
 import { deleteObject, keyOf, Registry, storedObject, type Target } from "../../../../src/control-plane/apiserver/registry/index.js";
 import { builtinRows, type ResourceRow, type ServedVersion } from "../../../../src/control-plane/apiserver/resources/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { HISTORY_AT_START, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type CachedObject, Cacher, type Encoded, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { InformerFactory } from "../../../../src/kube/client/index.js";

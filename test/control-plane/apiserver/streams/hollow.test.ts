@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { generateKeyPairSync, type JsonWebKey } from "node:crypto";
 import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";

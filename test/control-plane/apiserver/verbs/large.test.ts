@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { BODY_BYTES_MAX } from "../../../../src/control-plane/apiserver/verbs/index.js";

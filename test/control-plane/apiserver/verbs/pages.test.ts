@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { randomUUID } from "node:crypto";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { request } from "node:https";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { expect, test } from "vitest";
 import { byTime } from "../../../../src/control-plane/scheduler/devices/patience.js";
 import { cel, claim, DRIVER, device, exactly, firstOf, found, shared, slice, summary } from "./kit.js";

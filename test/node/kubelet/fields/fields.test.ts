@@ -1,4 +1,5 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
+// Tier change: it is too slow for the quick tier.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,5 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
+// Tier change: it is too slow for the quick tier.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";

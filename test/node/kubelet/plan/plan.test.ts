@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import type { Pod } from "../../../../src/kube/api/index.js";
 import { restoreRunsFromStatus } from "../../../../src/node/kubelet/plan/earlier-runs.js";

@@ -1,4 +1,5 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
+// Tier change: it is too slow for the quick tier.
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { get } from "node:https";

@@ -1,4 +1,5 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SpdyConnection } from "../../../../src/lib/http/index.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fromLatin1, NO_BYTES, NO_LEASE, utf8 } from "../../../../src/lib/base/index.js";
 import { type CallContext, EtcdError, type PutRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromLatin1 } from "../../../../src/lib/base/index.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { expect, test, vi } from "vitest";
 import { EtcdError, outcomeOf } from "../../../../src/store/etcd/api/index.js";
 import { Endpoints } from "../../../../src/store/etcd/rpc/client/endpoints.js";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { expect, test, vi } from "vitest";
 import { EtcdError, type WatchCreateRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.js";
 import { ResumingWatch } from "../../../../src/store/etcd/rpc/client/resuming-watch.js";

@@ -1,4 +1,5 @@
 // Table tests of the startup decision, given the data directory, the flags and the peers' responses.
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import type { Decision, DirectoryScan } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";

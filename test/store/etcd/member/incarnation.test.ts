@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
 import { memberId, seededRandom } from "../../../../src/lib/base/index.js";
 import { SimDisk } from "../../../../src/lib/host/sim/index.js";

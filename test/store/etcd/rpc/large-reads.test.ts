@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runAll, utf8 } from "../../../../src/lib/base/index.js";
 import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";

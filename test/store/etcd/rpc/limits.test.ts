@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { Worker } from "node:worker_threads";
 import { afterEach, expect, test, vi } from "vitest";
 import { decodeMessage } from "../../../../src/lib/wire/grpc/index.js";

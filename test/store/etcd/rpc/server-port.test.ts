@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { get } from "node:https";
 import * as grpc from "@grpc/grpc-js";
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { MessageChannel } from "node:worker_threads";
 import fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { JsonObject } from "../../../../../src/kube/meta/index.js";
 import { Guarded, MAPS, requestOf, rule } from "./kit.js";

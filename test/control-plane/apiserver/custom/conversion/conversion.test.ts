@@ -1,3 +1,4 @@
+// Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { NEWS_CHANGES_MAX, NEWS_MS_MIN } from "../../../../../src/control-plane/apiserver/storage/limits.js";
 import { RESOURCES, resource } from "../../../../../src/kube/api/index.js";
