@@ -6,7 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestApi } from "../kit/api.js";
 import { freePorts } from "../kit/ports.js";
-import { pollUntil, startEtcd } from "./systems.js";
+import { until } from "../kit/until.js";
+import { POLL_MS, startEtcd } from "./systems.js";
 
 /** An apiserver and a token of an administrator. */
 export interface ApiSystem {
@@ -125,7 +126,7 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Pee
   };
   const processes = [child, ...etcd.members.flatMap((member) => member.process ?? [])];
   const isReadyOrDead = async (): Promise<boolean> => processes.some(hasEnded) || (await call(side, "GET", "/readyz")).code === 200;
-  await pollUntil("kube-apiserver is ready", isReadyOrDead, READY_MS_MAX)
+  await until("kube-apiserver is ready", isReadyOrDead, { timeoutMs: READY_MS_MAX, everyMs: POLL_MS })
     .then(() => assertRunning(processes))
     .catch(async (error) => {
       await stop();

@@ -6,7 +6,7 @@ import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 import { clientOf, isShort, mastersOf } from "./loops.js";
 import type { BenchOptions } from "./options.js";
-import { pollUntil } from "./systems.js";
+import { POLL_MS } from "./systems.js";
 import { percentiles, type Row } from "./table.js";
 import { clusterPids, cpuSeconds, memoryMib } from "./usage.js";
 
@@ -138,10 +138,11 @@ async function killLeaderNow(api: TestApi): Promise<void> {
 /** A list of pods and then a watch, at the address that all masters share. Both are timed from the call. */
 async function firstServed(api: TestApi): Promise<readonly (readonly [what: string, ms: number])[]> {
   const from = performance.now();
-  await pollUntil("a list is served", async () => (await api.request("GET", "/api/v1/pods?limit=500")).code === 200, BACK_MS_MAX);
+  const polling = { timeoutMs: BACK_MS_MAX, everyMs: POLL_MS };
+  await until("a list is served", async () => (await api.request("GET", "/api/v1/pods?limit=500")).code === 200, polling);
   const listMs = performance.now() - from;
   const watches = async () => (await api.begin("/api/v1/pods?watch=true&labelSelector=app%3Dweb-0")).text.includes("ADDED");
-  await pollUntil("a watch is served", watches, BACK_MS_MAX);
+  await until("a watch is served", watches, polling);
   return [
     ["a list", listMs],
     ["a watch too", performance.now() - from],

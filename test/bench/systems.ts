@@ -2,7 +2,6 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { bundledScriptPath } from "../../src/cluster/processes/index.js";
 import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
 import { isSecure } from "../../src/lib/host/index.js";
@@ -17,7 +16,8 @@ import { cpuSeconds } from "./usage.js";
 const QUOTA_BYTES = 8 * 1024 ** 3;
 /** Six processes begin at once, beside other tests that do the same. */
 const READY_MS_MAX = 180_000;
-const POLL_MS = 50;
+/** Waits that are measured poll evenly. */
+export const POLL_MS = 50;
 const STATUS_MS_MAX = 2_000;
 
 /** The members of one kind on this machine. */
@@ -178,24 +178,12 @@ export async function withApi<T>(member: Member, use: (api: RemoteEtcd) => Promi
 }
 export const inTime = (ms = STATUS_MS_MAX): { readonly deadlineMonotonicMs: number } => ({ deadlineMonotonicMs: performance.now() + ms });
 
-/** Not `until`, whose growing pauses would be measured with a start. */
-export async function pollUntil(what: string, holds: () => Promise<boolean>, msMax: number): Promise<void> {
-  let last: unknown = "no";
-  for (const deadline = performance.now() + msMax; performance.now() < deadline; await setTimeout(POLL_MS)) {
-    try {
-      if (await holds()) return;
-    } catch (error) {
-      last = error;
-    }
-  }
-  throw new Error(`not in ${msMax} ms: ${what} (last: ${String(last)})`);
-}
-
 /** Every running member knows a leader. */
 export async function ready(system: System): Promise<void> {
   const knowsLeader = (m: Member) => () => withApi(m, async (api) => (await api.status(inTime())).leader !== 0n);
   const running = system.members.filter((m) => m.process);
-  await Promise.all(running.map((m) => pollUntil(`${system.name} ${m.name} knows a leader`, knowsLeader(m), READY_MS_MAX)));
+  const polling = { timeoutMs: READY_MS_MAX, everyMs: POLL_MS };
+  await Promise.all(running.map((m) => until(`${system.name} ${m.name} knows a leader`, knowsLeader(m), polling)));
 }
 export async function leaderOf(system: System): Promise<Member> {
   return until(`${system.name} has a leader`, async () => {

@@ -15,12 +15,22 @@ setInterval(() => turns++, TURN_MS).unref();
 /** How long this process has run. While the machine stands still, or gives its processors to others, no time passes here either. */
 export const awakeMs = (): number => turns * TURN_MS;
 
+export interface UntilOptions {
+  readonly timeoutMs?: number;
+  /** Pauses for this long after each probe. By default the pauses grow, which would distort a measurement of the wait. */
+  readonly everyMs?: number;
+  /** By default, a probe that throws is repeated. */
+  readonly endsAtError?: boolean;
+}
+export class WaitTimeout extends Error {}
+
 /** Waits for a condition, not for luck: fails with `what` and the last thing seen when the deadline passes. */
 export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined | false> | T | undefined | false,
-  timeoutMs = UNTIL_MS_MAX,
+  options: number | UntilOptions = {},
 ): Promise<T> {
+  const { timeoutMs = UNTIL_MS_MAX, everyMs, endsAtError }: UntilOptions = typeof options === "number" ? { timeoutMs: options } : options;
   const fromMs = awakeMs();
   const deadline = fromMs + timeoutMs;
   let last: unknown;
@@ -31,11 +41,12 @@ export async function until<T>(
       if (value !== undefined && value !== false) return value;
     } catch (error) {
       // A later probe may succeed, and that would hide a finding.
-      if (isViolation(String(error))) throw error;
+      if (endsAtError || isViolation(String(error))) throw error;
       last = error;
     }
-    if (awakeMs() > deadline) throw new Error(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`);
+    if (awakeMs() > deadline)
+      throw new WaitTimeout(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`);
     const pauseMs = (PAUSE_FACTOR + (awakeMs() - fromMs) / PAUSE_GROWTH_MS) * (performance.now() - beganMs);
-    await new Promise((resolve) => setTimeout(resolve, Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX)));
+    await new Promise((resolve) => setTimeout(resolve, everyMs ?? Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX)));
   }
 }

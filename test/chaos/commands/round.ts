@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../kit/until.js";
 import { Clients } from "./clients.js";
 import { findDescriptor, findListeningSocket, isBlocking, listDescriptors, residentMiB } from "./process-table.js";
 import { type Interruption, isForeground, type Session } from "./session.js";
 import type { Step } from "./steps.js";
 
-const SETTLE_MS_MAX = 60_000;
 const FIXES_MAX = 12;
 const BLOCKING_POLL_MS = 20;
 /** Beside a fault or another command, a start may wait a minute for a leader. The user gives up sooner. */
@@ -22,19 +21,6 @@ interface Status {
 interface Usage {
   readonly descriptors: number;
   readonly mebibytes: number;
-}
-
-/** Repeats a check until it passes, because a cluster needs time to react to a command. */
-async function eventually<T>(check: () => Promise<T> | T): Promise<T> {
-  const deadlineMs = performance.now() + SETTLE_MS_MAX;
-  for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-    await sleep(pauseMs);
-  }
 }
 
 /** The life of one cluster. It plays steps, and throws if the cluster or a command then disagrees with the process table or the clients. */
@@ -115,20 +101,21 @@ export class Round {
   }
 
   async #checkStopped(): Promise<void> {
-    await eventually(() => {
+    await until("all has stopped", () => {
       const left = [...this.#session.processes.map(({ name }) => name), ...this.clients.urls.filter(findListeningSocket)];
       assert(left.length === 0, `down has left ${left.join(", ")}`);
+      return true;
     });
   }
 
   async #check(): Promise<Status> {
-    const status = await eventually(async () => {
+    const status = await until("status and the clients agree", async () => {
       const majority = this.#connectedMajority;
       if (majority !== undefined) await this.#writeToStore(majority.length);
       const isApiDue = majority !== undefined && (!this.#wasSupervisorHit || this.#withoutSocket.length === 0);
       if (isApiDue) await this.clients.writeToApi();
       const checked = await this.#checkStatus();
-      if (isApiDue) await eventually(() => this.#checkWatches());
+      if (isApiDue) await until("the watches are current", () => this.#checkWatches());
       return checked;
     });
     for (const { name, pid } of this.#session.processes) {
@@ -146,9 +133,10 @@ export class Round {
     assert(served >= majority, `only ${served} masters take writes`);
   }
 
-  #checkWatches(): void {
+  #checkWatches(): true {
     // The masters of a killed foreground `up` may have ended since the write.
     assert(this.#connectedMajority === undefined || this.clients.missed.length === 0, `a watch has missed ${this.clients.missed}`);
+    return true;
   }
 
   async #checkStatus(): Promise<Status> {
@@ -181,7 +169,7 @@ export class Round {
   async #repair(): Promise<void> {
     await this.#checkVerdictsOnFaults();
     for (let fixes = 0; ; fixes++) {
-      const commands = await eventually(() => this.#readFix());
+      const commands = await until("status prints a fix", () => this.#readFix());
       if (commands.length === 0) break;
       assert(fixes < FIXES_MAX, `the printed fix does not help: ${commands.join(", then ")}`);
       for (const command of commands) await this.#type([command === "up" ? this.#session.up : command]);
@@ -189,7 +177,10 @@ export class Round {
     this.#cuts.clear();
     const { code, output } = await this.#session.run("wait --for ready --timeout 60s");
     assert(code === 0, `wait fails on a whole cluster:\n${output}`);
-    await eventually(async () => assert.match((await this.#session.run("doctor")).output, /[✓+] cluster in/));
+    await until("doctor finds the cluster", async () => {
+      assert.match((await this.#session.run("doctor")).output, /[✓+] cluster in/);
+      return true;
+    });
     assert(this.#running.length === this.#session.names.length && this.#hasNodes, "status reports no problem, but a process is missing");
     this.#wasSupervisorHit &&= !this.#session.processes.some(({ name, isPaused }) => /^(up|supervisor)$/.test(name) && !isPaused);
     await this.#check();

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
+import { WaitTimeout } from "../../kit/until.js";
 import { type Campaign, Cluster } from "./cluster.js";
 import { type Command, Restores } from "./restores.js";
 import { CLUSTER_SCENARIOS, founding } from "./scenarios.js";
@@ -126,7 +127,8 @@ class Run {
     try {
       await this.#attack(cluster, restores);
     } catch (error) {
-      const what = error instanceof BrokenPromise ? error.message : `the harness failed: ${(error as Error).stack}`;
+      const isFinding = error instanceof BrokenPromise || error instanceof WaitTimeout;
+      const what = isFinding ? error.message : `the harness failed: ${(error as Error).stack}`;
       const finding = [what, ...this.#recent.map((fault) => `  after ${fault}`), `  data and logs are kept in ${folder}`].join("\n");
       this.#findings.push(finding);
       this.#options.progress(finding);

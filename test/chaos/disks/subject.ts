@@ -4,9 +4,8 @@ import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { nodeOptionsWith } from "../../kit/node-options.js";
-import { awakeMs } from "../../kit/until.js";
+import { until } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
-import { wait } from "../clients.js";
 import { type Kill, phaseOf, type Situation, type Steps } from "./steps.js";
 
 /** npm and vitest both run in the project's root; this file itself may run as part of a bundle elsewhere. */
@@ -19,17 +18,14 @@ const POLL_MS = 25;
 const LAST_LINES = 8;
 const LINE_CHARS_MAX = 400;
 
-/** The product missed a time limit or violated safety. Any other error is a failure of the harness. */
+/** The product missed a time limit or violated safety. Any other error but a `WaitTimeout` is a failure of the harness. */
 export class BrokenPromise extends Error {
   override readonly name = "BrokenPromise";
 }
 
-/** Like `until`, but it polls faster, and a probe that throws ends the wait. */
-export async function waitFor(what: string, probe: () => Promise<boolean> | boolean): Promise<void> {
-  for (const deadline = awakeMs() + WAIT_MS_MAX; !(await probe()); await wait(POLL_MS)) {
-    if (awakeMs() > deadline) throw new BrokenPromise(`not within ${WAIT_MS_MAX} ms: ${what}`);
-  }
-}
+/** Polls often, because a fault must follow closely. A probe that throws ends the wait. */
+export const waitFor = (what: string, probe: () => Promise<boolean> | boolean) =>
+  until(what, probe, { timeoutMs: WAIT_MS_MAX, everyMs: POLL_MS, endsAtError: true });
 
 /** A process is `killed` at a planned step, is `stopped` by the harness, or has `exited` by itself. */
 export type State =
@@ -140,8 +136,8 @@ export class Subject {
     await this.ended();
   }
 
-  ended(): Promise<void> {
-    return waitFor(`${this.name} ends`, () => !this.isRunning);
+  async ended(): Promise<void> {
+    await waitFor(`${this.name} ends`, () => !this.isRunning);
   }
 
   /** Adds a line of the harness to the process's log. */
