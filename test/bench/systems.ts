@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +7,7 @@ import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
 import { isSecure } from "../../src/lib/host/index.js";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCa } from "../kit/certificates.js";
+import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
 import { type ClusterTls, TestCluster } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
@@ -14,6 +15,12 @@ import { cpuSeconds } from "./usage.js";
 
 /** History is kept by both while they are measured: neither may run into its quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
+const ETCD_FLAGS = [
+  "--initial-cluster-token=bench",
+  "--initial-cluster-state=new",
+  `--quota-backend-bytes=${QUOTA_BYTES}`,
+  "--log-level=error",
+];
 /** Six processes begin at once, beside other tests that do the same. */
 const READY_MS_MAX = 180_000;
 /** Waits that are measured poll evenly. */
@@ -91,16 +98,19 @@ async function startWithFlags(name: System["name"], command: Command, options: S
   const members = Array.from({ length }, (_, i) => ({
     name: `e${i + 1}`,
     endpoint: url(ports[i * 2]),
-    peer: url(ports[i * 2 + 1]),
+    peerUrl: url(ports[i * 2 + 1]),
+    dataDir: join(directory, `e${i + 1}`),
     process: undefined as ChildProcess | undefined,
   }));
-  const cluster = members.map((m) => `${m.name}=${m.peer}`).join(",");
+  const flags = [...clusterFlag(members), ...ETCD_FLAGS, ...(options.tls ? etcdTls() : [])];
   const system: System = {
     name,
     members,
     start: ({ name }) => {
       const m = members.find((x) => x.name === name);
-      if (m) m.process = spawnEtcd(command, { ...m, directory, cluster });
+      if (m === undefined) return;
+      const log = openSync(`${m.dataDir}.log`, "a");
+      m.process = launchEtcd(command, m, flags, ["ignore", log, log]);
     },
     kill: killMember,
     stop: async () => {
@@ -111,38 +121,10 @@ async function startWithFlags(name: System["name"], command: Command, options: S
   return started(system, options);
 }
 
-function spawnEtcd(
-  [program, ...words]: Command,
-  m: { readonly name: string; readonly endpoint: string; readonly peer: string; readonly directory: string; readonly cluster: string },
-): ChildProcess {
-  const log = openSync(join(m.directory, `${m.name}.log`), "a");
-  const flags = {
-    name: m.name,
-    "data-dir": join(m.directory, m.name),
-    "listen-client-urls": m.endpoint,
-    "advertise-client-urls": m.endpoint,
-    "listen-peer-urls": m.peer,
-    "initial-advertise-peer-urls": m.peer,
-    "initial-cluster": m.cluster,
-    "initial-cluster-token": "bench",
-    "initial-cluster-state": "new",
-    "quota-backend-bytes": `${QUOTA_BYTES}`,
-    "log-level": "error",
-    ...(isSecure(m.endpoint) ? etcdTls() : {}),
-  };
-  return spawn(program, [...words, ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)], { stdio: ["ignore", log, log] });
-}
-
-function etcdTls(): Readonly<Record<string, string>> {
+function etcdTls(): readonly string[] {
   const { ca, member } = certificates();
-  return {
-    "cert-file": member.certFile,
-    "key-file": member.keyFile,
-    "peer-cert-file": member.certFile,
-    "peer-key-file": member.keyFile,
-    "peer-trusted-ca-file": ca.caFile,
-    "peer-client-cert-auth": "true",
-  };
+  const own = ["--", "--peer-"].flatMap((prefix) => [`${prefix}cert-file=${member.certFile}`, `${prefix}key-file=${member.keyFile}`]);
+  return [...own, `--peer-trusted-ca-file=${ca.caFile}`, "--peer-client-cert-auth=true"];
 }
 
 /** Nothing outlives this process, however it ends. */
@@ -160,11 +142,7 @@ async function started(system: System, options: StartOptions): Promise<System> {
 }
 
 async function killMember(m: Member, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
-  const child = m.process;
-  if (!child) return;
-  const gone = new Promise((done) => child.once("exit", done));
-  child.kill(signal);
-  await gone;
+  await stopEtcd(m.process, signal);
   m.process = undefined;
 }
 

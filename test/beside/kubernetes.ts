@@ -9,6 +9,7 @@ import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import type { Log } from "../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index.js";
 import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.js";
+import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { type Relay, relayWithLateWatches } from "./late-watches.js";
@@ -73,8 +74,11 @@ class Programs {
     this.#directory = directory;
   }
   start(program: string, flags: Readonly<Record<string, string | number | boolean>>, moreEnv = {}): void {
-    const log = openSync(join(this.#directory, `${program}.log`), "w");
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+    this.run(program, args, moreEnv);
+  }
+  run(program: string, args: readonly string[], moreEnv = {}): void {
+    const log = openSync(join(this.#directory, `${program}.log`), "w");
     // Without the machine's proxies: all that these programs ask is on loopback.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/proxy$/i.test(name)));
     const command = ["-c", WITH_PLAYER, "sh", join(this.#folder, program), ...args];
@@ -101,17 +105,8 @@ async function startApi(running: Programs, directory: string, { hasLateWatches =
   const ca = file("ca.crt", keys.ca);
   const tokens = file("tokens.key", keys.serviceAccountKey);
   const storeUrl = `http://${LOOPBACK}:${store}`;
-  const peerUrl = `http://${LOOPBACK}:${peers}`;
-  running.start("etcd", {
-    name: "e1",
-    "data-dir": join(directory, "etcd"),
-    "listen-client-urls": storeUrl,
-    "advertise-client-urls": storeUrl,
-    "listen-peer-urls": peerUrl,
-    "initial-advertise-peer-urls": peerUrl,
-    "initial-cluster": `e1=${peerUrl}`,
-    "unsafe-no-fsync": true,
-  });
+  const member = { name: "e1", dataDir: join(directory, "etcd"), endpoint: storeUrl, peerUrl: `http://${LOOPBACK}:${peers}` };
+  running.run("etcd", [...memberFlags(member), ...clusterFlag([member]), "--unsafe-no-fsync=true"]);
   running.start("kube-apiserver", {
     ...GATES,
     "etcd-servers": storeUrl,

@@ -1,6 +1,4 @@
 // Tier change: it is cheap for its folder.
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,6 +6,7 @@ import { DESCRIPTORS_RESERVED } from "../../src/lib/wire/socket/limits.js";
 import { PROGRAM } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { STARTED_MS_MAX } from "../kit/etcd.js";
+import { launchEtcd, stopEtcd } from "../kit/etcd-member.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
@@ -19,16 +18,13 @@ const FILES_MAX = 400;
 test.skipIf(lacks(missingProgram("prlimit")))("clients cannot take the descriptors that the log needs", async () => {
   const at = new Workshop();
   const [port = 0, peerPort] = await freePorts(2);
-  const [client, peer] = [port, peerPort].map((one) => `http://127.0.0.1:${one}`);
-  const flags = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-peer-urls=${peer}`];
-  const program = [process.execPath, PROGRAM, "etcd", `--data-dir=${at.path("e")}`, ...flags, `--initial-advertise-peer-urls=${peer}`];
-  const member = spawn("prlimit", [`--nofile=${FILES_MAX}:${FILES_MAX}`, ...program], { stdio: "ignore" });
-  const exited = once(member, "exit");
+  const [client = "", peerUrl = ""] = [port, peerPort].map((one) => `http://127.0.0.1:${one}`);
+  const command = ["prlimit", `--nofile=${FILES_MAX}:${FILES_MAX}`, process.execPath, PROGRAM, "etcd"];
+  const member = launchEtcd(command, { name: "default", dataDir: at.path("e"), endpoint: client, peerUrl }, []);
   const clients: Raw[] = [];
   onTestFinished(async () => {
     for (const one of clients) one.end();
-    member.kill("SIGKILL");
-    await exited;
+    await stopEtcd(member);
     await at.close();
   });
   const isServed = async (): Promise<boolean> => (await fetch(`${client}/health`)).ok;

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { open } from "../../src/library/entries/kv.js";
 import { Workshop } from "../kit/command-line.js";
+import { memberFlags } from "../kit/etcd-member.js";
 import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
@@ -239,9 +240,8 @@ describe("masters with directories of their own", () => {
 });
 
 const etcdFlags = (n: number, dataDir: string): readonly string[] => [
-  ...["etcd", `--name=m${n}`, `--data-dir=${dataDir}`],
-  ...["listen-client-urls", "advertise-client-urls"].map((flag) => `--${flag}=http://${lan.client(n)}`),
-  ...["listen-peer-urls", "initial-advertise-peer-urls"].map((flag) => `--${flag}=http://${lan.peer(n)}`),
+  "etcd",
+  ...memberFlags({ name: `m${n}`, dataDir, endpoint: `http://${lan.client(n)}`, peerUrl: `http://${lan.peer(n)}` }),
 ];
 
 describe(FORCE, () => {

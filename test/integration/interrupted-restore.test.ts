@@ -1,5 +1,4 @@
 // A restore, import or replay that is killed leaves a directory that is whole, or that every start refuses.
-import { spawn } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -10,6 +9,7 @@ import { startMaster } from "../../src/master/process/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { connect } from "../kit/etcd.js";
+import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
 import { KILLER } from "../kit/killer.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -135,20 +135,16 @@ test.skipIf(lacks(missingProgram("etcd")))(
   "an import can be repeated, and leaves out writes that etcd refused under an alarm",
   async () => {
     const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
-    const urls = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-peer-urls=${peer}`];
-    const founders = [`--initial-advertise-peer-urls=${peer}`, `--initial-cluster=default=${peer}`];
+    const member = { name: "default", dataDir: resolve(at.path("etcd")), endpoint: client, peerUrl: peer };
     const put = (key: string) => putRequest({ key: Buffer.from(key), value: Buffer.from("x") });
     const withEtcd = async (signal: NodeJS.Signals, use: (api: Awaited<ReturnType<typeof connect>>["api"]) => Promise<unknown>) => {
       // The database is written at a clean stop only.
-      const flags = [`--data-dir=${resolve(at.path("etcd"))}`, "--backend-batch-interval=1h", ...urls, ...founders];
-      const etcd = spawn("etcd", flags, { stdio: "ignore" });
-      const ended = new Promise((done) => etcd.once("exit", done));
+      const etcd = launchEtcd(["etcd"], member, [...clusterFlag([member]), "--backend-batch-interval=1h"]);
       try {
         const store = await connect([client]);
         await use(store.api).finally(() => store.close());
       } finally {
-        etcd.kill(signal);
-        await ended;
+        await stopEtcd(etcd, signal);
       }
     };
     await withEtcd("SIGTERM", async (api) => {

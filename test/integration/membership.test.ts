@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -145,9 +145,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("members", () => {
     const c = await TestCluster.create(3);
     cluster = c;
     const [m1, m2, m3] = c.masters as [TestMaster, TestMaster, TestMaster];
-    const urls = [`--listen-client-urls=${m1.endpoint}`, `--advertise-client-urls=${m1.endpoint}`, `--listen-peer-urls=${m1.peerUrl}`];
-    const founders = [`--initial-advertise-peer-urls=${m1.peerUrl}`, `--initial-cluster=m1=${m1.peerUrl}`];
-    m1.process = spawn("etcd", ["--name=m1", `--data-dir=${m1.dataDir}`, ...urls, ...founders], { stdio: "ignore" });
+    m1.process = launchEtcd(["etcd"], m1, clusterFlag([m1]));
     await until("etcd answers", async () => (await fetch(`${m1.peerUrl}/version`)).ok);
     c.startMaster(m2, flagsOf(c, ["m1", "m2"]));
     const refused = m2.process;

@@ -5,6 +5,7 @@ import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { RECORD_BYTES_MAX } from "../../src/store/wal/limits.js";
 import { Workshop } from "../kit/command-line.js";
+import { memberFlags } from "../kit/etcd-member.js";
 import { TestCluster } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
@@ -16,9 +17,8 @@ beforeEach(() => {
 afterEach(() => at.close());
 
 async function etcd(flags: readonly string[]) {
-  const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
-  const clientFlags = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`];
-  return at.run(["etcd", "--data-dir=e", ...clientFlags, `--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`, ...flags]);
+  const [endpoint = "", peerUrl = ""] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  return at.run(["etcd", ...memberFlags({ name: "default", dataDir: "e", endpoint, peerUrl }), ...flags]);
 }
 const MANY_URLS = Array.from({ length: 1_000 }, (_, i) => `http://127.0.0.1:${20_000 + i}`).join();
 

@@ -1,10 +1,11 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { COST } from "../../src/master/process/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { Store } from "../conformance/etcd/subject.js";
+import { clusterFlag, launchEtcd, stopEtcd } from "./etcd-member.js";
 import { freePorts } from "./ports.js";
 import { until } from "./until.js";
 
@@ -33,22 +34,12 @@ export async function startRealEtcd(
   directory = mkdtempSync(join(tmpdir(), "trimast-real-etcd-")),
 ): Promise<Store & { readonly endpoint: string; readonly kill: () => Promise<void> }> {
   const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
-  const child: ChildProcess = spawn(
-    program,
-    [
-      ...["--name", "e1", "--data-dir", directory, "--log-level", "error"],
-      ...["--listen-client-urls", client, "--advertise-client-urls", client],
-      ...["--bcrypt-cost", `${COST.min}`],
-      ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", `e1=${peer}`],
-    ],
-    { stdio: "ignore" },
-  );
+  const member = { name: "e1", dataDir: directory, endpoint: client, peerUrl: peer };
+  const child = launchEtcd([program], member, [...clusterFlag([member]), "--log-level=error", `--bcrypt-cost=${COST.min}`]);
   const store = await connect([client]);
   const kill = async (): Promise<void> => {
     await store.close();
-    const gone = new Promise((resolve) => child.once("exit", resolve));
-    child.kill("SIGKILL");
-    await gone;
+    await stopEtcd(child);
   };
   return {
     ...store,

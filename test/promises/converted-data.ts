@@ -2,8 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { clusterFlag, type Machine, Site } from "../chaos/accidents/site.js";
+import { type Machine, Site } from "../chaos/accidents/site.js";
 import { has } from "../kit/etcd.js";
+import { clusterFlag } from "../kit/etcd-member.js";
 import { until } from "../kit/until.js";
 import { packDirectory } from "./archive.js";
 

@@ -8,6 +8,7 @@ import { utf8 } from "../../src/lib/base/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
+import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
@@ -34,33 +35,22 @@ afterEach(async () => {
 
 const client = (member: number): string => `http://127.0.0.1:${ports[member]}`;
 const peer = (member: number): string => `http://127.0.0.1:${ports[member + 3]}`;
+const memberOf = (n: number) => ({ name: `e${n}`, dataDir: at.path(`e${n}`), endpoint: client(n), peerUrl: peer(n) });
 const endpoints = () => ["--endpoints", ALL.map(client).join(), "--timeout", "60s"];
 const logOf = (member: number): string => running.get(member)?.log.join("") ?? "";
 
 function launch(member: number, program: string, quotaMib: number): ChildProcess {
-  const flags = {
-    name: `e${member}`,
-    "data-dir": at.path(`e${member}`),
-    "listen-client-urls": client(member),
-    "advertise-client-urls": client(member),
-    "listen-peer-urls": peer(member),
-    "initial-advertise-peer-urls": peer(member),
-    "initial-cluster": ALL.map((one) => `e${one}=${peer(one)}`).join(),
-    "quota-backend-bytes": quotaMib * MIB,
-  };
-  const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  const child = spawn(process.execPath, [program, "etcd", ...args], { stdio: ["ignore", "ignore", "pipe"] });
+  const flags = [...clusterFlag(ALL.map(memberOf)), `--quota-backend-bytes=${quotaMib * MIB}`];
+  const child = launchEtcd([process.execPath, program, "etcd"], memberOf(member), flags, ["ignore", "ignore", "pipe"]);
   const log: string[] = [];
-  child.stderr.on("data", (text: Buffer) => log.push(text.toString()));
+  child.stderr?.on("data", (text: Buffer) => log.push(text.toString()));
   running.set(member, { child, log });
   return child;
 }
 async function stop(member: number, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
   const child = running.get(member)?.child;
   running.delete(member);
-  if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-  child.kill(signal);
-  await once(child, "exit");
+  await stopEtcd(child, signal);
 }
 async function ask<T>(member: number, run: (api: RemoteEtcd) => Promise<T>): Promise<T> {
   const api = new RemoteEtcd({ endpoints: [client(member)] });

@@ -1,8 +1,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { clusterFlag, memberFlags, stopEtcd } from "../../kit/etcd-member.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 import { filesIn } from "../disks/files.js";
@@ -47,12 +47,9 @@ export class Machine {
   start(): void {
     if (this.isRunning) return;
     const [program = "", ...args] = this.program;
-    const place = ["--name", this.name, "--data-dir", this.dataDir];
-    const clients = ["--listen-client-urls", this.clientUrl, "--advertise-client-urls", this.clientUrl];
-    const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];
     const log = openSync(`${this.disk}.log`, "a");
     const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY } = process.env;
-    const launch = this.launch([...place, ...clients, ...peers, ...this.flags]);
+    const launch = this.launch([...memberFlags({ ...this, endpoint: this.clientUrl }), ...this.flags]);
     const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY, ...launch.env };
     this.#child = spawn(program, [...args, ...launch.args], { env, stdio: ["ignore", log, log] });
     closeSync(log);
@@ -62,9 +59,7 @@ export class Machine {
     this.#child?.kill(signal);
   }
   async stop(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
-    if (!this.isRunning) return;
-    this.signal(signal);
-    await once(this.#child as ChildProcess, "exit");
+    await stopEtcd(this.#child, signal);
   }
 
   /** The kernel ends each write at this offset of its file, as it does at a page when the process is killed. */
@@ -109,10 +104,6 @@ export class Machine {
 }
 
 export type Three = readonly [Machine, Machine, Machine];
-export const clusterFlag = (machines: readonly Machine[]): readonly string[] => [
-  "--initial-cluster",
-  machines.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(),
-];
 
 /** Three machines, and the writes that were acknowledged there. */
 export class Site {

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Random } from "../../../src/lib/base/index.js";
+import { clusterFlag, type EtcdMember, memberFlags } from "../../kit/etcd-member.js";
 import { freePorts } from "../../kit/ports.js";
 import { filesIn } from "./files.js";
 import { ask, Ledger, soon } from "./ledger.js";
@@ -52,13 +53,13 @@ export class Cluster {
 
   /** Every start uses the same flags, because a repair must not need a different command. */
   start(member: Subject): void {
-    const peerUrl = this.#peerUrls[this.members.indexOf(member)] as string;
-    member.spawn([
-      ...["etcd", "--name", member.name, "--data-dir", member.directory, ...FLAGS],
-      ...["--listen-client-urls", member.endpoint, "--advertise-client-urls", member.endpoint],
-      ...["--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl],
-      ...["--initial-cluster", this.members.map(({ name }, at) => `${name}=${this.#peerUrls[at]}`).join()],
-    ]);
+    const all = this.members.map(({ name, directory, endpoint }, at) => ({
+      name,
+      dataDir: directory,
+      endpoint,
+      peerUrl: this.#peerUrls[at] as string,
+    }));
+    member.spawn(["etcd", ...memberFlags(all[this.members.indexOf(member)] as EtcdMember), ...clusterFlag(all), ...FLAGS]);
   }
 
   /** Plans a kill in this situation. Returns false if no step of it is known yet. */

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
 import { type CallContext, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
 import { PROGRAM } from "../../kit/api.js";
+import { clusterFlag, memberFlags } from "../../kit/etcd-member.js";
 import { wait } from "../clients.js";
-import { flagsOf } from "../sick/theirs.js";
 import { bothWays, clientUrlOf, MEMBERS, Network, nameOf, peerUrlOf } from "./network.js";
 import { type LinksOptions, selectCases } from "./options.js";
 
@@ -39,18 +39,14 @@ export async function runLatency(options: LinksOptions): Promise<readonly string
 
 function startMembers(command: readonly string[]): Network {
   const network = new Network("relayed");
-  for (const member of MEMBERS) {
-    const flags = flagsOf({
-      name: nameOf(member),
-      "data-dir": join(network.directory, nameOf(member)),
-      "listen-client-urls": clientUrlOf(member),
-      "advertise-client-urls": clientUrlOf(member),
-      "listen-peer-urls": network.listenUrlOf(member),
-      "initial-advertise-peer-urls": peerUrlOf(member),
-      "initial-cluster": MEMBERS.map((each) => `${nameOf(each)}=${peerUrlOf(each)}`).join(),
-    });
-    network.start(member, [...command, ...flags]);
-  }
+  const all = MEMBERS.map((member) => ({
+    name: nameOf(member),
+    dataDir: join(network.directory, nameOf(member)),
+    endpoint: clientUrlOf(member),
+    peerUrl: peerUrlOf(member),
+    listenPeerUrl: network.listenUrlOf(member),
+  }));
+  for (const [at, member] of all.entries()) network.start(at, [...command, ...memberFlags(member), ...clusterFlag(all)]);
   return network;
 }
 

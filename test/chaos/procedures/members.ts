@@ -1,5 +1,6 @@
+import { clusterFlag } from "../../kit/etcd-member.js";
 import { until } from "../../kit/until.js";
-import { clusterFlag, type Machine } from "../accidents/site.js";
+import type { Machine } from "../accidents/site.js";
 
 export interface ListedMember {
   readonly ID: string;

@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestCa } from "../../kit/certificates.js";
+import { clusterFlag } from "../../kit/etcd-member.js";
 import { until } from "../../kit/until.js";
-import { clusterFlag, type Machine, type Site } from "../accidents/site.js";
+import type { Machine, Site } from "../accidents/site.js";
 import { addMember, changeMember } from "./members.js";
 
 export interface Cluster {

@@ -3,11 +3,12 @@ import { execFile } from "node:child_process";
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { clusterFlag } from "../../kit/etcd-member.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
 import { TRIMAST } from "../accidents/run.js";
-import { clusterFlag, type Machine } from "../accidents/site.js";
+import type { Machine } from "../accidents/site.js";
 import { addMember, changeMember } from "./members.js";
 import type { Cluster, Setup } from "./setups.js";
 

@@ -1,9 +1,10 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
+import { clusterFlag, launchEtcd } from "../../kit/etcd-member.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 import { Links } from "./relays.js";
@@ -13,7 +14,7 @@ const MEMBERS = [0, 1, 2];
 const TOKEN = "administrator";
 const POSSIBLE: readonly Sickness[] = ["cut off", "one link", "one way", "paused", "slow link"];
 
-export const flagsOf = (flags: Readonly<Record<string, string | number>>): string[] =>
+const flagsOf = (flags: Readonly<Record<string, string | number>>): string[] =>
   Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
 
 /** Three members of etcd and one kube-apiserver that knows them all, with their defaults. The API itself is never the sick one here. */
@@ -23,21 +24,12 @@ export async function startTheirs(programs: { readonly etcd: string; readonly ap
   const url = (at: number): string => `http://127.0.0.1:${ports[at]}`;
   const links = new Links();
   const stores = MEMBERS.map(url);
-  const children: ChildProcess[] = MEMBERS.map((i) => {
+  const members = MEMBERS.map((i) => {
     links.relay(i, ports[6 + i] as number, ports[3 + i] as number);
-    const flags = {
-      name: `e${i}`,
-      "data-dir": join(directory, `e${i}`),
-      // This is the default since etcd 3.5. Without it, a returning member deposes the leader that the next fault targets.
-      "pre-vote": "true",
-      "listen-client-urls": url(i),
-      "advertise-client-urls": url(i),
-      "listen-peer-urls": url(3 + i),
-      "initial-advertise-peer-urls": url(6 + i),
-      "initial-cluster": MEMBERS.map((j) => `e${j}=${url(6 + j)}`).join(),
-    };
-    return spawn(programs.etcd, flagsOf(flags), { stdio: "ignore" });
+    return { name: `e${i}`, dataDir: join(directory, `e${i}`), endpoint: url(i), peerUrl: url(6 + i), listenPeerUrl: url(3 + i) };
   });
+  // Pre-vote is the default since etcd 3.5. Without it, a returning member deposes the leader that the next fault targets.
+  const children = members.map((member) => launchEtcd([programs.etcd], member, [...clusterFlag(members), "--pre-vote=true"]));
   const server = `https://127.0.0.1:${ports[9]}`;
   children.push(spawn(programs.apiserver, apiFlags(directory, stores, ports[9] as number), { stdio: "ignore" }));
   const stop = (): void => {
