@@ -13,9 +13,11 @@ export interface Mutation {
 const DECLARATION = /^(?:export )?(?:async )?(?:function\*?|const|class) (\w+)/;
 const declaredName = (line: string): string | undefined => DECLARATION.exec(line)?.[1];
 
-/** Returns the lines from a top-level declaration up to the next one, as `FIRST-LAST`. */
+/** Returns the lines of a private method, or from a top-level declaration up to the next one, as `FIRST-LAST`. */
 export function lineRangeOf(source: string, name: string): string {
   const lines = source.split("\n");
+  const method = lines.findIndex((line) => line.startsWith(`  ${name}(`));
+  if (name.startsWith("#") && method >= 0) return `${method + 1}-${lines.indexOf("  }", method) + 1}`;
   const first = lines.findIndex((line) => declaredName(line) === name);
   if (first < 0) throw new Error(`no top-level declaration is named ${name}`);
   const next = lines.findIndex((line, at) => at > first && declaredName(line) !== undefined);

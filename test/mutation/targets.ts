@@ -1,5 +1,5 @@
 export interface Target {
-  /** The files to mutate, each with "all" or with the names of its top-level functions to mutate. */
+  /** The files to mutate, each with "all" or with the names of its top-level functions and private methods to mutate. */
   readonly sources: Readonly<Record<string, "all" | readonly string[]>>;
   /**
    * Patterns of the test files that must kill the mutants. They run once per mutant, so they must take milliseconds. Leave out property
@@ -14,6 +14,7 @@ export const TARGETS: Readonly<Record<string, Target>> = {
       "src/store/raft/election.ts": "all",
       "src/store/raft/floor.ts": "all",
       "src/store/raft/quorum.ts": "all",
+      "src/store/raft/reads.ts": "all",
       "src/store/raft/lost-state.ts": "all",
       "src/store/raft/core.ts": ["onPersisted"],
       "src/store/raft/replication.ts": ["onAppendAccepted", "matchOf", "advanceCommit"],
@@ -28,6 +29,18 @@ export const TARGETS: Readonly<Record<string, Target>> = {
   leases: {
     sources: { "src/store/etcd/member/lessor.ts": "all" },
     tests: ["test/store/etcd/member/lessor.test.ts"],
+  },
+  member: {
+    sources: {
+      "src/store/etcd/member/log-writer.ts": "all",
+      "src/store/etcd/member/turn.ts": "all",
+      "src/store/etcd/member/upkeep/upkeep.ts": "all",
+    },
+    tests: ["test/store/etcd/member/{log-writer,turn,upkeep}.test.ts"],
+  },
+  binding: {
+    sources: { "src/control-plane/scheduler/scheduler.ts": ["#bind"] },
+    tests: ["test/control-plane/scheduler/binding.test.ts"],
   },
   decision: {
     sources: {

@@ -26,6 +26,10 @@ test("a function's lines end before the next declaration, and an unknown functio
   expect(() => lineRangeOf(SOURCE, "h")).toThrow("no top-level declaration is named h");
 });
 
+test("a private method's lines end at its brace", () => {
+  expect(lineRangeOf("class A {\n  #f(a) {\n    if (a) {\n    }\n  }\n  #g() {\n  }\n}\n", "#f")).toBe("2-5");
+});
+
 test.each([
   ["Killed", undefined, 0],
   ["Survived", "It changes nothing.", 0],
