@@ -198,3 +198,40 @@ src/store/mvcc/watch/hub.ts:
   - why: "The text has no key, so no watcher is interested in it."
     mutants:
       - "Hub: this.#store.changes = «[] → [\"Stryker was here\"]»;"
+
+src/store/etcd/member/upkeep/upkeep.ts:
+  - why: "The chore exists only if the hook does."
+    mutants:
+      - "measureWays: if (Number.isFinite(ms)) «member.parts.roundTrip?.(id, ms) → member.parts.roundTrip(id, ms)»;"
+
+src/store/etcd/member/log-writer.ts:
+  - why: "If the new entries follow the waiting ones, the filter keeps them all."
+    mutants:
+      - "LogWriter: if (first && last && «first.index <= last.index → true») {"
+  - why: "This only saves a promise for each write."
+    mutants:
+      - "LogWriter: const durable: Promise<unknown> = «recorded === undefined → false» ? appended : Promise.all([appended, recorded]);"
+
+src/store/raft/reads.ts:
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/raft tests the switch."
+    mutants:
+      - "takeRead: else if (s.faults.readJoinsSentRound === true && «reads.rounds.length > 0 → true») reads.rounds[0]?.reads.push(read);"
+      - "takeRead: else if (s.faults.readJoinsSentRound === true && «reads.rounds.length > 0 → reads.rounds.length >= 0») reads.rounds[0]?.reads.push(read);"
+      - "takeRead: else if (s.faults.readJoinsSentRound === true && «reads.rounds.length > 0 → reads.rounds.length <= 0») reads.rounds[0]?.reads.push(read);"
+      - "takeRead: else if (s.faults.readJoinsSentRound === true && reads.rounds.length > 0) «reads.rounds[0]?.reads → reads.rounds[0].reads».push(read);"
+      - "takeRead: const ready = s.log.committed >= leading.opened || «s.faults.readBeforeOwnCommit === true → false»;"
+      - "takeRead: const ready = s.log.committed >= leading.opened || s.faults.readBeforeOwnCommit === «true → false»;"
+      - "takeRead: else if («s.faults.readJoinsSentRound === true && reads.rounds.length > 0 → false») reads.rounds[0]?.reads.push(read);"
+      - "takeRead: else if (s.faults.readJoinsSentRound === «true → false» && reads.rounds.length > 0) reads.rounds[0]?.reads.push(read);"
+  - why: "This only saves work on an empty list."
+    mutants:
+      - "unparkReads: if («reads.parked.length === 0 → false») return;"
+      - "openRound: if («reads.waiting.length > 0 → true» && leaseHolds(s, leading))"
+      - "openRound: if («reads.waiting.length > 0 → reads.waiting.length >= 0» && leaseHolds(s, leading))"
+      - "confirmRounds: if («rounds.length === 0 → false») return;"
+  - why: "The leader has a peer for every other voter."
+    mutants:
+      - "confirmRounds: const answered = s.membership.voters.map((id) => (id === s.id ? s.round : («leading.peers.get(id)?.round → leading.peers.get(id).round» ?? 0)));"
+  - why: "The heartbeats of a round go only to other voters, and here there are none."
+    mutants:
+      - "openRound: return «false → true»;"
