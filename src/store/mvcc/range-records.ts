@@ -145,10 +145,11 @@ export class OpenRange implements RangeRecords {
     }
   }
 
-  /** Continues in the state that a snapshot has brought, if that still has the revision. */
+  /** Continues in the state that a snapshot has brought, if that still has the revision or nothing is left to read. */
   moveTo(store: Store): void {
     const { revision } = this.#plan;
-    if (revision < store.compactRevision || revision > store.current) return this.close(overtaken());
+    const hasRevision = revision >= store.compactRevision && revision <= store.current;
+    if (!hasRevision && this.hasUnreadRecords) return this.close(overtaken());
     this.#store.openRanges.delete(this);
     this.#source = store;
     store.openRanges.add(this);

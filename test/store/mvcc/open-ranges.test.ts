@@ -68,6 +68,14 @@ test("beyond the limit on compacted records, some ranges fail and the others sta
   expect((await readAll(assertDefined(ranges.at(-1), "a range"))).equals(expected)).toBe(true);
 });
 
+test("a range that has read all its records outlasts a snapshot without its revision", async () => {
+  const { mvcc } = filled();
+  const [expected, { records }] = [encoded(mvcc), open(mvcc)];
+  const pieces = [await records.next(), await records.next()] as Uint8Array[];
+  fresh().mvcc.adoptRanges(mvcc);
+  expect(Buffer.concat([...pieces, await readAll(records)]).equals(expected)).toBe(true);
+});
+
 test.each([false, true])("a range waits for a snapshot, and continues unless that is compacted: %s", async (isCompacted) => {
   const { mvcc, space } = filled();
   const [expected, { member, records }, copy] = [encoded(mvcc), open(mvcc), new TestSpace()];

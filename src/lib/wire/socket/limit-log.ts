@@ -22,6 +22,6 @@ export function reportExceededLimit({ remoteAddress, remotePort, localPort }: So
   if (nowMs >= period.endMs) period = { endMs: nowMs + LIMIT_LOG_PERIOD_MS, lines: 0 };
   if (++period.lines > LIMIT_LOG_LINES_MAX) return void omitted++;
   const client = remoteAddress === undefined ? "unknown" : `${remoteAddress}:${remotePort}`;
-  logs[0]?.warn("a client was cut off at a limit", { client, port: localPort ?? "unknown", why, ...(omitted > 0 && { omitted }) });
+  logs[0]?.warn("a client was disconnected", { client, port: localPort ?? "unknown", why, ...(omitted > 0 && { omitted }) });
   omitted = 0;
 }
