@@ -262,6 +262,16 @@ describe.skipIf(lacks(missingLinux()))("the settings of Node.js", () => {
     const { pid } = await startFromShell('exec 9>lock; exec "$@"');
     expect(readlinkSync(`/proc/${pid}/fd/9`)).toBe(join(directory, "lock"));
   });
+
+  test("do not replace a script that imports the program with other arguments", async () => {
+    const script = `process.argv = [process.execPath, process.argv[2], "etcd", "--version"];
+      process.on("exit", () => console.log("the script ends"));
+      await import(process.argv[1]);`;
+    writeFileSync(join(directory, "host.mjs"), script);
+    const { said } = begin(process.execPath, ["host.mjs", PROGRAM], {});
+    await until("the script ends", () => said().includes("the script ends"));
+    expect(said()).toContain("etcd Version");
+  });
 });
 
 describe("etcd's other programs", () => {

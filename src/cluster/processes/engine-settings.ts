@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 
 /** glibc gives each thread a part of memory of its own, and what was free in one when it was last used stays there: 60 MB a master. */
 export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
@@ -28,9 +29,16 @@ export function restartWithEngineSettings(): void {
   const flagName = (flag: string): string => flag.replace(/=.*/s, "").replaceAll("_", "-");
   const userFlags = new Set([...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")].map(flagName));
   const missingFlags = ENGINE_FLAGS.filter((flag) => !userFlags.has(flagName(flag)));
-  if (missingFlags.length === 0 || !keepsInheritedFiles()) return;
+  if (missingFlags.length === 0 || !keepsInheritedFiles() || !hasOriginalArguments()) return;
   const args = [process.argv0, ...missingFlags, ...process.execArgv, ...process.argv.slice(1)];
   execve(process.execPath, args, { ...MASTER_ENVIRONMENT, ...process.env });
+}
+
+/** A script that sets `process.argv` and imports the program would be replaced or run twice, and a loader such as ld.so would get V8's flags. */
+function hasOriginalArguments(): boolean {
+  const original = readFileSync("/proc/self/cmdline", "utf8").split("\0").slice(1, -1);
+  // The script's path is not compared, because Node.js has made it absolute.
+  return isDeepStrictEqual(original.toSpliced(process.execArgv.length, 1), [...process.execArgv, ...process.argv.slice(2)]);
 }
 
 const FIRST_AFTER_STDIO = 3;
