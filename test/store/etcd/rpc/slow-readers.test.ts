@@ -88,10 +88,14 @@ test("large ranges in a transaction are sent between its other results", async (
   expect(message?.equals(pb.TxnResponse.bytes({ ...fromTxnResult(txn, txn.header.revision), header: txn.header }))).toBe(true);
 });
 
-const SINGLE_READS = pb.TxnRequest.bytes({ success: Array.from({ length: 100 }, (_, n) => ({ requestRange: { key: utf8(`k${n}`) } })) });
+const READS = Array.from({ length: 100 }, (_, n) => ({ requestRange: { key: utf8(`k${n}`) } }));
+const SINGLE_READS = pb.TxnRequest.bytes({ success: READS });
 
-test("a transaction of many single keys goes to its connection in pieces", async () => {
-  const { outcome, decide } = await stalledRange(session(), pb.KVService.txn.path, SINGLE_READS);
+test.each([
+  ["success", SINGLE_READS],
+  ["failure", pb.TxnRequest.bytes({ compare: [{ key: utf8("k0"), version: 0 }], failure: READS })],
+])("a transaction of many single keys in its %s branch goes to its connection in pieces", async (_, request) => {
+  const { outcome, decide } = await stalledRange(session(), pb.KVService.txn.path, request);
   const { unsentBytes } = getMemoryBudget().recount() as Http2Socket;
   expect(unsentBytes).toBeLessThan(MB);
   decide("more");
