@@ -28,6 +28,7 @@ export { crc32c, crc32cOfLatin1 } from "./crc32c.js";
 export { formatDuration, parseDuration } from "./duration.js";
 export type { Family, Labels, MetricType } from "./exposition.js";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.js";
+export { noteGarbage, setYoungCollector } from "./garbage.js";
 export { Heap } from "./heap.js";
 export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./json-reader.js";
 export { keptBytes, keptRoom } from "./kept.js";

@@ -11,7 +11,7 @@ import {
   type SpawnArguments,
 } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
+import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
@@ -19,9 +19,9 @@ import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
-import { keepBuffersInDemand } from "./free-buffers.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { endSupervisor, supervisorRoutes } from "./supervisor-routes.js";
+import { collectYoungGeneration } from "./young-collector.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
 
@@ -50,7 +50,7 @@ async function startProcess(
   controlled: () => void,
   disposers: Disposers,
 ): Promise<RunningMaster> {
-  keepBuffersInDemand();
+  setYoungCollector(collectYoungGeneration);
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
   for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {

@@ -1,6 +1,6 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { type Bytes, check } from "../../lib/base/index.js";
+import { type Bytes, check, noteGarbage } from "../../lib/base/index.js";
 import { DiskError, type Log } from "../../lib/host/index.js";
 import { addPack, bucketOf, copyDigests, type Digests, digestOf, firstDifference, removePack } from "./digest.js";
 import { Directory } from "./directory.js";
@@ -283,6 +283,7 @@ export class Generation {
     if (this.#lastRead?.packKey === packKey) return this.#lastRead.stored;
     const stored = this.#read(packKey, verifyPack);
     if (stored === undefined) return undefined;
+    noteGarbage(stored.length);
     this.#lastRead = { packKey, stored };
     return stored;
   }

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, NumberMap, releaseBuffer, utf8Text } from "../../base/index.js";
+import { type Bytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.js";
 import {
   DEFAULT_MAX_FRAME,
   DEFAULT_WINDOW,
@@ -233,6 +233,7 @@ export class Http2Connection<App = unknown> {
   /** Processes bytes from the socket, in pieces of any size. Never throws: a peer's protocol error ends the stream or the connection. */
   receive(chunk: Buffer): void {
     if (this.#closed) return;
+    noteGarbage(chunk.length);
     this.#receivedMs = this.#options.nowMs();
     try {
       const input = this.#joined(chunk);
