@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.js";
 import type { ComponentProcess } from "../../../src/cluster/directory/formats.js";
@@ -63,8 +63,10 @@ export class NodesProcess {
   }
   #spawn(): ProcessRef {
     const log = openSync(join(this.#directory, "logs", `${this.#name}.log`), "a");
-    const args = [NODES_PROGRAM, join(this.#directory, "run", `${this.#name}.json`)];
-    const child = spawn(process.execPath, args, { stdio: ["ignore", log, log], detached: true });
+    const file = join(this.#directory, "run", `${this.#name}.json`);
+    // A supervised process exits immediately if it has no channel to its parent.
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), isSupervised: false }));
+    const child = spawn(process.execPath, [NODES_PROGRAM, file], { stdio: ["ignore", log, log], detached: true });
     closeSync(log);
     child.unref();
     return getProcessRef(child.pid ?? 0);

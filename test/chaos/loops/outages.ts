@@ -1,5 +1,6 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { pause } from "../../../src/kube/client/index.js";
 import { TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
 import { NewWork, REPLICAS } from "./new-work.js";
@@ -7,8 +8,13 @@ import { clientOf } from "./run.js";
 import { insist } from "./workload.js";
 
 const OUTAGES = 3;
-/** This outlasts the time for which the survivor keeps its Leases without renewing them. */
-const OUTAGE_MS = 30_000;
+/** The survivor keeps its Leases for 30 to 40 s without renewing them, and then still awaits its running attempt. */
+const OUTAGE_MS_MAX = 120_000;
+
+function countLostLeases(api: TestApi, master: string | undefined): number {
+  const lines = readFileSync(join(api.directory, "logs", `${master}.log`), "utf8").split("\n");
+  return lines.filter((line) => line.includes("lease lost") && line.includes("kube-controller-manager")).length;
+}
 
 /** Real masters lose their majority, and only the controllers' master survives. Rejects unless all pods can be replaced after each outage. */
 export async function runOutages(progress: (line: string) => void): Promise<void> {
@@ -23,8 +29,9 @@ export async function runOutages(progress: (line: string) => void): Promise<void
     progress(`without a fault: ${await replacePods()}`);
     for (let outage = 1; outage <= OUTAGES; outage++) {
       const before = await readLease();
+      const lostBefore = countLostLeases(api, before?.holderIdentity);
       await api.trimast("kill", ...["m1", "m2", "m3"].filter((name) => name !== before?.holderIdentity));
-      await pause(client.clock, OUTAGE_MS);
+      await until("the survivor gives up its Lease", () => countLostLeases(api, before?.holderIdentity) > lostBefore, OUTAGE_MS_MAX);
       await api.trimast("start", "--all");
       await until("the controllers begin a new term", async () => (await readLease())?.leaseTransitions !== before?.leaseTransitions);
       progress(`outage ${outage}, Lease from ${before?.holderIdentity} to ${(await readLease())?.holderIdentity}: ${await replacePods()}`);
