@@ -1,16 +1,17 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 
-/** glibc gives each thread a part of memory of its own, and what was free in one when it was last used stays there: 60 MB a master. */
+/** By default, glibc gives each thread its own malloc arena, and the freed memory that stays in them costs a master 60 MB. */
 export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
-/** The log's syncs share libuv's threads with the backend's batches: four are too few (a sync of 0.1 ms waits 2 ms). */
+/** The log's syncs share libuv's thread pool with the backend's writes. With the default of four threads, a sync of 0.1 ms waited 2 ms. */
 export const MASTER_ENVIRONMENT = { UV_THREADPOOL_SIZE: "8", ...ONE_ARENA };
 export const ENGINE_FLAGS = [
   // V8 begins with 1 MB for new objects, and collecting that took a sixth of the CPU time of a start.
   "--min-semi-space-size=4",
-  // By default a heap may grow fourfold between full collections: a used master took 385 MB instead of 323. At 50, puts are a tenth slower.
+  // By default, V8 lets a heap grow fourfold between full collections, and a master then took 385 MB after load instead of 323 MB.
+  // Limiting the growth to 50 percent would make puts a tenth slower.
   "--heap-growing-percent=70",
-  // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time. An idle one still shrinks.
+  // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time.
   "--initial-old-space-size=64",
   // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
   ...(process.platform === "win32" ? ["--title=trimast"] : []),
