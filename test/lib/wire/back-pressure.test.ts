@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.js";
 import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
@@ -128,4 +128,25 @@ test("two threads have one limit, and the one that uses most closes a connection
   const modest = holderOf(api, 20 * MB);
   vi.advanceTimersByTime(MEMORY_POLL_MS);
   expect([large.disconnect, modest.disconnect].map((f) => f.mock.calls.length)).toEqual([1, 0]);
+});
+
+test("a small response overtakes a huge one that waits for memory, which still gets its turn", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  // A slow reader holds more than the responses' share of the memory.
+  const memory = { buffered: 150 * MB, bytesMax: 512 * MB, accounts: [], recount: () => {} };
+  const queue = new ResponseQueue(memory as unknown as ConnectionMemoryBudget);
+  const begun: string[] = [];
+  const request = async (name: string, bytes: number) => {
+    await queue.enter(bytes, { hasEnded: false });
+    begun.push(name);
+    queue.adjust(-bytes);
+  };
+  void request("huge", 150 * MB);
+  for (let second = 1; second <= 11; second++) {
+    void request("small", 2 * MB);
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(begun.filter((name) => name === "small")).toHaveLength(second);
+  }
+  expect(begun).toContain("huge");
 });

@@ -22,7 +22,7 @@ interface WaitingResponse {
   readonly resolve: (isAdmitted: boolean) => void;
 }
 
-/** While the responses that clients have not read yet use too much memory, large responses wait in order before they are produced. */
+/** While the responses that clients have not read yet use too much memory, large responses wait before they are produced. */
 export class ResponseQueue {
   readonly #memory: ConnectionMemoryBudget;
   readonly #waiting = new Set<WaitingResponse>();
@@ -30,6 +30,8 @@ export class ResponseQueue {
   #reservedBytes = 0;
   /** Responses have been waiting for this long while none was being produced. */
   #blockedMs = 0;
+  /** This counts the same time, but starts again whenever any response begins, so that it limits the rate of overtaking. */
+  #sinceLastStartMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -61,14 +63,23 @@ export class ResponseQueue {
   #admit(): void {
     for (const waiting of this.#waiting) {
       if (this.#dropIfEnded(waiting)) continue;
-      if (!this.#mayBegin(waiting.bytes)) break;
-      this.#waiting.delete(waiting);
-      this.#reservedBytes += waiting.bytes;
+      if (!this.#hasFreeMemory && this.#blockedMs < this.#waitMsFor(waiting.bytes)) break;
       this.#blockedMs = 0;
-      waiting.resolve(true);
+      this.#begin(waiting);
     }
     if (this.#waiting.size > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
     else this.#stopPolling();
+  }
+  /** A small response must not wait behind a huge one. The first in the queue keeps the time that it has waited, so it cannot starve. */
+  #admitOutOfOrder(): void {
+    const due = [...this.#waiting].find(({ bytes }) => this.#sinceLastStartMs >= this.#waitMsFor(bytes));
+    if (due !== undefined) this.#begin(due);
+  }
+  #begin(waiting: WaitingResponse): void {
+    this.#waiting.delete(waiting);
+    this.#reservedBytes += waiting.bytes;
+    this.#sinceLastStartMs = 0;
+    waiting.resolve(true);
   }
   #dropIfEnded(waiting: WaitingResponse): boolean {
     if (!waiting.caller.hasEnded) return false;
@@ -79,11 +90,11 @@ export class ResponseQueue {
    * Without free memory, a response waits in proportion to its size, and then starts anyway. Otherwise one slow reader of a huge response
    * would block all lists, because `#closeStalled` spares every client whose progress it can see.
    */
-  #mayBegin(bytes: number): boolean {
+  #waitMsFor(bytes: number): number {
     const { buffered, bytesMax } = this.#memory;
     const isNearLimit = buffered + bytes > bytesMax * RESPONSES_SHARE_MAX;
     const shareOfWait = isNearLimit ? 1 : Math.min(1, bytes / (bytesMax * RESPONSES_SHARE));
-    return this.#hasFreeMemory || this.#blockedMs >= MEMORY_WAIT_MS_MAX * shareOfWait;
+    return MEMORY_WAIT_MS_MAX * shareOfWait;
   }
   /** True while the connections' buffers use less than the fraction RESPONSES_SHARE of the memory limit. */
   get #hasFreeMemory(): boolean {
@@ -95,10 +106,14 @@ export class ResponseQueue {
 
   #poll(): void {
     for (const waiting of this.#waiting) this.#dropIfEnded(waiting);
-    if (this.#reservedBytes === 0) this.#blockedMs += MEMORY_POLL_MS;
+    if (this.#reservedBytes === 0) {
+      this.#blockedMs += MEMORY_POLL_MS;
+      this.#sinceLastStartMs += MEMORY_POLL_MS;
+    }
     this.#memory.recount();
     this.#closeStalled();
     this.#admit();
+    this.#admitOutOfOrder();
   }
   #stopPolling(): void {
     clearInterval(this.#timer);
@@ -107,6 +122,7 @@ export class ResponseQueue {
     if (!this.#hasFreeMemory) return;
     this.#progress.clear();
     this.#blockedMs = 0;
+    this.#sinceLastStartMs = 0;
   }
 
   /** Closes as few stalled connections as end the shortage, and none if all of them together would not. */
