@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
 import { NODE, NodeCluster, pod, WEB } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
 import { wait } from "../clients.js";
@@ -71,13 +72,12 @@ async function watchEndpoints(cluster: NodeCluster, count: number): Promise<{ re
   const watch = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"] });
   let ready: readonly string[] = [];
   let goneMs: number | undefined;
-  watch.stdout.on("data", (part: Buffer) => {
-    for (const line of part.toString().trim().split("\n")) {
-      const now = line.split(" ").filter((one) => one.endsWith("=true"));
-      const isThere = (those: readonly string[]): boolean => those.includes(`${LOST}=true`);
-      if (isThere(ready) && !isThere(now)) goneMs ??= Date.now();
-      ready = now;
-    }
+  // kubectl writes each field by itself, so a chunk can end within a line.
+  createInterface({ input: watch.stdout }).on("line", (line) => {
+    const now = line.split(" ").filter((one) => one.endsWith("=true"));
+    const isThere = (those: readonly string[]): boolean => those.includes(`${LOST}=true`);
+    if (isThere(ready) && !isThere(now)) goneMs ??= Date.now();
+    ready = now;
   });
   await until("all endpoints are ready", () => ready.length === count);
   return { gone: until("the endpoint is gone", () => goneMs, NOTICED_MS_MAX).finally(() => watch.kill()) };
