@@ -150,3 +150,26 @@ test("a small response overtakes a huge one that waits for memory, which still g
   }
   expect(begun).toContain("huge");
 });
+
+test.each([20, 500])("small responses that take %i ms each delay neither a medium nor a huge one before them", async (productionMs) => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const memory = { buffered: 150 * MB, bytesMax: 512 * MB, accounts: [], recount: () => {} };
+  const queue = new ResponseQueue(memory as unknown as ConnectionMemoryBudget);
+  const startsMs: number[] = [];
+  const request = async (bytes: number) => {
+    await queue.enter(bytes, { hasEnded: false });
+    const beganMs = Date.now();
+    startsMs.push(beganMs);
+    await new Promise((resolve) => setTimeout(resolve, productionMs));
+    queue.adjust(-bytes);
+    return beganMs;
+  };
+  const [huge, medium] = [request(150 * MB), request(12.8 * MB)];
+  for (let i = 0; i < 100; i++) void request(2 * MB);
+  await vi.runAllTimersAsync();
+  expect(await medium).toBeLessThanOrEqual(MEMORY_WAIT_MS_MAX / 10 + productionMs + MEMORY_POLL_MS);
+  expect(await huge).toBeLessThanOrEqual(MEMORY_WAIT_MS_MAX + productionMs);
+  const gapsMs = startsMs.slice(1).map((ms, i) => ms - (startsMs[i] ?? 0));
+  expect(Math.min(...gapsMs), "responses are produced one by one").toBeGreaterThanOrEqual(productionMs);
+});

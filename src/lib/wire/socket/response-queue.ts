@@ -20,6 +20,10 @@ interface WaitingResponse {
   readonly bytes: number;
   readonly caller: { readonly hasEnded: boolean };
   readonly resolve: (isAdmitted: boolean) => void;
+  /** The wait starts again when an earlier response begins, but not when a later one overtakes, so that no size can starve. */
+  waitedMs: number;
+  /** This is true if the response that began last came later than this one. The time of its production counts as waited. */
+  isOvertaken: boolean;
 }
 
 /** While the responses that clients have not read yet use too much memory, large responses wait before they are produced. */
@@ -28,10 +32,8 @@ export class ResponseQueue {
   readonly #waiting = new Set<WaitingResponse>();
   /** Admitted responses will take this memory, which no connection counts yet. */
   #reservedBytes = 0;
-  /** Responses have been waiting for this long while none was being produced. */
+  /** Responses have been waiting for this long since the last one was produced. A new one starts with this time. */
   #blockedMs = 0;
-  /** This counts the same time, but starts again whenever any response begins, so that it limits the rate of overtaking. */
-  #sinceLastStartMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -50,7 +52,7 @@ export class ResponseQueue {
   /** Resolves with true when the bytes are reserved, and with false if the request ends first. */
   enter(bytes: number, caller: WaitingResponse["caller"]): Promise<boolean> {
     return new Promise((resolve) => {
-      this.#waiting.add({ bytes, caller, resolve });
+      this.#waiting.add({ bytes, caller, resolve, waitedMs: this.#blockedMs, isOvertaken: false });
       this.#admit();
     });
   }
@@ -63,23 +65,31 @@ export class ResponseQueue {
   #admit(): void {
     for (const waiting of this.#waiting) {
       if (this.#dropIfEnded(waiting)) continue;
-      if (!this.#hasFreeMemory && this.#blockedMs < this.#waitMsFor(waiting.bytes)) break;
-      this.#blockedMs = 0;
+      if (!this.#hasFreeMemory && !this.#isDue(waiting)) break;
       this.#begin(waiting);
     }
     if (this.#waiting.size > 0) this.#timer ??= setInterval(() => this.#poll(), MEMORY_POLL_MS).unref();
     else this.#stopPolling();
   }
-  /** A small response must not wait behind a huge one. The first in the queue keeps the time that it has waited, so it cannot starve. */
+  /** A small response must not wait behind a huge one. */
   #admitOutOfOrder(): void {
-    const due = [...this.#waiting].find(({ bytes }) => this.#sinceLastStartMs >= this.#waitMsFor(bytes));
+    const due = [...this.#waiting].find((waiting) => this.#isDue(waiting));
     if (due !== undefined) this.#begin(due);
   }
-  #begin(waiting: WaitingResponse): void {
-    this.#waiting.delete(waiting);
-    this.#reservedBytes += waiting.bytes;
-    this.#sinceLastStartMs = 0;
-    waiting.resolve(true);
+  #isDue({ waitedMs, bytes }: WaitingResponse): boolean {
+    return this.#reservedBytes === 0 && waitedMs >= this.#waitMsFor(bytes);
+  }
+  #begin(admitted: WaitingResponse): void {
+    let isEarlier = true;
+    for (const waiting of this.#waiting) {
+      if (waiting === admitted) isEarlier = false;
+      waiting.isOvertaken = isEarlier;
+      if (!isEarlier) waiting.waitedMs = 0;
+    }
+    this.#waiting.delete(admitted);
+    this.#reservedBytes += admitted.bytes;
+    this.#blockedMs = 0;
+    admitted.resolve(true);
   }
   #dropIfEnded(waiting: WaitingResponse): boolean {
     if (!waiting.caller.hasEnded) return false;
@@ -106,10 +116,9 @@ export class ResponseQueue {
 
   #poll(): void {
     for (const waiting of this.#waiting) this.#dropIfEnded(waiting);
-    if (this.#reservedBytes === 0) {
-      this.#blockedMs += MEMORY_POLL_MS;
-      this.#sinceLastStartMs += MEMORY_POLL_MS;
-    }
+    const isIdle = this.#reservedBytes === 0;
+    if (isIdle) this.#blockedMs += MEMORY_POLL_MS;
+    for (const waiting of this.#waiting) if (isIdle || waiting.isOvertaken) waiting.waitedMs += MEMORY_POLL_MS;
     this.#memory.recount();
     this.#closeStalled();
     this.#admit();
@@ -122,7 +131,6 @@ export class ResponseQueue {
     if (!this.#hasFreeMemory) return;
     this.#progress.clear();
     this.#blockedMs = 0;
-    this.#sinceLastStartMs = 0;
   }
 
   /** Closes as few stalled connections as end the shortage, and none if all of them together would not. */
