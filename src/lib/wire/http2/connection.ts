@@ -43,7 +43,7 @@ export interface Http2Handlers<App> {
   data(stream: Http2Stream<App>, bytes: Bytes, endStream: boolean): void;
   /**
    * A request whose headers and only data arrived in one chunk, as with nearly every unary call. The data is `input` from `from` to `end`.
-   * There is no stream yet: `answer` needs none, `adopt` creates one. Return false to get the request through `headers` and `data` instead.
+   * There is no stream yet: `adopt` creates one. Return false to get the request through `headers` and `data` instead.
    */
   whole?(streamId: number, list: HeaderList, input: Buffer, from: number, end: number): boolean;
   /** The stream ended early: reset by the peer, or closed with the connection. */
@@ -731,30 +731,10 @@ export class Http2Connection<App = unknown> {
     return stream;
   }
 
-  /**
-   * Sends the complete answer to a request that arrived as a whole, with `prefix` and `bytes` as its data. Returns false, without sending
-   * anything, if it cannot be sent at once: use `adopt` then.
-   * @deprecated Trimast's server always uses `adopt`.
-   */
-  answer(streamId: number, blocks: AnswerBlocks, prefix: Bytes, bytes: Bytes): boolean {
-    const length = prefix.length + bytes.length;
-    if (length > this.#sendWindow || length > this.#peerInitialWindow || length > this.#peerMaxFrame) return false;
-    if (this.#closed || this.#tableUpdateDue || this.queuedBytes > OUT_CUT_BYTES) return false;
-    this.#noteDataFrame();
-    this.#sendWindow -= length;
-    const head = this.#encoder.encode(blocks.head);
-    const trailers = this.#encoder.encode(blocks.trailers);
-    const out = this.#out;
-    out.reserve(3 * FRAME_HEADER_BYTES + head.length + length + trailers.length);
-    out.frame(head.length, FRAME.headers, FLAG.endHeaders, streamId);
-    out.bytes(head);
-    out.frame(length, FRAME.data, 0, streamId);
-    out.bytes(prefix);
-    out.bytes(bytes);
-    out.frame(trailers.length, FRAME.headers, FLAG.endHeaders | FLAG.endStream, streamId);
-    out.bytes(trailers);
-    this.#options.handlers.dirty();
-    return true;
+  /** @deprecated This sends nothing and returns false. Use `adopt`. */
+  answer(streamId: number, blocks: AnswerBlocks, prefix: Bytes, bytes: Bytes): boolean;
+  answer(): boolean {
+    return false;
   }
 
   sendHeaders(stream: Http2Stream<App>, block: HeaderBlock, endStream: boolean): void {
