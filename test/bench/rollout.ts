@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Deployment, Node } from "../../src/kube/api/index.js";
 import { TestApi } from "../kit/api.js";
+import { until } from "../kit/until.js";
 import { assertRunning, type Called, call, made, startPeer } from "./api-systems.js";
 import { KWOK_STAGES } from "./kwok-stages.js";
 import { isShort, mastersOf } from "./loops.js";
@@ -78,11 +79,11 @@ async function measure(cluster: Cluster, { nodes, deployments, replicas, settleM
 }
 
 async function waitForList<T>(cluster: Cluster, path: string, isDone: (items: readonly T[]) => boolean): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MS_MAX; performance.now() < endMs; await sleep(POLL_MS)) {
+  const isReady = async (): Promise<boolean> => {
     const { code, text } = await cluster.request("GET", path);
-    if (code === 200 && isDone(JSON.parse(text).items)) return;
-  }
-  throw new Error(`${path} did not become ready in ${WAIT_MS_MAX / 1_000} s`);
+    return code === 200 && isDone(JSON.parse(text).items);
+  };
+  await until(`${path} is ready`, isReady, { timeoutMs: WAIT_MS_MAX, everyMs: POLL_MS, endsAtError: true });
 }
 
 async function startTrimast(options: BenchOptions): Promise<Cluster> {

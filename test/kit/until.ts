@@ -45,7 +45,7 @@ export async function until<T>(
       last = error;
     }
     if (awakeMs() > deadline)
-      throw new WaitTimeout(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`);
+      throw new WaitTimeout(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`, { cause: last });
     const pauseMs = (PAUSE_FACTOR + (awakeMs() - fromMs) / PAUSE_GROWTH_MS) * (performance.now() - beganMs);
     await new Promise((resolve) => setTimeout(resolve, everyMs ?? Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX)));
   }
