@@ -1,5 +1,5 @@
 import "../kit/home.js";
-import "./verifying.js";
+import "../kit/verifying.js";
 
 import { parseArgs } from "node:util";
 import { runTools } from "../journey/tools/run.js";

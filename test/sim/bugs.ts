@@ -24,6 +24,19 @@ const TABLE = {
       });
     },
   },
+  ownCopyBeforeSync: {
+    says: "a leader counts its own copy of an entry before it is durable",
+    caughtAs: /counts its own copy/,
+    seed: 1,
+    raft: (config, start) => {
+      const raft = createCore(config, start, {});
+      const stepAll: typeof raft.stepAll = (events) => {
+        const { role, lastIndex, term } = raft.status();
+        return raft.stepAll(role === "leader" ? [{ kind: "persisted", index: lastIndex, term }, ...events] : events);
+      };
+      return { ...raft, stepAll };
+    },
+  },
   tornTailBelieved: {
     says: "an acknowledged last batch is taken for a torn tail and dropped",
     seed: 2,
@@ -60,6 +73,23 @@ const TABLE = {
     says: "a lease ends early, because a clock runs fast",
     seed: 1,
     clockRate: () => 3,
+  },
+  leaseRoundedDown: {
+    says: "a lease ends in its last second",
+    caughtAs: /expires at/,
+    seed: 1,
+    member: (member) => {
+      const { lessor } = member;
+      const expired = lessor.expired.bind(lessor);
+      const inLastSecond = () => member.mvcc.leases().filter(({ id }) => lessor.remaining(member.mvcc, id) === 0);
+      lessor.expired = () => [...expired(), ...inLastSecond().map(({ id }) => id)];
+    },
+  },
+  readBeforeOwnCommit: {
+    says: "a new leader answers a read before it knows what is committed",
+    caughtAs: /was committed before it began/,
+    seed: 1,
+    raft: (config, start) => createCore(config, start, { readBeforeOwnCommit: true }),
   },
   staleRead: {
     says: "a read is served without asking whether this member is up to date",

@@ -2,7 +2,7 @@ import { crc32c, fromLatin1, type LeaseId, NO_BYTES, NO_LEASE, type Random, seed
 import { type CallContext, putRequest, rangeRequest, type WatchResponse } from "../../src/store/etcd/api/index.js";
 import { Clients, VALUE_BYTES_MAX } from "./clients.js";
 import { Truth } from "./history.js";
-import { checkLeases, checkMember } from "./invariants.js";
+import { checkLeases, checkMember, watchExpiries } from "./invariants.js";
 import { healDisk } from "./nemesis.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
@@ -79,7 +79,12 @@ class Liveness {
     this.#operator = operator;
     this.clients = new Clients(stage);
     world.record.nowMs = () => world.nowMs;
-    world.observer = { started: () => {}, died: (node) => operator.restartLater(node), refused: () => false, reached: () => {} };
+    world.observer = {
+      started: (node) => watchExpiries(node, stage, this.clients.leases),
+      died: (node) => operator.restartLater(node),
+      refused: () => false,
+      reached: () => {},
+    };
     world.note(`election timeout ${plan.electionMs} ms, round trip ${plan.roundTripMs} ms`);
   }
 

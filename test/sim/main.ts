@@ -1,3 +1,4 @@
+import "../kit/verifying.js";
 import "../kit/file-buffers.js";
 
 import { parseArgs } from "node:util";

@@ -45,9 +45,11 @@ export class RaftRecord {
       const stepAll = (events: readonly RaftEvent[]): Effects => {
         const { voters } = raft.membership();
         const effects = raft.stepAll(events);
-        if (reads?.accepts(events, effects, [voters, raft.membership().voters]) === false)
-          throw new Violation(`member ${config.id} answers a read that no majority of voters has confirmed`);
-        if (effects.status !== null) reads = effects.status.role === "leader" && !config.leaseReads ? new ReadCheck(config.id) : undefined;
+        const wrongRead = reads?.findViolation(events, effects, [voters, raft.membership().voters]);
+        if (wrongRead !== undefined) throw new Violation(`member ${config.id} ${wrongRead}`);
+        if (effects.status !== null)
+          reads =
+            effects.status.role === "leader" && !config.leaseReads ? new ReadCheck(config.id, () => this.#highest, events) : undefined;
         this.#checkVotes(config.id, events, effects);
         this.#seen(config.id, raft, effects);
         checkOneVote(config.id, votes, effects);

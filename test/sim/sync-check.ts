@@ -1,10 +1,14 @@
+import type { MemberId } from "../../src/lib/base/index.js";
 import type { MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
-import type { Entry, Message, RaftEvent } from "../../src/store/raft/types.js";
+import type { Entry, Message, Raft, RaftEvent } from "../../src/store/raft/types.js";
 import type { Wal } from "../../src/store/wal/index.js";
 import { delegate } from "./bug-hooks.js";
 import { Violation } from "./record.js";
 
-/** Fails when a vote or an acknowledgement leaves one process before its sync. Otherwise only a crash in that moment would show it. */
+/**
+ * Fails when a vote or an acknowledgement counts before the log has synced it. Otherwise only a crash in that moment would show it.
+ * The second copy of a vote, in the hard state file, is left to `log-writer.test.ts`.
+ */
 export class SyncCheck {
   /** Raft has given these entries to the log, each while it was in `term`, and they are not durable yet. */
   readonly #unsynced: { readonly entry: Entry; readonly term: number }[] = [];
@@ -15,8 +19,11 @@ export class SyncCheck {
       const raft = createRaft(config, start);
       this.#durable = start.hardState;
       const stepAll = (events: readonly RaftEvent[]) => {
+        const [{ commit }, { voters }] = [raft.status(), raft.membership()];
         const effects = raft.stepAll(events);
         for (const entry of effects.persist?.entries ?? []) this.#unsynced.push({ entry, term: raft.status().term });
+        if (raft.status().commit > commit && this.#commitsEarly(raft, config.id, voters))
+          throw new Violation(`leader ${config.id} counts its own copy of entry ${raft.status().commit} before its sync`);
         return effects;
       };
       return { ...raft, stepAll, step: (event) => stepAll([event]) };
@@ -45,6 +52,15 @@ export class SyncCheck {
       if (early !== undefined) fail(new Violation(`member ${early.from} sends ${early.kind} in term ${early.term} before its sync`));
       send(messages);
     };
+  }
+
+  /** A leader may commit an entry that it has not synced, if the other voters are a majority. The voters can change within a step. */
+  #commitsEarly(raft: Raft, self: MemberId, votersBefore: readonly MemberId[]): boolean {
+    const { role, commit, term } = raft.status();
+    if (role !== "leader" || !this.#unsynced.some(({ entry }) => entry.index === commit && entry.term === term)) return false;
+    const progress = raft.progress();
+    const hasEntry = (id: MemberId): boolean => id !== self && (progress.get(id)?.match ?? 0) >= commit;
+    return [votersBefore, raft.membership().voters].every((voters) => 2 * voters.filter(hasEntry).length <= voters.length);
   }
 
   #isEarly(m: Message): boolean {
