@@ -3,6 +3,7 @@ import { DEFAULT_PROFILES } from "../../../src/control-plane/scheduler/config.js
 import { Scheduler } from "../../../src/control-plane/scheduler/scheduler.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { violation } from "../../kit/violation.js";
 import { node, on, pod } from "./cycle/kit.js";
 import { ManualClock } from "./manual-clock.js";
 
@@ -12,21 +13,28 @@ const BACKOFF_MS_MAX = 10_000;
 /** An extender without these verbs gets no request during a cycle. */
 const NO_VERBS = { urlPrefix: "http://127.0.0.1:1", filterVerb: "", prioritizeVerb: "" };
 
-/** The informers hold one node and one pod that fits it. */
-const informers = {
+interface Handlers {
+  add?(object: unknown): void;
+  update?(old: unknown, object: unknown): void;
+  delete?(object: unknown): void;
+}
+
+/** The informers hold one node and one pod that fits it. They copy the scheduler's pod handlers into `podEvents`. */
+const createInformers = (podEvents: Handlers) => ({
   of: (resource: unknown) => ({
     lister: { get: () => undefined, list: () => [], by: () => [] },
     addIndex: () => {},
-    addHandlers: ({ add }: { add: (object: unknown) => void }) => {
-      if (resource === RESOURCES.nodes) add(node("n"));
-      if (resource === RESOURCES.pods) add(POD);
+    addHandlers: (handlers: Handlers) => {
+      if (resource === RESOURCES.nodes) handlers.add?.(node("n"));
+      if (resource === RESOURCES.pods) Object.assign(podEvents, handlers).add?.(POD);
     },
   }),
-};
+});
 
 /** Starts a scheduler whose pod is being bound. The test decides how that ends. */
 async function beginBinding({ extenders = [] as object[], steps = [] as string[] } = {}) {
   const calls: string[] = [];
+  const podEvents: Handlers = {};
   const clock = new ManualClock();
   const term = new AbortController();
   let end: (error?: Error) => void = () => {};
@@ -54,7 +62,7 @@ async function beginBinding({ extenders = [] as object[], steps = [] as string[]
   const profiles = { ...DEFAULT_PROFILES, of: () => ({ plugins: [{ plugin, weight: 0 }], percentageOfNodes: 0 }), extenders };
   clock.advance(1_000);
   const scheduler = new Scheduler({
-    informers,
+    informers: createInformers(podEvents),
     api,
     volumes,
     devices,
@@ -74,7 +82,7 @@ async function beginBinding({ extenders = [] as object[], steps = [] as string[]
     end(error);
     return advance(0);
   };
-  return { scheduler, term, begun, advance, finish, podsOnNode: () => on(scheduler.cluster, "n").length };
+  return { scheduler, term, begun, advance, finish, podEvents, podsOnNode: () => on(scheduler.cluster, "n").length };
 }
 
 test("a pod counts on its node from the start of its binding, and leaves the queue at its end", async () => {
@@ -92,6 +100,41 @@ test("a failed binding gives back the node, volumes and devices, and is tried ag
   ]);
   expect(podsOnNode()).toBe(0);
   expect(await advance(BACKOFF_MS_MAX)).toEqual(["bind to n by the API"]);
+});
+
+const boundTo = (nodeName: string) => pod("p", { meta: { uid: "uid" }, spec: { nodeName } });
+
+test("a pod that the informer shows as bound stays on its node if the binding's request then fails", async () => {
+  const { advance, finish, podEvents, podsOnNode } = await beginBinding();
+  podEvents.update?.(POD, boundTo("n"));
+  await finish(new Error("timeout"));
+  expect(podsOnNode(), violation("a bound pod does not count on its node")).toBe(1);
+  expect(await advance(BACKOFF_MS_MAX)).toEqual([]);
+});
+
+test("a pod that another scheduler binds first counts only on that node", async () => {
+  const { scheduler, advance, finish, podEvents, podsOnNode } = await beginBinding();
+  scheduler.cluster.setNode(node("other"));
+  podEvents.update?.(POD, boundTo("other"));
+  await finish(new Error("conflict"));
+  expect([podsOnNode(), on(scheduler.cluster, "other").length, await advance(BACKOFF_MS_MAX)]).toEqual([0, 1, []]);
+});
+
+test.each([
+  ["succeeds", undefined],
+  ["fails", new Error("not found")],
+])("a pod that is deleted before its binding %s leaves its node and the queue", async (_, error) => {
+  const { advance, finish, podEvents, podsOnNode } = await beginBinding();
+  podEvents.delete?.(POD);
+  await finish(error);
+  expect([podsOnNode(), await advance(BACKOFF_MS_MAX)]).toEqual([0, []]);
+});
+
+test("a late event from before the binding neither frees the node nor reserves it twice", async () => {
+  const { scheduler, advance, finish, podEvents, podsOnNode } = await beginBinding();
+  await finish();
+  podEvents.update?.(POD, pod("p", { meta: { uid: "uid" }, status: { nominatedNodeName: "n" } }));
+  expect([podsOnNode(), [...scheduler.cluster.nominatedTo("n")], await advance(BACKOFF_MS_MAX)]).toEqual([1, [], []]);
 });
 
 test("a pod is bound after its volumes", async () => {

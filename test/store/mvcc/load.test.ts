@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { leaseId } from "../../../src/lib/base/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../src/store/mvcc/index.js";
-import { compact, del, fresh, grant, keysOf, options, put, reload, sweep, TestSpace, txn } from "./kit.js";
+import { beginLoad, MVCC_FROM, MVCC_TO, type Mvcc, type MvccCommand } from "../../../src/store/mvcc/index.js";
+import { violation } from "../../kit/violation.js";
+import { compact, del, fresh, get, grant, hashOf, keysOf, options, plain, put, reload, revoke, sweep, TestSpace, txn } from "./kit.js";
 
 function history() {
   const world = fresh();
@@ -16,7 +17,44 @@ function history() {
 const nth = (space: TestSpace, bucket: string, n: number): [string, Uint8Array] =>
   space.sorted().filter(([key]) => key.startsWith(bucket))[n] as [string, Uint8Array];
 
+/** These commands set, change and clear each stored field after `history`. The type requires a row for every kind of command. */
+const COMMANDS: Record<MvccCommand["kind"], readonly MvccCommand[]> = {
+  put: [put("a"), put("b", "1", { lease: leaseId(1n) })],
+  deleteRange: [del("a", "\0")],
+  txn: [txn({ success: [put("d", "1"), del("b")] })],
+  compact: [compact(4), compact(6)],
+  leaseGrant: [grant(1n, 20), grant(-2n)],
+  leaseRevoke: [revoke(1n)],
+  leaseCheckpoint: [7, 3, 0].map((remainingTtl) => ({ kind: "leaseCheckpoint", leases: [{ id: leaseId(1n), remainingTtl }] })),
+  alarm: (["nospace", "corrupt"] as const).flatMap((alarm): MvccCommand[] => [
+    { kind: "alarm", action: "activate", memberId: 1n, alarm },
+    { kind: "alarm", action: "deactivate", memberId: 1n, alarm },
+  ]),
+};
+
+const describeState = (mvcc: Mvcc): unknown =>
+  plain({
+    revisions: [mvcc.revision(), mvcc.compactRevision()],
+    sizes: [mvcc.keyCount(), mvcc.sizeBytes(), mvcc.sizeInUseBytes()],
+    keys: mvcc.range(get("\0", "\0")).kvs,
+    history: hashOf(mvcc, 0),
+    leases: Object.fromEntries(mvcc.leases().map(({ id, ttl, remainingTtl }) => [String(id), [ttl, remainingTtl, mvcc.leaseKeys(id)]])),
+    alarms: mvcc.alarms(),
+  });
+
 describe("loading", () => {
+  // Random commands rarely undo each other, so all pairs are tried.
+  test.each(Object.entries(COMMANDS))("the stored state equals the applied one after any command and then %s", (_, commands) => {
+    for (const pair of Object.values(COMMANDS)
+      .flat()
+      .flatMap((first) => commands.map((second) => [first, second]))) {
+      const { mvcc, space } = history();
+      for (const command of pair) mvcc.apply(command);
+      const message = violation(`a restart changes the state after ${JSON.stringify(plain(pair))}`);
+      expect(describeState(reload(space)), message).toEqual(describeState(mvcc));
+    }
+  });
+
   test("every key of this room is in its range, and an empty backend loads as a fresh store", () => {
     for (const key of history().space.pairs.keys()) expect(key >= MVCC_FROM && key < MVCC_TO).toBe(true);
     const empty = reload(new TestSpace());

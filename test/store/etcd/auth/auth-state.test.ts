@@ -6,6 +6,8 @@ import type { CallContext, EtcdError, PermissionType } from "../../../../src/sto
 import { AUTH_FROM, AUTH_TO, type AuthCommand, AuthState, NOBODY } from "../../../../src/store/etcd/auth/index.js";
 import { ModelApi } from "../../../conformance/model-api.js";
 import type { ModelAuth } from "../../../conformance/model-auth.js";
+import { violation } from "../../../kit/violation.js";
+import { plain } from "../../mvcc/kit.js";
 
 class Space {
   readonly pairs = new Map<string, Bytes>();
@@ -168,4 +170,39 @@ test("a name in an earlier release's log is applied if the backend can store it,
     expect(auth.apply(add("n".repeat(65_533)))).toBeUndefined();
   }
   expect(Math.max(...[...space.pairs.keys()].map((stored) => stored.length))).toBe(KEY_BYTES_MAX);
+});
+
+/** These commands set, change and clear each stored field after `POPULATED`. The type requires a row for every kind of command. */
+const COMMANDS: Record<AuthCommand["kind"], readonly AuthCommand[]> = {
+  authEnable: [{ kind: "authEnable" }],
+  authDisable: [{ kind: "authDisable" }],
+  authenticate: [{ kind: "authenticate", name: "ann", tokenPrefix: "x" }],
+  userAdd: [user("ann"), { kind: "userAdd", name: "bare", hash, noPassword: true }],
+  userDelete: [{ kind: "userDelete", name: "ann" }],
+  userChangePassword: [utf8("new"), NO_BYTES].map((next) => ({ kind: "userChangePassword", name: "ann", hash: next })),
+  userGrantRole: [give("ann", "root")],
+  userRevokeRole: [{ kind: "userRevokeRole", user: "ann", role: "r" }],
+  roleAdd: [{ kind: "roleAdd", role: "r" }],
+  roleDelete: [{ kind: "roleDelete", role: "r" }],
+  roleGrantPermission: [allow("r", "read", "a"), allow("r", "write", "a", "c")],
+  roleRevokePermission: [{ kind: "roleRevokePermission", role: "r", key: fromLatin1("a"), rangeEnd: NO_BYTES }],
+};
+const POPULATED = [...SWITCHED_ON, user("ann"), ...COMMANDS.roleAdd, give("ann", "r"), allow("r", "readwrite", "a")];
+
+const describeState = (auth: AuthState): unknown =>
+  plain({
+    enabled: auth.enabled,
+    revision: auth.revision,
+    users: auth.userNames().map((n) => auth.user(n)),
+    roles: auth.roleNames().map((r) => [r, auth.permissions(r)]),
+  });
+
+test("the stored state equals the applied one after any two commands", () => {
+  const commands = Object.values(COMMANDS).flat();
+  for (const pair of commands.flatMap((first) => commands.map((second) => [first, second]))) {
+    const { auth, space } = fresh();
+    for (const c of [...POPULATED, ...pair]) auth.apply(c);
+    const message = violation(`a restart changes the state after ${JSON.stringify(plain(pair))}`);
+    expect(describeState(reopened(space)), message).toEqual(describeState(auth));
+  }
 });
