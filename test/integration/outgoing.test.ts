@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { has } from "../kit/etcd.js";
 import { Lan, missingForMachines } from "../kit/machines.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -54,7 +53,7 @@ const FINDINGS = {
 function asReaderTypes(command: string): string {
   if (command === "npx trimast resume m1") return "npx trimast resume m1 || npx trimast resume m2 || npx trimast resume m3";
   if (/ leader( follower| --for \S+)?$/.test(command)) return `npx trimast wait --for leader && ${command}`;
-  return has("etcdctl") ? command : command.replace(/^etcdctl/, "npx trimast kv");
+  return command;
 }
 
 if (lacks(missing)) test.skip("needs what this machine lacks: the run ends with the reason");
@@ -119,7 +118,6 @@ else {
       await run("npx trimast up --detach");
       const prelude = [NPX, "export KUBECONFIG=.trimast/kubeconfig"];
       for (const command of commands) {
-        if (command.startsWith("export ETCDCTL")) prelude.push(command);
         // The page on several clusters uses the contexts in the user's own kubeconfig.
         const script = [...prelude, ...(/ --(name|context) /.test(command) ? ["unset KUBECONFIG"] : []), asReaderTypes(command)].join("; ");
         const output = await run('sh -c "$1" </dev/null 2>&1; printf "\\n%s" $?', script);
