@@ -66,7 +66,8 @@ export async function runLostNodeChaos({ perSecond, progress }: LostNodeOptions)
 
 /** `gone`: when the endpoint of the lost machine is not ready any more. Others may be slow for a moment, too. */
 async function watchEndpoints(cluster: NodeCluster, count: number): Promise<{ readonly gone: Promise<number> }> {
-  const path = 'jsonpath={range .endpoints[*]}{.nodeName}={.conditions.ready} {end}{"\\n"}';
+  // kubectl can evaluate a template with `range` only once, and then ends the watch without an error.
+  const path = 'jsonpath={.endpoints[?(@.conditions.ready==true)].nodeName}{"\\n"}';
   const flags = ["-l", "kubernetes.io/service-name=web", "--watch", "-o", path];
   const [program = "", ...args] = cluster.inside("kubectl", "--kubeconfig", cluster.kubeconfig, "get", "endpointslices", ...flags);
   const watch = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"] });
@@ -74,9 +75,8 @@ async function watchEndpoints(cluster: NodeCluster, count: number): Promise<{ re
   let goneMs: number | undefined;
   // kubectl writes each field by itself, so a chunk can end within a line.
   createInterface({ input: watch.stdout }).on("line", (line) => {
-    const now = line.split(" ").filter((one) => one.endsWith("=true"));
-    const isThere = (those: readonly string[]): boolean => those.includes(`${LOST}=true`);
-    if (isThere(ready) && !isThere(now)) goneMs ??= Date.now();
+    const now = line.split(" ");
+    if (ready.includes(LOST) && !now.includes(LOST)) goneMs ??= Date.now();
     ready = now;
   });
   await until("all endpoints are ready", () => ready.length === count);
