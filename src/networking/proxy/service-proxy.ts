@@ -22,7 +22,7 @@ import {
   withExpected,
   withoutSpared,
 } from "./rules/index.js";
-import { deleteConntrackEntries, findStaleFlows } from "./stale-flows.js";
+import { deleteStaleFlows } from "./stale-flows.js";
 import { StatusServer } from "./status-server.js";
 
 export interface ServiceProxyOptions {
@@ -198,7 +198,7 @@ export class ServiceProxy {
     const before = this.#rules;
     this.#rules = rules;
     for (const resolve of waiting) resolve();
-    await deleteConntrackEntries(network, findStaleFlows(before, rules, address));
+    await deleteStaleFlows(network, before, rules, address);
     return true;
   }
   async #carryOut(here: NodeTopology, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {

@@ -1,13 +1,15 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { heldNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane, type ServiceRule } from "../../../src/networking/proxy/index.js";
-import { deleteConntrackEntries, findStaleFlows } from "../../../src/networking/proxy/stale-flows.js";
+import { deleteStaleFlows, findStaleFlows } from "../../../src/networking/proxy/stale-flows.js";
 import { missingProgram } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
+import { until } from "../../kit/until.js";
 import { missingForContainers } from "../../node/containers/machine.js";
 
 const missing = missingForContainers() ?? missingProgram("conntrack");
@@ -23,18 +25,36 @@ const rule = (address: string, port = 53, nodePort?: number): ServiceRule => {
 };
 
 test("flows end with their endpoint, and with its service", () => {
-  expect(findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE)).toEqual([]);
+  expect(findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE, "udp")).toEqual([]);
   const gone = [{ address: SERVICE, port: 53, backend: { address: "10.244.0.2", port: 53 } }];
-  expect([findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.3")], NODE), findStaleFlows([rule("10.244.0.2")], [], NODE)]).toEqual([
-    gone,
-    gone,
-  ]);
+  expect([
+    findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.3")], NODE, "udp"),
+    findStaleFlows([rule("10.244.0.2")], [], NODE, "udp"),
+  ]).toEqual([gone, gone]);
 });
 
 test("flows go on to an endpoint that gets no new clients and still answers", () => {
   const [old, next] = [rule("10.244.0.2"), rule("10.244.0.3")];
-  expect(findStaleFlows([old], [{ ...next, serving: [...old.serving, ...next.serving] }], NODE)).toEqual([]);
+  expect(findStaleFlows([old], [{ ...next, serving: [...old.serving, ...next.serving] }], NODE, "udp")).toEqual([]);
 });
+
+/** Creates a network namespace in which the node and both endpoints are local addresses. */
+async function createNetwork() {
+  const directory = mkdtempSync(join(tmpdir(), "trimast-flows-"));
+  const file = join(directory, "net");
+  writeFileSync(file, "");
+  execFileSync("unshare", [`--net=${file}`, "ip", "link", "set", "lo", "up"]);
+  const network = heldNetwork(file);
+  onTestFinished(() => {
+    network.close();
+    execFileSync("umount", [file]);
+    rmSync(directory, { recursive: true });
+  });
+  for (const address of [NODE, "10.244.0.2", "10.244.0.3"]) await network.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
+  await network.run(["ip", "route", "add", "default", "dev", "lo", "src", NODE]);
+  const frame = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };
+  return { network, plane: new NftablesPlane({ ...frame, network, isOwnPod: () => true }) };
+}
 
 const NODE_PORT = 30_053;
 test.skipIf(lacks(missing)).each([
@@ -43,39 +63,49 @@ test.skipIf(lacks(missing)).each([
   ["another target port through a node port", { address: "10.244.0.2", port: 54 }, { address: "10.79.0.1", port: NODE_PORT }],
   ["a node port that is younger than its flow", { address: "10.244.0.3", port: 53 }, { address: NODE, port: NODE_PORT }, true],
 ])("a client of UDP that speaks on reaches %s", async (_name, next, front, isEarly = false) => {
-  const directory = mkdtempSync(join(tmpdir(), "trimast-flows-"));
-  const file = join(directory, "net");
-  writeFileSync(file, "");
-  execFileSync("unshare", [`--net=${file}`, "ip", "link", "set", "lo", "up"]);
-  const network = heldNetwork(file);
+  const { network, plane } = await createNetwork();
   const backends = [isEarly ? front : { address: "10.244.0.2", port: 53 }, next];
-  try {
-    for (const address of ["10.79.0.1", "10.244.0.2", "10.244.0.3"])
-      await network.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
-    await network.run(["ip", "route", "add", "default", "dev", "lo", "src", "10.79.0.1"]);
-    const servers = await Promise.all(backends.map((backend) => network.bindUdp(backend)));
-    for (const [i, server] of servers.entries()) server.on("message", (_, { port, address }) => server.send(`${i}`, port, address));
-    const client = await network.bindUdp({ address: "10.79.0.1", port: 0 });
-    const ask = (): Promise<string> =>
-      new Promise((resolve) => {
-        client.once("message", (bytes) => resolve(bytes.toString()));
-        client.send("?", front.port, front.address);
-      });
-    const frame = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };
-    const plane = new NftablesPlane({ ...frame, network, isOwnPod: () => true });
-    const [before, now] = [[rule("10.244.0.2", 53, isEarly ? undefined : NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
-    const ranges = { services: [], pods: [] };
-    await plane.apply({ rules: before, ranges });
-    expect(await ask()).toBe("0");
-    await plane.apply({ rules: now, ranges });
-    // The kernel remembers the flow.
-    expect(await ask()).toBe("0");
-    await deleteConntrackEntries(network, findStaleFlows(before, now, NODE));
-    expect(await ask()).toBe("1");
-    for (const socket of [client, ...servers]) socket.close();
-  } finally {
-    network.close();
-    execFileSync("umount", [file]);
-    rmSync(directory, { recursive: true });
+  const servers = await Promise.all(backends.map((backend) => network.bindUdp(backend)));
+  for (const [i, server] of servers.entries()) server.on("message", (_, { port, address }) => server.send(`${i}`, port, address));
+  const client = await network.bindUdp({ address: "10.79.0.1", port: 0 });
+  const ask = (): Promise<string> =>
+    new Promise((resolve) => {
+      client.once("message", (bytes) => resolve(bytes.toString()));
+      client.send("?", front.port, front.address);
+    });
+  const [before, now] = [[rule("10.244.0.2", 53, isEarly ? undefined : NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
+  const ranges = { services: [], pods: [] };
+  await plane.apply({ rules: before, ranges });
+  expect(await ask()).toBe("0");
+  await plane.apply({ rules: now, ranges });
+  // The kernel remembers the flow.
+  expect(await ask()).toBe("0");
+  await deleteStaleFlows(network, before, now, NODE);
+  expect(await ask()).toBe("1");
+  for (const socket of [client, ...servers]) socket.close();
+});
+
+test.skipIf(lacks(missing))("an unanswered TCP connection moves to the next endpoint, and an established one stays", async () => {
+  const { network, plane } = await createNetwork();
+  const [lost, next] = ["10.244.0.2", "10.244.0.3"];
+  for (const address of [lost, next]) {
+    const server = await network.listen({ address, port: 53 }, (socket) => socket.once("data", () => socket.end(address)));
+    onTestFinished(() => server.close());
   }
+  const rulesFor = (address: string): ServiceRule[] => [{ ...rule(address), name: "ns/names/tcp/53", protocol: "tcp" }];
+  const ranges = { services: [], pods: [] };
+  await plane.apply({ rules: rulesFor(lost), ranges });
+  const established = await network.connect({ address: SERVICE, port: 53 });
+  // The packet is dropped after conntrack has recorded it, as on the way to a dead machine.
+  const silence = `table ip lost { chain input { type filter hook input priority 0; ip daddr ${lost} tcp flags == syn drop; }; }`;
+  await network.run(["nft", "-f", "-"], { input: `${silence}\n` });
+  // `network.connect` would give up too early for a slow machine.
+  const client = `const s = net.connect(53, "${SERVICE}"); s.write("?"); s.pipe(process.stdout)`;
+  const unanswered = network.run([process.execPath, "-e", client]);
+  await until("the SYN is recorded", async () => (await network.run(["conntrack", "--dump"])).stdout.includes("SYN_SENT"));
+
+  await plane.apply({ rules: rulesFor(next), ranges });
+  await deleteStaleFlows(network, rulesFor(lost), rulesFor(next), NODE);
+  expect((await unanswered).stdout).toBe(next);
+  expect(String(await once(established.end("?").resume(), "data"))).toBe(lost);
 });
