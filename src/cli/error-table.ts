@@ -132,7 +132,7 @@ export const ERRORS = {
   TE0118: defineError(
     EXIT.failed,
     "a restore did not finish",
-    "The directory contains the marker `restoring`: a restore, import or replay was interrupted, or is still running. Starting now would serve incomplete data.",
+    "A restore, an import, a replay or the conversion of etcd's files was interrupted, or is still running. Starting now would serve incomplete data.",
     "repeat that command: it discards what the interrupted one wrote",
   ),
   TE0119: defineError(
@@ -143,8 +143,8 @@ export const ERRORS = {
   ),
   TE0120: defineError(
     EXIT.failed,
-    "the other masters belong to another cluster",
-    "This master is new, has data from before a restore, or belongs to a cluster that the others have replaced. If it ran, there would be two clusters with the same certificates.",
+    "there is data of another cluster",
+    "This master is new, has data from before a restore, belongs to a cluster that the others have replaced, or has data both in its directory and in the folder `member` there. If it ran, there could be two clusters with the same certificates.",
     fixFor("memberLost"),
   ),
   TE0121: defineError(
