@@ -120,8 +120,8 @@ describe("rules of services", () => {
     expect([ends(made?.inside), ends(made?.outside), ends(made?.outsideFromHere), made?.keepsClient]).toEqual(["1", "drop", "1", true]);
   });
 
-  test("flows of UDP may go on to every endpoint that answers, whichever gets new clients", () => {
-    const port = { name: "names", protocol: "UDP", port: 53, targetPort: 53 } as const;
+  test.each(["UDP", "TCP"] as const)("flows of %s may go on to every endpoint that answers, whichever gets new clients", (protocol) => {
+    const port = { name: "names", protocol, port: 53, targetPort: 53 } as const;
     const made = rule({ ports: [port], internalTrafficPolicy: "Local" }, [slice([ending, gone, { nodeName: "n1" }, {}], port)]);
     expect([ends(made?.inside), ends({ kind: "to", backends: made?.serving ?? [] })]).toEqual(["3", "1 3 4"]);
   });

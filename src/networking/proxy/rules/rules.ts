@@ -121,7 +121,7 @@ export function ruleFor(service: Service, port: ServicePort, { slices, here, own
     inside: spec.internalTrafficPolicy === "Local" ? local(localTarget) : everywhere,
     outside: keepsClient ? local(machineTarget) : everywhere,
     outsideFromHere: everywhere,
-    serving: protocol !== "udp" ? [] : ownBackend === undefined ? servingOf(endpoints) : [ownBackend],
+    serving: ownBackend === undefined ? servingOf(endpoints) : [ownBackend],
     keepsClient,
     affinitySeconds: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? AFFINITY_SECONDS) : 0,
   };

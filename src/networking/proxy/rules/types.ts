@@ -33,7 +33,7 @@ export interface ServiceRule {
   readonly outside: Target;
   /** For all other addresses, when this node or one of its pods asks. */
   readonly outsideFromHere: Target;
-  /** For UDP only, this lists all serving backends, including those that get no new clients. Their flows continue, as TCP connections do. */
+  /** This lists all serving backends, including those that get no new clients. Their conntrack entries are kept. */
   readonly serving: readonly Backend[];
   /** False: backends see connections to the other addresses as the node's own, since only this node can translate their answers. */
   readonly keepsClient: boolean;
