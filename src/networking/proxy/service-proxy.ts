@@ -22,7 +22,7 @@ import {
   withExpected,
   withoutSpared,
 } from "./rules/index.js";
-import { deleteStaleFlows } from "./stale-flows.js";
+import { StaleFlowDeleter } from "./stale-flows.js";
 import { StatusServer } from "./status-server.js";
 
 export interface ServiceProxyOptions {
@@ -66,6 +66,7 @@ export class ServiceProxy {
   /** undefined: the data plane has all of them. */
   readonly #machinePorts: MachinePorts | undefined;
   readonly #sync: DelayedTask;
+  readonly #staleFlows: StaleFlowDeleter;
   readonly #metrics: ProxyMetrics;
   readonly #stopListening: readonly (() => void)[];
   #own: OwnServices;
@@ -81,6 +82,7 @@ export class ServiceProxy {
     this.#options = options;
     this.#own = options.own;
     this.#metrics = new ProxyMetrics(clock);
+    this.#staleFlows = new StaleFlowDeleter(network, address);
     const health = new ProxyHealth(clock, options.secondPlane === undefined ? ["IPv4"] : ["IPv4", "IPv6"], options.lacksRules);
     this.#health = health;
     this.#healthServer = new HealthServer({ network, clock, log, health, isEligible: () => isEligible(this.#nodes.get(nodeName)) });
@@ -169,6 +171,7 @@ export class ServiceProxy {
   stop(): void {
     for (const stop of this.#stopListening) stop();
     this.#sync.stop();
+    this.#staleFlows.stop();
     this.#healthServer.close();
     this.#statusServer.close();
     this.#machinePorts?.close();
@@ -180,7 +183,6 @@ export class ServiceProxy {
     if (object !== undefined) this.#options.portTaken(object, nodePort, why);
   }
   async #apply(): Promise<boolean> {
-    const { network, address } = this.#options;
     const waiting = this.#applied.splice(0);
     const here = this.#place();
     const [services, slices] = [this.#services.list(), this.#slices.list()];
@@ -198,7 +200,7 @@ export class ServiceProxy {
     const before = this.#rules;
     this.#rules = rules;
     for (const resolve of waiting) resolve();
-    await deleteStaleFlows(network, before, rules, address);
+    void this.#staleFlows.rulesChanged(before, rules);
     return true;
   }
   async #carryOut(here: NodeTopology, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {

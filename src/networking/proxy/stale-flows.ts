@@ -1,16 +1,19 @@
+import { isIPv6, SocketAddress } from "node:net";
 import type { NodeNetwork } from "../network/index.js";
 import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 
 // Deletes the conntrack entries that a change of the Service rules has made stale: UDP flows, as kube-proxy does, and TCP connections
 // whose SYN got no response. A new connection that reuses the source port of such an entry would go to its backend, and prolong it.
 
-/** At most this many conntrack entries are deleted at a time. The rest expire in the kernel. */
-const FLOWS_MAX = 256;
+/** At most this many flows of each protocol wait for their deletion. Older ones stay until their clients stop using them. */
+const WAITING_FLOWS_MAX = 4_096;
 /** This fits about 80,000 entries. */
 const LISTING_BYTES_MAX = 16 * 1024 * 1024;
 /** The flags of `conntrack` that select entries which can be deleted without breaking a connection. */
 const DELETABLE = { udp: ["--proto", "udp"], tcp: ["--proto", "tcp", "--state", "SYN_SENT"] } as const;
 type Protocol = keyof typeof DELETABLE;
+/** In a line of `conntrack --dump`, this matches the original destination port, and the address and port of the backend. */
+const UNANSWERED_ENTRY = /dport=(\d+) \[UNREPLIED\] src=(\S+) dst=\S+ sport=(\d+)/g;
 
 type Rules = readonly ServiceRule[];
 interface Flow {
@@ -63,34 +66,71 @@ export function findStaleFlows(before: Rules, current: Rules, nodeAddress: strin
 }
 
 /**
- * The kernel keeps sending a flow's packets to its first backend, and clients do not notice when that is gone. If the `conntrack` program
- * is missing, the entries last as long as the client keeps sending.
+ * Deletes the conntrack entries of stale flows. The kernel keeps sending a flow's packets to its first backend, and clients do not notice
+ * when that is gone. If the `conntrack` program is missing, the entries last as long as the client keeps sending.
  */
-export async function deleteStaleFlows(network: NodeNetwork, before: Rules, current: Rules, nodeAddress: string): Promise<void> {
-  await deleteConntrackEntries(network, findStaleFlows(before, current, nodeAddress, "udp"), "udp");
-  await deleteConntrackEntries(network, await selectUnanswered(network, findStaleFlows(before, current, nodeAddress, "tcp")), "tcp");
+export class StaleFlowDeleter {
+  readonly #network: NodeNetwork;
+  readonly #nodeAddress: string;
+  readonly #waiting: Record<Protocol, Flow[]> = { udp: [], tcp: [] };
+  #deleting: Promise<void> | undefined;
+  #isStopped = false;
+
+  constructor(network: NodeNetwork, nodeAddress: string) {
+    this.#network = network;
+    this.#nodeAddress = nodeAddress;
+  }
+
+  /** Resolves when the flows are deleted, and never rejects. Each flow takes a process, so the next change of rules should not wait. */
+  rulesChanged(before: Rules, current: Rules): Promise<void> {
+    for (const protocol of ["udp", "tcp"] as const) {
+      const stale = findStaleFlows(before, current, this.#nodeAddress, protocol);
+      this.#waiting[protocol] = [...this.#waiting[protocol], ...stale].slice(-WAITING_FLOWS_MAX);
+    }
+    this.#deleting ??= this.#deleteWaiting();
+    return this.#deleting;
+  }
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #deleteWaiting(): Promise<void> {
+    do {
+      await this.#delete(this.#waiting.udp.splice(0), "udp");
+      await this.#delete(await selectUnanswered(this.#network, this.#waiting.tcp.splice(0)), "tcp");
+    } while (this.#waiting.udp.length + this.#waiting.tcp.length > 0);
+    this.#deleting = undefined;
+  }
+  async #delete(flows: readonly Flow[], protocol: Protocol): Promise<void> {
+    for (const flow of flows) {
+      if (this.#isStopped) return;
+      // `network.try` accepts any exit code. It rejects if the command could not be run, for example because it is not installed, and
+      // then the remaining flows are skipped.
+      const result = await this.#network.try(deleteCommand(flow, protocol)).catch(() => undefined);
+      if (result === undefined) return;
+    }
+  }
 }
+
+const familyFlag = ({ backend }: Flow): "ipv4" | "ipv6" => (familyOf(backend.address) === "IPv6" ? "ipv6" : "ipv4");
 
 /** Most endpoints leave without an unanswered connection, so one listing saves a process for each of them. */
 async function selectUnanswered(network: NodeNetwork, flows: readonly Flow[]): Promise<readonly Flow[]> {
-  const silentAddresses = new Set<string | undefined>();
-  for (const family of new Set(flows.map(({ backend }) => familyOf(backend.address).toLowerCase()))) {
+  const listed = new Set<string>();
+  for (const family of new Set(flows.map(familyFlag))) {
     const command = ["conntrack", "--dump", "--family", family, ...DELETABLE.tcp];
     const listing = await network.try(command, { outputBytesMax: LISTING_BYTES_MAX }).catch(() => undefined);
-    for (const [, address] of listing?.stdout.matchAll(/\[UNREPLIED\] src=(\S+)/g) ?? []) silentAddresses.add(address);
+    for (const [, ...fields] of listing?.stdout.matchAll(UNANSWERED_ENTRY) ?? []) listed.add(fields.join(" "));
   }
-  return flows.filter(({ backend }) => silentAddresses.has(backend.address));
+  return flows.filter(({ port, backend }) => listed.has(`${port} ${canonical(backend.address)} ${backend.port}`));
 }
 
-async function deleteConntrackEntries(network: NodeNetwork, flows: readonly Flow[], protocol: Protocol): Promise<void> {
-  for (const { address, port, backend } of flows.slice(0, FLOWS_MAX)) {
-    const family = familyOf(backend.address).toLowerCase();
-    const frontend = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
-    const reply = ["--reply-src", backend.address, "--reply-port-src", `${backend.port}`];
-    const command = ["conntrack", "--delete", "--family", family, ...DELETABLE[protocol], ...frontend, ...reply];
-    // `network.try` runs the command in the node's network namespace, and accepts any exit code. It rejects if the command
-    // could not be run, for example because it is not installed, and then the remaining flows are skipped.
-    const result = await network.try(command).catch(() => undefined);
-    if (result === undefined) return;
-  }
+/** `conntrack` prints the shortest form of an IPv6 address, and an EndpointSlice may have another. */
+const canonical = (address: string): string => (isIPv6(address) ? new SocketAddress({ address, family: "ipv6" }).address : address);
+
+function deleteCommand(flow: Flow, protocol: Protocol): readonly string[] {
+  const { address, port, backend } = flow;
+  const frontend = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
+  const reply = ["--reply-src", backend.address, "--reply-port-src", `${backend.port}`];
+  return ["conntrack", "--delete", "--family", familyFlag(flow), ...DELETABLE[protocol], ...frontend, ...reply];
 }

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { heldNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane, type ServiceRule } from "../../../src/networking/proxy/index.js";
-import { deleteStaleFlows, findStaleFlows } from "../../../src/networking/proxy/stale-flows.js";
+import { rulesFor } from "../../../src/networking/proxy/rules/index.js";
+import { findStaleFlows, StaleFlowDeleter } from "../../../src/networking/proxy/stale-flows.js";
 import { missingProgram } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { until } from "../../kit/until.js";
@@ -23,6 +24,41 @@ const rule = (address: string, port = 53, nodePort?: number): ServiceRule => {
     ...{ inside: target, outside: target, outsideFromHere: target, serving: target.backends },
   };
 };
+
+/** These come from a Service and its slice, because rules that a test writes by hand can differ from the proxy's. */
+function tcpRules(...addresses: readonly string[]): readonly ServiceRule[] {
+  const family = addresses[0]?.includes(":") ? "IPv6" : "IPv4";
+  const ports = [{ name: "names", protocol: "TCP", port: 53 }];
+  const service = { metadata: { namespace: "ns", name: "names" }, spec: { clusterIP: family === "IPv6" ? "fd00:96::5" : SERVICE, ports } };
+  const metadata = { namespace: "ns", name: "names-1", labels: { "kubernetes.io/service-name": "names" } };
+  const slice = { metadata, addressType: family, ports, endpoints: addresses.map((address) => ({ addresses: [address] })) };
+  const here = { name: "n1", zone: "", hollow: new Set(), machine: new Set(["n1"]) };
+  return rulesFor({ services: [service], slices: [slice], here, own: new Map(), family } as unknown as Parameters<typeof rulesFor>[0]);
+}
+
+test("only listed TCP flows are deleted, one at a time, and changes that come meanwhile are not lost", async () => {
+  const entry = (port: number, backend: string) =>
+    `tcp 6 101 SYN_SENT src=fd00::1 dst=fd00:96::5 sport=43272 dport=${port} [UNREPLIED] src=${backend} dst=fd00::1 sport=53 dport=43272\n`;
+  const listing = entry(53, "fd00::2") + entry(80, "fd00::3") + entry(53, "fd00::4");
+  const commands: string[] = [];
+  let running = 0;
+  const run = async (command: readonly string[]) => {
+    commands.push(command.includes("--dump") ? "dump" : `delete ${command[command.indexOf("--reply-src") + 1]}`);
+    expect(++running).toBe(1);
+    await new Promise(setImmediate);
+    running--;
+    return { stdout: listing };
+  };
+  const deleter = new StaleFlowDeleter({ try: run } as never, NODE);
+  const first = deleter.rulesChanged(tcpRules("fd00:0:0::2", "fd00::3", "fd00::4"), tcpRules("fd00::4"));
+  await new Promise(setImmediate);
+  await Promise.all([first, deleter.rulesChanged(tcpRules("fd00::4"), tcpRules("fd00::5"))]);
+  expect(commands).toEqual(["dump", "delete fd00:0:0::2", "dump", "delete fd00::4"]);
+
+  deleter.stop();
+  await deleter.rulesChanged([rule("10.244.0.2")], []);
+  expect(commands).toHaveLength(4);
+});
 
 test("flows end with their endpoint, and with its service", () => {
   expect(findStaleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE, "udp")).toEqual([]);
@@ -80,7 +116,7 @@ test.skipIf(lacks(missing)).each([
   await plane.apply({ rules: now, ranges });
   // The kernel remembers the flow.
   expect(await ask()).toBe("0");
-  await deleteStaleFlows(network, before, now, NODE);
+  await new StaleFlowDeleter(network, NODE).rulesChanged(before, now);
   expect(await ask()).toBe("1");
   for (const socket of [client, ...servers]) socket.close();
 });
@@ -92,9 +128,8 @@ test.skipIf(lacks(missing))("an unanswered TCP connection moves to the next endp
     const server = await network.listen({ address, port: 53 }, (socket) => socket.once("data", () => socket.end(address)));
     onTestFinished(() => server.close());
   }
-  const rulesFor = (address: string): ServiceRule[] => [{ ...rule(address), name: "ns/names/tcp/53", protocol: "tcp" }];
   const ranges = { services: [], pods: [] };
-  await plane.apply({ rules: rulesFor(lost), ranges });
+  await plane.apply({ rules: tcpRules(lost), ranges });
   const established = await network.connect({ address: SERVICE, port: 53 });
   // The packet is dropped after conntrack has recorded it, as on the way to a dead machine.
   const silence = `table ip lost { chain input { type filter hook input priority 0; ip daddr ${lost} tcp flags == syn drop; }; }`;
@@ -104,8 +139,8 @@ test.skipIf(lacks(missing))("an unanswered TCP connection moves to the next endp
   const unanswered = network.run([process.execPath, "-e", client]);
   await until("the SYN is recorded", async () => (await network.run(["conntrack", "--dump"])).stdout.includes("SYN_SENT"));
 
-  await plane.apply({ rules: rulesFor(next), ranges });
-  await deleteStaleFlows(network, rulesFor(lost), rulesFor(next), NODE);
+  await plane.apply({ rules: tcpRules(next), ranges });
+  await new StaleFlowDeleter(network, NODE).rulesChanged(tcpRules(lost), tcpRules(next));
   expect((await unanswered).stdout).toBe(next);
   expect(String(await once(established.end("?").resume(), "data"))).toBe(lost);
 });
