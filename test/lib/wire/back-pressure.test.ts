@@ -173,3 +173,41 @@ test.each([20, 500])("small responses that take %i ms each delay neither a mediu
   const gapsMs = startsMs.slice(1).map((ms, i) => ms - (startsMs[i] ?? 0));
   expect(Math.min(...gapsMs), "responses are produced one by one").toBeGreaterThanOrEqual(productionMs);
 });
+
+/** Returns a function that requests memory while a slow reader holds the responses' share. It resolves with the time of admission. */
+function requestDuringShortage(): (bytes: number, deadlineMs?: number) => Promise<number | undefined> {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const memory = { buffered: 150 * MB, bytesMax: 512 * MB, accounts: [], recount: () => {} };
+  const queue = new ResponseQueue(memory as unknown as ConnectionMemoryBudget);
+  return async (bytes, deadlineMs) => {
+    const caller = { hasEnded: false };
+    if (deadlineMs !== undefined) setTimeout(() => (caller.hasEnded = true), deadlineMs);
+    if (!(await queue.enter(bytes, caller))) return undefined;
+    queue.adjust(-bytes);
+    return Date.now();
+  };
+}
+
+test("during a shortage, huge responses that wait together begin a whole wait apart", async () => {
+  const request = requestDuringShortage();
+  const admissions = Promise.all([request(150 * MB), request(150 * MB)]);
+  await vi.runAllTimersAsync();
+  expect(await admissions).toEqual([MEMORY_WAIT_MS_MAX, 2 * MEMORY_WAIT_MS_MAX]);
+});
+
+test("during a shortage, a request that follows an admission waits its own time", async () => {
+  const request = requestDuringShortage();
+  const second = request(150 * MB).then(() => request(150 * MB));
+  await vi.runAllTimersAsync();
+  expect(await second).toBe(2 * MEMORY_WAIT_MS_MAX);
+});
+
+test("during a shortage, a request whose deadline is shorter than its wait succeeds when it is repeated", async () => {
+  const request = requestDuringShortage();
+  const deadlineMs = 0.6 * MEMORY_WAIT_MS_MAX;
+  const first = request(150 * MB, deadlineMs);
+  const second = first.then(() => request(150 * MB, deadlineMs));
+  await vi.runAllTimersAsync();
+  expect([await first, await second]).toEqual([undefined, MEMORY_WAIT_MS_MAX]);
+});

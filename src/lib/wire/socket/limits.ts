@@ -22,7 +22,7 @@ export const DESCRIPTORS_RESERVED = 150;
 export const UPLOAD_HEADROOM_FACTOR = 64;
 /** How often uploads and responses that wait for memory check whether enough is free. */
 export const MEMORY_POLL_MS = 50;
-/** After waiting this long for memory, an upload starts anyway. The connection that uses the most memory may then be closed. */
+/** After waiting this long for memory, an upload or a response starts anyway. The connection that uses the most memory may then be closed. */
 export const MEMORY_WAIT_MS_MAX = 10_000;
 /** Large responses are produced only while the thread's connections use less than this fraction of the memory limit. */
 export const RESPONSES_SHARE = 1 / 4;

@@ -20,7 +20,7 @@ interface WaitingResponse {
   readonly bytes: number;
   readonly caller: { readonly hasEnded: boolean };
   readonly resolve: (isAdmitted: boolean) => void;
-  /** The wait starts again when an earlier response begins, but not when a later one overtakes, so that no size can starve. */
+  /** The wait starts again when an earlier response begins, but not when a later one overtakes, so that overtaking cannot prolong it. */
   waitedMs: number;
   /** This is true if the response that began last came later than this one. The time of its production counts as waited. */
   isOvertaken: boolean;
@@ -32,7 +32,7 @@ export class ResponseQueue {
   readonly #waiting = new Set<WaitingResponse>();
   /** Admitted responses will take this memory, which no connection counts yet. */
   #reservedBytes = 0;
-  /** Responses have been waiting for this long since the last one was produced. A new one starts with this time. */
+  /** Responses have waited this long since the last one began. It is credited to a new request, which may be the retry of one of them. */
   #blockedMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
@@ -127,7 +127,7 @@ export class ResponseQueue {
   #stopPolling(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
-    // The times add up while the shortage lasts, because requests with short deadlines would otherwise never get a turn.
+    // The times add up until a response begins or the shortage ends, so that the retries of a request with a short deadline get a turn.
     if (!this.#hasFreeMemory) return;
     this.#progress.clear();
     this.#blockedMs = 0;
