@@ -105,10 +105,13 @@ describe("5.2 elections", () => {
     expect(only(sendAfterPersist, "voteAnswer").granted).toBe(granted);
   });
 
-  test("a granted vote waits for the sync", () => {
-    const s = new Single();
+  test.each([
+    { name: "a new term", stored: 0 },
+    { name: "the stored term", stored: 1 },
+  ])("a granted vote in $name waits for the sync", ({ stored }) => {
+    const s = new Single({ term: stored });
     const effects = s.hear("vote", 2, 1, { preVote: false, transfer: false, lastIndex: index(0), lastTerm: term(0) });
-    expect(effects.persist?.hardState).toMatchObject({ term: 1, vote: 2n });
+    expect(effects.persist).toMatchObject({ mustSync: true, hardState: { term: 1, vote: 2n } });
     expect(effects.sendNow).toEqual([]);
     expect(kinds(effects.sendAfterPersist)).toEqual(["voteAnswer>2"]);
   });
