@@ -1,4 +1,5 @@
 import { isNotFound, type Resource, type RestClient, resource } from "../../src/testing/cluster/index.js";
+import { timeOf, until } from "../kit/until.js";
 
 /** Kinds of metrics servers, by the group's version. The external metric is called "queue". */
 export const METRICS: readonly Resource[] = [
@@ -29,7 +30,8 @@ export async function storeMetrics(client: RestClient, pause: (ms: number) => Pr
         ],
       },
     });
-  for (const one of METRICS) while (!(await isServed(client, one))) await pause(100);
+  const time = { ...timeOf(client.clock), sleep: pause };
+  for (const one of METRICS) await until("the metrics are served", () => isServed(client, one), { everyMs: 100, endsAtError: true, time });
 }
 async function isServed(client: RestClient, one: Resource): Promise<boolean> {
   try {

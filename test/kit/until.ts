@@ -1,3 +1,4 @@
+import type { Clock } from "../../src/lib/host/index.js";
 import { isViolation } from "./violation.js";
 
 /** Long enough for a machine that has little time for each of many processes. */
@@ -21,7 +22,19 @@ export interface UntilOptions {
   readonly everyMs?: number;
   /** By default, a probe that throws is repeated. */
   readonly endsAtError?: boolean;
+  /** A wait in a simulation needs its virtual time, and `everyMs` as well, because the growing pauses depend on real time. */
+  readonly time?: Time;
 }
+interface Time {
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
+}
+const REAL_TIME: Time = { nowMs: awakeMs, sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)) };
+
+export const timeOf = (clock: Clock): Time => ({
+  nowMs: () => clock.monotonicMs(),
+  sleep: (ms) => new Promise((resolve) => clock.after(ms, resolve)),
+});
 export class WaitTimeout extends Error {}
 
 /** Waits for a condition, not for luck: fails with `what` and the last thing seen when the deadline passes. */
@@ -30,8 +43,9 @@ export async function until<T>(
   probe: () => Promise<T | undefined | false> | T | undefined | false,
   options: number | UntilOptions = {},
 ): Promise<T> {
-  const { timeoutMs = UNTIL_MS_MAX, everyMs, endsAtError }: UntilOptions = typeof options === "number" ? { timeoutMs: options } : options;
-  const fromMs = awakeMs();
+  const settings: UntilOptions = typeof options === "number" ? { timeoutMs: options } : options;
+  const { timeoutMs = UNTIL_MS_MAX, everyMs, endsAtError, time = REAL_TIME } = settings;
+  const fromMs = time.nowMs();
   const deadline = fromMs + timeoutMs;
   let last: unknown;
   for (;;) {
@@ -44,9 +58,9 @@ export async function until<T>(
       if (endsAtError || isViolation(String(error))) throw error;
       last = error;
     }
-    if (awakeMs() > deadline)
+    if (time.nowMs() > deadline)
       throw new WaitTimeout(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`, { cause: last });
-    const pauseMs = (PAUSE_FACTOR + (awakeMs() - fromMs) / PAUSE_GROWTH_MS) * (performance.now() - beganMs);
-    await new Promise((resolve) => setTimeout(resolve, everyMs ?? Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX)));
+    const pauseMs = (PAUSE_FACTOR + (time.nowMs() - fromMs) / PAUSE_GROWTH_MS) * (performance.now() - beganMs);
+    await time.sleep(everyMs ?? Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX));
   }
 }

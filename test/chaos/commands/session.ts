@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../kit/until.js";
 import { type ClusterProcess, listProcesses, MARKER, sendSignal } from "./process-table.js";
 
 export interface SessionOptions {
@@ -112,7 +112,10 @@ export class Session {
   };
 
   async close({ keepsFiles }: { readonly keepsFiles: boolean }): Promise<void> {
-    for (; this.processes.length > 0; await sleep(50)) this.killAll();
+    await until("all processes have ended", () => {
+      this.killAll();
+      return this.processes.length === 0;
+    });
     if (!keepsFiles) rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
   }
 }

@@ -2,6 +2,7 @@ import { RESOURCES } from "../../../src/kube/api/index.js";
 import { isAlreadyExists, pause, type RestClient } from "../../../src/kube/client/index.js";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import type { Clock, Log } from "../../../src/lib/host/index.js";
+import { timeOf, until } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
 import { type AttackOptions, attackWith, type MasterVerbs } from "../attack.js";
 import { broken, type Event, snapshot, stuckIn, unsettled, versionsOf } from "./checks.js";
@@ -80,11 +81,7 @@ async function defineThings(client: RestClient, options: LoopsOptions): Promise<
 }
 
 async function waitFor(what: string, holds: () => boolean | Promise<boolean>, clock: Clock, { settleMs }: LoopsOptions): Promise<void> {
-  const endMs = clock.monotonicMs() + settleMs;
-  while (!(await holds())) {
-    if (clock.monotonicMs() > endMs) throw new Error(`not in ${settleMs} ms: ${what}`);
-    await pause(clock, POLL_MS);
-  }
+  await until(what, holds, { timeoutMs: settleMs, everyMs: POLL_MS, endsAtError: true, time: timeOf(clock) });
 }
 
 /** Alternately kills and pauses the nodes, independently of the masters' faults, and brings them back each time. */

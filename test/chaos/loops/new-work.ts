@@ -1,5 +1,6 @@
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { pause, type RestClient } from "../../../src/kube/client/index.js";
+import type { RestClient } from "../../../src/kube/client/index.js";
+import { timeOf, until } from "../../kit/until.js";
 
 export const NEW_WORK = "new-work";
 /** With a few replicas, a controller that repeats its names gets past the used ones before anybody notices. */
@@ -87,8 +88,6 @@ export class NewWork {
   }
 
   async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    const { clock } = this.#client;
-    for (const endMs = clock.monotonicMs() + WAIT_MS_MAX; !(await holds()); await pause(clock, POLL_MS))
-      if (clock.monotonicMs() > endMs) throw new Error(`not in ${WAIT_MS_MAX} ms: ${what}`);
+    await until(what, holds, { timeoutMs: WAIT_MS_MAX, everyMs: POLL_MS, endsAtError: true, time: timeOf(this.#client.clock) });
   }
 }

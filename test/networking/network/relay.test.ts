@@ -2,6 +2,7 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { joinSockets, machineNetwork } from "../../../src/networking/network/index.js";
+import { until } from "../../kit/until.js";
 
 const LOOPBACK = "127.0.0.1";
 const network = machineNetwork();
@@ -11,8 +12,7 @@ test("a client that has ended its requests and then disconnects also closes the 
   const listener = await network.listen({ address: LOOPBACK, port: 0 }, (socket) => void accepted.push(socket));
   const pair = async (): Promise<readonly [Socket, Socket]> => {
     const socket = await network.connect({ address: LOOPBACK, port: listener.port });
-    while (accepted.length === 0) await new Promise((resolve) => setImmediate(resolve));
-    return [socket, accepted.shift() as Socket];
+    return [socket, await until("the connection is accepted", () => accepted.shift())];
   };
   const [client, from] = await pair();
   const [to, server] = await pair();
