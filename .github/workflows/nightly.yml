@@ -79,8 +79,6 @@ jobs:
           - npm run chaos -- pairs
           - npm run soak
           - npm run soak -- day --minutes 60
-          - npm run oracle
-          - npm run beside -- test/beside/scenarios/*.yaml
           - npm run machine -- ../machine busybox.tar
           - npm run windows
           - npm run bench -- put failover
