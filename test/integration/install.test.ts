@@ -207,7 +207,7 @@ describe("the packed package", () => {
     if (!isThere) skip("no registry can be reached");
     writePrograms(ROOT, app);
     const PATH = [join(app, "node_modules/.bin"), join(MODULES, ".bin"), process.env["PATH"]].join(delimiter);
-    expect(await runCheck(CHECKS[name], { cwd: app, env: { ...process.env, PATH }, launcher: [] })).toBeUndefined();
+    expect(await runCheck(CHECKS[name], { cwd: app, env: { ...process.env, PATH } })).toBeUndefined();
   });
 
   test("its command starts a cluster", async ({ skip }) => {

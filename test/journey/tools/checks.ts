@@ -57,13 +57,13 @@ export function writePrograms(root: string, project: string): void {
 export interface Place {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
-  /** The command with which a package manager runs a program among the project's dependencies. */
-  readonly launcher: readonly string[];
+  /** The command with which a package manager runs a line of shell among the project's dependencies. By default, `sh` runs it. */
+  readonly shell?: readonly string[] | undefined;
 }
 
 /** Resolves to undefined if the command ends as it must, and otherwise to its output. */
-export function runCheck({ command, output, mustFail }: Check, { cwd, env, launcher }: Place): Promise<string | undefined> {
-  const [program = "", ...args] = [...launcher, "sh", "-c", command];
+export function runCheck({ command, output, mustFail }: Check, { cwd, env, shell = ["sh", "-c"] }: Place): Promise<string | undefined> {
+  const [program = "", ...args] = [...shell, command];
   return new Promise((resolve) => {
     execFile(program, args, { cwd, env: { ...env, NO_COLOR: "1" }, timeout: COMMAND_MS_MAX }, (error, stdout, stderr) => {
       const hasRightExit = mustFail ? error?.code === 1 && !error.killed : error === null;

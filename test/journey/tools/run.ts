@@ -12,9 +12,10 @@ const ONLY_WITH_NPM: readonly string[] = ["pytest", "Bun", "Deno", "the CommonJS
 
 /** The settings are those of the table in docs/setup/install.md. */
 const MANAGERS = {
-  npm: { install: "npm install", launcher: ["npm", "exec", "--"], files: {} },
-  pnpm: { install: "pnpm add", launcher: ["pnpm", "exec"], files: { "pnpm-workspace.yaml": "strictDepBuilds: false\n" } },
-  yarn: { install: "yarn add", launcher: ["yarn", "exec"], files: {} },
+  // `npm exec sh` would download a package of that name, unless `sh` is in the same folder as Node.js.
+  npm: { install: "npm install", shell: ["npm", "exec", "--call"], files: {} },
+  pnpm: { install: "pnpm add", shell: ["pnpm", "exec", "sh", "-c"], files: { "pnpm-workspace.yaml": "strictDepBuilds: false\n" } },
+  yarn: { install: "yarn add", shell: ["yarn", "exec", "sh", "-c"], files: {} },
 };
 
 interface ToolsOptions {
@@ -43,14 +44,14 @@ export async function runTools({ managers, only, progress }: ToolsOptions): Prom
   try {
     execFileSync("npm", ["pack", "--silent", "--pack-destination", folder]);
     const [archive] = readdirSync(folder);
-    for (const [manager, { install, launcher, files }] of selectedManagers) {
-      const place = { cwd: join(folder, manager), env: process.env, launcher };
+    for (const [manager, { install, shell, files }] of selectedManagers) {
+      const place = { cwd: join(folder, manager), env: process.env, shell };
       mkdirSync(place.cwd);
       for (const [name, text] of Object.entries({ "package.json": '{ "private": true }', ...files }))
         writeFileSync(join(place.cwd, name), text);
       writePrograms(process.cwd(), place.cwd);
       const installation = { command: `${install} trimast@file:../${archive} ${LIBRARIES}`, output: /./ };
-      if (!report(`${manager}, installation`, await runCheck(installation, { ...place, launcher: [] }))) continue;
+      if (!report(`${manager}, installation`, await runCheck(installation, { ...place, shell: undefined }))) continue;
       for (const [name, check] of checks)
         if (manager === "npm" || !ONLY_WITH_NPM.includes(name)) report(`${manager}, ${name}`, await runCheck(check, place));
     }
