@@ -13,7 +13,7 @@ const ONLY_WITH_NPM: readonly string[] = ["pytest", "Bun", "Deno", "the CommonJS
 /** The settings are those of the table in docs/setup/install.md. */
 const MANAGERS = {
   // `npm exec sh` would download a package of that name, unless `sh` is in the same folder as Node.js.
-  npm: { install: "npm install", shell: ["npm", "exec", "--call"], files: {} },
+  npm: { install: "npm install", shell: ["npm", "run", "--silent", "env", "--", "sh", "-c"], files: {} },
   pnpm: { install: "pnpm add", shell: ["pnpm", "exec", "sh", "-c"], files: { "pnpm-workspace.yaml": "strictDepBuilds: false\n" } },
   yarn: { install: "yarn add", shell: ["yarn", "exec", "sh", "-c"], files: {} },
 };
