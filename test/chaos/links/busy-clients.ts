@@ -92,9 +92,14 @@ export function apiClients(subject: Subject, url: string): BusyClients {
   const { ca, cert, key, token } = accessOf(subject);
   const identity = { "impersonate-user": USER, ...(token && { authorization: `Bearer ${token()}` }) };
   const sessions = new Map<string, ClientHttp2Session>();
+  const dial = (): ClientHttp2Session => {
+    const session = connect(url, { ca, cert, key }).on("error", () => {});
+    // Node.js can keep streams open after their socket has closed. A guard that closes the connection would then look like a stall.
+    return session.on("connect", (_, socket) => socket.on("close", () => session.destroy(new Error("the connection closed"))));
+  };
   const open = (connection: string, headers: Readonly<Record<string, string>>) => {
     let session = sessions.get(connection);
-    if (session === undefined || session.closed || session.destroyed) session = connect(url, { ca, cert, key }).on("error", () => {});
+    if (session === undefined || session.closed || session.destroyed) session = dial();
     sessions.set(connection, session);
     return session.request({ ...identity, ...headers }).on("error", () => {});
   };
