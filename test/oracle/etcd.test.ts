@@ -1,4 +1,3 @@
-// Tier change: it is costly, but checks what many changes can break.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { COST } from "../../src/master/process/index.js";
 import { underOneLeader } from "../kit/leaders.js";

@@ -1,5 +1,4 @@
 // The types that releases promised still hold, and they grow only on purpose.
-// Tier change: it is costly, but checks what many changes can break.
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
