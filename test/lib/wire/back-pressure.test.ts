@@ -211,3 +211,41 @@ test("during a shortage, a request whose deadline is shorter than its wait succe
   await vi.runAllTimersAsync();
   expect([await first, await second]).toEqual([undefined, MEMORY_WAIT_MS_MAX]);
 });
+
+test.each([
+  [3_000, 0],
+  [3_000, 4_000],
+  [500, 1_000],
+])("during a shortage, small reads every %i ms do not starve a large one that is repeated after %i ms", async (everyMs, pauseMs) => {
+  const request = requestDuringShortage();
+  const deadlineMs = MEMORY_WAIT_MS_MAX / 2;
+  setInterval(() => void request(2 * MB), everyMs);
+  const outcomes = [];
+  for (let attempt = 0; attempt < 3; attempt++) {
+    const outcome = request(100 * MB, deadlineMs);
+    await vi.advanceTimersByTimeAsync(deadlineMs + MEMORY_POLL_MS + pauseMs);
+    outcomes.push(await outcome);
+  }
+  expect(outcomes[0]).toBeUndefined();
+  expect(outcomes).toContainEqual(expect.any(Number));
+});
+
+test("during a shortage, the time that a failed request has waited is spent only once", async () => {
+  const request = requestDuringShortage();
+  const halfWaitBytes = 64 * MB;
+  const failed = request(150 * MB, 0.6 * MEMORY_WAIT_MS_MAX);
+  const first = failed.then(() => request(halfWaitBytes));
+  const second = first.then(() => request(halfWaitBytes));
+  await vi.runAllTimersAsync();
+  expect([await first, await second]).toEqual([0.6 * MEMORY_WAIT_MS_MAX, MEMORY_WAIT_MS_MAX]);
+});
+
+test("during a shortage, a long series of small reads saves up no more than one wait", async () => {
+  const request = requestDuringShortage();
+  // Each of these waits for two polls, which is almost one more than its size requires.
+  const series = Promise.all(Array.from({ length: 600 }, () => request(0.7 * MB)));
+  const first = series.then(() => request(150 * MB));
+  const second = first.then(() => request(150 * MB));
+  await vi.runAllTimersAsync();
+  expect((await second) - (await first)).toBe(MEMORY_WAIT_MS_MAX);
+});

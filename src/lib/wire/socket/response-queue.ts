@@ -32,7 +32,7 @@ export class ResponseQueue {
   readonly #waiting = new Set<WaitingResponse>();
   /** Admitted responses will take this memory, which no connection counts yet. */
   #reservedBytes = 0;
-  /** Responses have waited this long since the last one began. It is credited to a new request, which may be the retry of one of them. */
+  /** Waiting time that no admitted response has used. It is credited to a new request, which may be the retry of one that gave up. */
   #blockedMs = 0;
   #progress = new Map<MemoryAccount, Progress>();
   #timer: NodeJS.Timeout | undefined;
@@ -88,7 +88,8 @@ export class ResponseQueue {
     }
     this.#waiting.delete(admitted);
     this.#reservedBytes += admitted.bytes;
-    this.#blockedMs = 0;
+    // A small response uses only its own share of the time, or frequent ones would starve the retries of a large one.
+    this.#blockedMs = Math.max(0, this.#blockedMs - this.#waitMsFor(admitted.bytes));
     admitted.resolve(true);
   }
   #dropIfEnded(waiting: WaitingResponse): boolean {
@@ -117,7 +118,7 @@ export class ResponseQueue {
   #poll(): void {
     for (const waiting of this.#waiting) this.#dropIfEnded(waiting);
     const isIdle = this.#reservedBytes === 0;
-    if (isIdle) this.#blockedMs += MEMORY_POLL_MS;
+    if (isIdle) this.#blockedMs = Math.min(MEMORY_WAIT_MS_MAX, this.#blockedMs + MEMORY_POLL_MS);
     for (const waiting of this.#waiting) if (isIdle || waiting.isOvertaken) waiting.waitedMs += MEMORY_POLL_MS;
     this.#memory.recount();
     this.#closeStalled();
@@ -127,7 +128,7 @@ export class ResponseQueue {
   #stopPolling(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
-    // The times add up until a response begins or the shortage ends, so that the retries of a request with a short deadline get a turn.
+    // The times add up until the shortage ends, so that the retries of a request with a short deadline get a turn.
     if (!this.#hasFreeMemory) return;
     this.#progress.clear();
     this.#blockedMs = 0;
