@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync } from "node:child_process";
-import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundledScriptPath } from "../../src/cluster/processes/index.js";
@@ -108,9 +108,7 @@ async function startWithFlags(name: System["name"], command: Command, options: S
     members,
     start: ({ name }) => {
       const m = members.find((x) => x.name === name);
-      if (m === undefined) return;
-      const log = openSync(`${m.dataDir}.log`, "a");
-      m.process = launchEtcd(command, m, flags, ["ignore", log, log]);
+      if (m !== undefined) m.process = launchEtcd(command, m, flags, { logFile: `${m.dataDir}.log` });
     },
     kill: killMember,
     stop: async () => {

@@ -1,6 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { createPublicKey } from "node:crypto";
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { temporaryPki } from "../../src/cluster/pki/index.js";
@@ -9,7 +9,7 @@ import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import type { Log } from "../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index.js";
 import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.js";
-import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
+import { clusterFlag, launchCommand, memberFlags } from "../kit/etcd-member.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { type Relay, relayWithLateWatches } from "./late-watches.js";
@@ -78,12 +78,11 @@ class Programs {
     this.run(program, args, moreEnv);
   }
   run(program: string, args: readonly string[], moreEnv = {}): void {
-    const log = openSync(join(this.#directory, `${program}.log`), "w");
+    const logFile = join(this.#directory, `${program}.log`);
     // Without the machine's proxies: all that these programs ask is on loopback.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/proxy$/i.test(name)));
-    const command = ["-c", WITH_PLAYER, "sh", join(this.#folder, program), ...args];
-    this.#running.push(spawn("sh", command, { cwd: this.#directory, env: { ...env, ...moreEnv }, stdio: ["pipe", log, log] }));
-    closeSync(log);
+    const command = ["sh", "-c", WITH_PLAYER, "sh", join(this.#folder, program), ...args];
+    this.#running.push(launchCommand(command, { cwd: this.#directory, env: { ...env, ...moreEnv }, stdio: ["pipe"], logFile }));
   }
   async stop(): Promise<void> {
     this.relay?.stop();

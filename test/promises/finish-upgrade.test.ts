@@ -41,7 +41,7 @@ const logOf = (member: number): string => running.get(member)?.log.join("") ?? "
 
 function launch(member: number, program: string, quotaMib: number): ChildProcess {
   const flags = [...clusterFlag(ALL.map(memberOf)), `--quota-backend-bytes=${quotaMib * MIB}`];
-  const child = launchEtcd([process.execPath, program, "etcd"], memberOf(member), flags, ["ignore", "ignore", "pipe"]);
+  const child = launchEtcd([process.execPath, program, "etcd"], memberOf(member), flags, { stdio: ["ignore", "ignore", "pipe"] });
   const log: string[] = [];
   child.stderr?.on("data", (text: Buffer) => log.push(text.toString()));
   running.set(member, { child, log });

@@ -1,8 +1,8 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync } from "node:fs";
+import { type ChildProcess, execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterFlag, memberFlags, stopEtcd } from "../../kit/etcd-member.js";
+import { clusterFlag, launchCommand, memberFlags, stopEtcd } from "../../kit/etcd-member.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 import { filesIn } from "../disks/files.js";
@@ -46,13 +46,10 @@ export class Machine {
 
   start(): void {
     if (this.isRunning) return;
-    const [program = "", ...args] = this.program;
-    const log = openSync(`${this.disk}.log`, "a");
     const { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY } = process.env;
     const launch = this.launch([...memberFlags({ ...this, endpoint: this.clientUrl }), ...this.flags]);
     const env = { PATH, HOME, NODE_OPTIONS, NODE_COMPILE_CACHE, TRIMAST_VERIFY, ...launch.env };
-    this.#child = spawn(program, [...args, ...launch.args], { env, stdio: ["ignore", log, log] });
-    closeSync(log);
+    this.#child = launchCommand([...this.program, ...launch.args], { env, logFile: `${this.disk}.log` });
   }
 
   signal(signal: NodeJS.Signals): void {

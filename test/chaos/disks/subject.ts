@@ -1,8 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { appendFileSync, closeSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import type { ChildProcess } from "node:child_process";
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { launchCommand } from "../../kit/etcd-member.js";
 import { nodeOptionsWith } from "../../kit/node-options.js";
 import { until } from "../../kit/until.js";
 import { violation } from "../../kit/violation.js";
@@ -93,10 +94,8 @@ export class Subject {
       CHAOS_STEPS: JSON.stringify(settings),
     };
     this.note(`trimast ${args[0]} starts`);
-    const log = openSync(`${this.directory}.log`, "a");
-    const [program = "", ...rest] = [...UNPRIVILEGED, process.execPath, PROGRAM, ...args];
-    const child = spawn(program, rest, { env, stdio: ["ignore", log, log, "pipe"] });
-    closeSync(log);
+    const trimast = [...UNPRIVILEGED, process.execPath, PROGRAM, ...args];
+    const child = launchCommand(trimast, { env, logFile: `${this.directory}.log`, stdio: ["ignore", "ignore", "ignore", "pipe"] });
     children.add(child);
     this.state = { kind: "running", child };
     this.#isStopping = false;

@@ -1,11 +1,9 @@
 // Writes steadily at the leader while the peers' round trip jumps, with a burst at each jump.
-import { join } from "node:path";
 import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
 import { type CallContext, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
 import { PROGRAM } from "../../kit/api.js";
-import { clusterFlag, memberFlags } from "../../kit/etcd-member.js";
 import { wait } from "../clients.js";
-import { bothWays, clientUrlOf, MEMBERS, Network, nameOf, peerUrlOf } from "./network.js";
+import { bothWays, MEMBERS, Network } from "./network.js";
 import { type LinksOptions, selectCases } from "./options.js";
 
 const ROUND_TRIPS_MS = [0, 400, 0, 600, 200];
@@ -37,22 +35,10 @@ export async function runLatency(options: LinksOptions): Promise<readonly string
   return wrong;
 }
 
-function startMembers(command: readonly string[]): Network {
-  const network = new Network("relayed");
-  const all = MEMBERS.map((member) => ({
-    name: nameOf(member),
-    dataDir: join(network.directory, nameOf(member)),
-    endpoint: clientUrlOf(member),
-    peerUrl: peerUrlOf(member),
-    listenPeerUrl: network.listenUrlOf(member),
-  }));
-  for (const [at, member] of all.entries()) network.start(at, [...command, ...memberFlags(member), ...clusterFlag(all)]);
-  return network;
-}
-
 async function play(command: readonly string[], load: Load): Promise<{ readonly text: string; readonly isGood: boolean }> {
-  const network = startMembers(command);
+  const network = new Network("relayed");
   try {
+    network.startEtcd(command);
     const before = await network.findLeader();
     const { writesMs, readsMs } = await sendLoad(network, before.leader, load);
     const elections = Number((await network.findLeader()).term) - Number(before.term);

@@ -1,9 +1,10 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
+import { clusterFlag, launchEtcd } from "../../kit/etcd-member.js";
 import { until } from "../../kit/until.js";
 import { isIsolated } from "../sick/isolated.js";
 import { Links } from "../sick/relays.js";
@@ -63,8 +64,16 @@ export class Network {
     return `http://${hostOf(member)}:${this.#listenPort}`;
   }
 
-  start(member: number, [program = "", ...args]: readonly string[]): void {
-    this.#children.push(spawn(program, args, { gid: groupOf(member), stdio: "ignore" }));
+  /** `command` is etcd or `trimast etcd`. */
+  startEtcd(command: readonly string[]): void {
+    const all = MEMBERS.map((member) => ({
+      name: nameOf(member),
+      dataDir: join(this.directory, nameOf(member)),
+      endpoint: clientUrlOf(member),
+      peerUrl: peerUrlOf(member),
+      listenPeerUrl: this.listenUrlOf(member),
+    }));
+    this.#children.push(...all.map((member, at) => launchEtcd(command, member, clusterFlag(all), { gid: groupOf(at) })));
   }
 
   block(directions: readonly Direction[], verdict: Verdict): void {
