@@ -9,6 +9,7 @@ import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCa } from "../kit/certificates.js";
+import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
 import { missingLinux, missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
@@ -55,12 +56,10 @@ async function end(child: ChildProcess): Promise<number | null> {
 }
 
 /** Flags of one member on free ports. */
-async function alone(scheme = "http") {
+async function alone(name = "m") {
   const [client = 0, peer = 0, other = 0] = await freePorts(3);
-  const url = (port: number): string => `${scheme}://127.0.0.1:${port}`;
-  const peers = ["--listen-peer-urls", `http://127.0.0.1:${peer}`, "--initial-advertise-peer-urls", `http://127.0.0.1:${peer}`];
-  const clients = ["--listen-client-urls", url(client), "--advertise-client-urls", url(client)];
-  return { client, other, peers, flags: ["--name", "m", "--initial-cluster", `m=http://127.0.0.1:${peer}`, ...peers, ...clients] };
+  const member = { name, dataDir: `${name}.etcd`, endpoint: `http://127.0.0.1:${client}`, peerUrl: `http://127.0.0.1:${peer}` };
+  return { ...member, client, other, flags: [...memberFlags(member), ...clusterFlag([member])] };
 }
 
 /** Writes a key, reads it, and answers with what it read. */
@@ -130,12 +129,12 @@ some-day: soon
     const ca = new TestCa();
     try {
       const { certFile, keyFile } = ca.issue("etcd");
-      const { client, other, peers } = await alone();
+      const { client, other, ...member } = await alone("default");
       const tls = ["--cert-file", certFile, "--key-file", keyFile, "--trusted-ca-file", ca.caFile, "--client-cert-auth=true"];
       const gates = ["--feature-gates=InitialCorruptCheck=true", "--watch-progress-notify-interval=5s", "--snapshot-count=10000"];
       const urls = `--listen-client-urls=https://127.0.0.1:${client}, http://127.0.0.1:${client}`;
       const { said } = etcd([
-        ...["--data-dir=data", ...tls, ...gates, ...peers, urls],
+        ...[...memberFlags(member), ...tls, ...gates, urls],
         ...[`--advertise-client-urls=https://127.0.0.1:${client}`, `--listen-metrics-urls=http://127.0.0.1:${other}`],
       ]);
       await until(READY, () => said().includes(READY));
@@ -338,50 +337,24 @@ describe("etcd's other programs", () => {
 
 test("two members of a new cluster find each other through a third one", async () => {
   const registry = await alone();
-  const known = etcd([...registry.flags, "--data-dir", "registry"]);
+  const known = etcd(registry.flags);
   await until(READY, () => known.said().includes(READY));
-  const endpoint = `http://127.0.0.1:${registry.client}`;
-  const api = new RemoteEtcd({ endpoints: [endpoint] });
+  const api = new RemoteEtcd({ endpoints: [registry.endpoint] });
   await api.put({}, putRequest({ key: utf8("/_etcd/registry/t1/_config/size"), value: utf8("2") }));
   api.close();
-  const members = await Promise.all([alone(), alone()]);
-  const started = members.map(({ peers, client }, i) => {
-    const url = `http://127.0.0.1:${client}`;
-    const discovery = ["--discovery-token", "t1", "--discovery-endpoints", endpoint];
-    return etcd([
-      "--name",
-      `d${i}`,
-      "--data-dir",
-      `d${i}`,
-      ...peers,
-      "--listen-client-urls",
-      url,
-      "--advertise-client-urls",
-      url,
-      ...discovery,
-    ]);
-  });
+  const discovery = ["--discovery-token", "t1", "--discovery-endpoints", registry.endpoint];
+  const members = await Promise.all([alone("d0"), alone("d1")]);
+  const started = members.map((member) => etcd([...memberFlags(member), ...discovery]));
   await until("both are ready", () => started.every(({ said }) => said().includes(READY)));
-  expect(await roundTrip({ endpoints: members.map(({ client }) => `http://127.0.0.1:${client}`) })).toBe("v");
+  expect(await roundTrip({ endpoints: members.map(({ endpoint }) => endpoint) })).toBe("v");
   // A third one is too many.
-  const late = await alone();
-  const { child, said } = etcd([
-    "--name",
-    "d9",
-    "--data-dir",
-    "d9",
-    ...late.peers,
-    "--discovery-token",
-    "t1",
-    "--discovery-endpoints",
-    endpoint,
-  ]);
+  const { child, said } = etcd([...memberFlags(await alone("d9")), ...discovery]);
   await until("it ends", () => child.exitCode !== null);
   expect(said()).toContain("discovery: cluster is full");
 });
 
 test("a member joins under another name of its address, and logs the lines for which start scripts wait", async () => {
-  const [first, second] = await Promise.all([alone(), alone()]);
+  const [first, second] = await Promise.all([alone(), alone("n")]);
   const founder = etcd(first.flags);
   await until(READY, () => founder.said().includes(READY));
   expect(founder.said().split(READY)[0]).toContain("waiting for members of an existing cluster");
@@ -392,9 +365,8 @@ test("a member joins under another name of its address, and logs the lines for w
     });
     return response.ok && ((await response.json()) as { member: { ID: string } });
   };
-  const { member } = await until("it is added", () => call("add", { peerURLs: [second.peers[1]?.replace("127.0.0.1", "localhost")] }));
-  const members = `--initial-cluster=m=${first.peers[1]},n=${second.peers[1]}`;
-  const flags = [...second.flags, "--name=n", members, "--initial-cluster-state=existing"];
+  const { member } = await until("it is added", () => call("add", { peerURLs: [second.peerUrl.replace("127.0.0.1", "localhost")] }));
+  const flags = [...memberFlags(second), ...clusterFlag([first, second]), "--initial-cluster-state=existing"];
   const joined = etcd(flags);
   await until("it serves or ends", () => joined.said().includes(READY) || joined.child.exitCode !== null);
   expect(joined.said()).toContain("established TCP streaming connection with remote peer");
@@ -406,10 +378,10 @@ test("a member joins under another name of its address, and logs the lines for w
 });
 
 test("a first member without its disk stops for good, also if its former peer dials only after it has begun to serve", async () => {
-  const [first, second] = await Promise.all([alone(), alone()]);
+  const [first, second] = await Promise.all([alone(), alone("n")]);
   // These flags give other IDs than the member's own, as a restore does.
-  const members = `--initial-cluster=m=${first.peers[1]},n=${second.peers[1]}`;
-  const [before, peer] = [etcd([...first.flags, members, "--data-dir=lost"]), etcd([...second.flags, "--name=n", members])];
+  const members = clusterFlag([first, second]);
+  const [before, peer] = [etcd([...first.flags, ...members, "--data-dir=lost"]), etcd([...second.flags, ...members])];
   await until(READY, () => before.said().includes(READY) && peer.said().includes(READY));
   await end(before.child);
   peer.child.kill("SIGSTOP");

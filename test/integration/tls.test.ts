@@ -10,6 +10,7 @@ import type { TlsFiles } from "../../src/lib/host/index.js";
 import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCa } from "../kit/certificates.js";
+import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
 import { addMember, type ClusterTls, ETCDCTL_PATIENCE, TestCluster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -224,12 +225,10 @@ spec:
     const die = "require('net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))";
     await run(process.execPath, ["-e", die, socket]).catch(() => undefined);
     expect(existsSync(socket)).toBe(true);
+    const member = { name: "e", dataDir: "d", endpoint: `http://127.0.0.1:${plain}`, peerUrl: `http://127.0.0.1:${p}` };
     const etcd = begin(
-      ...["etcd", "--name", "e", "--data-dir", "d", "--cert-file", server.certFile, "--key-file", server.keyFile],
+      ...["etcd", ...memberFlags(member), ...clusterFlag([member]), "--cert-file", server.certFile, "--key-file", server.keyFile],
       ...["--listen-client-urls", `http://127.0.0.1:${plain},https://127.0.0.1:${secure},unix://${socket}`],
-      ...["--advertise-client-urls", `http://127.0.0.1:${plain}`],
-      ...["--listen-peer-urls", `http://127.0.0.1:${p}`, "--initial-advertise-peer-urls", `http://127.0.0.1:${p}`],
-      ...["--initial-cluster", `e=http://127.0.0.1:${p}`],
     );
     await until("it is ready", async () => /ready to serve/.test(etcd.said()));
     const revisions: number[] = [];
