@@ -105,27 +105,16 @@ function isOpen(endpoint: string): Promise<boolean> {
 
 /** Asks every member at once, again and again: whoever answers first. New connections each time: gRPC backs off from a closed port. */
 async function firstPut(endpoints: readonly string[]): Promise<void> {
-  const end = performance.now() + START_MS_MAX;
   let done = false;
-  const ask = async (endpoint: string): Promise<void> => {
-    while (!done) {
-      if (performance.now() > end) throw new Error(`no put was acknowledged in ${START_MS_MAX} ms`);
-      if (!(await isOpen(endpoint))) {
-        await new Promise((r) => setTimeout(r, 5));
-        continue;
-      }
-      const api = new RemoteEtcd({ endpoints: [endpoint] });
-      try {
-        await api.put(inTime(1_000), putOf("first", "put"));
-        done = true;
-      } catch {
-        await new Promise((r) => setTimeout(r, 5));
-      } finally {
-        api.close();
-      }
-    }
+  const ask = async (endpoint: string): Promise<boolean> => {
+    if (done || !(await isOpen(endpoint))) return done;
+    const api = new RemoteEtcd({ endpoints: [endpoint] });
+    await api.put(inTime(1_000), putOf("first", "put")).finally(() => api.close());
+    done = true;
+    return done;
   };
-  await Promise.race(endpoints.map(ask));
+  const polling = { timeoutMs: START_MS_MAX, everyMs: 5 };
+  await Promise.race(endpoints.map((endpoint) => until("a put is acknowledged", () => ask(endpoint), polling)));
 }
 
 export async function memory(field: Field, options: BenchOptions): Promise<Row[]> {

@@ -1,6 +1,5 @@
 // A start never bootstraps a new cluster by accident, and the command that each refusal suggests works.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { open } from "../../src/library/entries/kv.js";
 import { Workshop } from "../kit/command-line.js";
@@ -158,7 +157,7 @@ describe("masters with directories of their own", () => {
   test("a first start that is killed founds when it is repeated", async () => {
     for (const written of ["m1/LOCK", "m1/wal", "m1/backend", "started"]) {
       const { child } = lan.start(1, "one.yaml");
-      while (!existsSync(at.path("h1", written)) && child.exitCode === null) await sleep(1);
+      await until(`${written} exists`, () => existsSync(at.path("h1", written)) || child.exitCode !== null, { everyMs: 1 });
       await lan.kill(1);
       lan.start(1, "one.yaml");
       await lan.put(1, written);

@@ -7,6 +7,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { parse } from "yaml";
 import { outputOf } from "./commands.js";
+import { lastSeen } from "./until.js";
 
 /** TRIMAST_CLI: another build of the same. */
 export const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js");
@@ -103,16 +104,13 @@ export class TestApi {
   }
 
   /** One request as the administrator, on a connection of its own. While the store elects, it is made again, as clients do that are told to. */
-  async request(method: string, path: string, body?: unknown, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
-    for (const deadline = performance.now() + LEADERLESS_MS_MAX; ; await new Promise((done) => setTimeout(done, AGAIN_MS))) {
-      const answer = await this.requestAt(this.#access.server, method, path, body, headers);
-      const isLeaderless = answer.text.includes("the store has no quorum or no leader at the moment");
-      if (!isLeaderless) return answer;
-      // After 500 the write may be stored. Tests have no other writer, so a second one sets the same values, or is refused with 404 or 409.
-      const addsUp = JSON.stringify(body ?? {}).includes('"generateName"') || Array.isArray(body);
-      const isRepeatable = answer.code === 503 || (answer.code === 500 && !addsUp);
-      if (!isRepeatable || performance.now() > deadline) return answer;
-    }
+  request(method: string, path: string, body?: unknown, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+    // After 500 the write may be stored. Tests have no other writer, so a second one sets the same values, or is refused with 404 or 409.
+    const addsUp = () => JSON.stringify(body ?? {}).includes('"generateName"') || Array.isArray(body);
+    const isRepeatable = ({ code, text }: Answer) =>
+      text.includes("the store has no quorum or no leader at the moment") && (code === 503 || (code === 500 && !addsUp()));
+    const ask = () => this.requestAt(this.#access.server, method, path, body, headers);
+    return lastSeen(ask, (answer) => !isRepeatable(answer), { timeoutMs: LEADERLESS_MS_MAX, everyMs: AGAIN_MS });
   }
   /** Requests share connections from now on, for a test that makes thousands: each would shake hands otherwise. Masters must stay up then. */
   keepConnections(): void {

@@ -64,3 +64,14 @@ export async function until<T>(
     await time.sleep(everyMs ?? Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX));
   }
 }
+
+/** Waits as `until` does, but returns the last result at the deadline, so that the caller can report it. An error ends the wait. */
+export async function lastSeen<T>(look: () => Promise<T> | T, isDone: (seen: T) => boolean, options: UntilOptions): Promise<T> {
+  const { timeoutMs = UNTIL_MS_MAX, time = REAL_TIME } = options;
+  const deadline = time.nowMs() + timeoutMs;
+  const probe = async () => {
+    const seen = await look();
+    return (isDone(seen) || time.nowMs() > deadline) && { seen };
+  };
+  return (await until("the last result", probe, { ...options, timeoutMs: Number.POSITIVE_INFINITY, endsAtError: true })).seen;
+}

@@ -1,8 +1,7 @@
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/index.js";
 import type { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
+import { lastSeen, until } from "../../kit/until.js";
 import { NODE_COUNT } from "./campaign.js";
 import type { Event } from "./checks.js";
 import { NodesProcess } from "./nodes.js";
@@ -144,12 +143,8 @@ function said(before: readonly Pod[], events: readonly Event[]): readonly string
 }
 /** What is still open when the time is over. */
 async function settled(when: string, look: () => Promise<readonly string[]>, ms: number): Promise<readonly string[]> {
-  const deadline = performance.now() + ms;
-  for (;;) {
-    const open = await look();
-    if (open.length === 0 || performance.now() > deadline) return open.map((why) => `${when}: ${why}`);
-    await wait(500);
-  }
+  const open = await lastSeen(look, ({ length }) => length === 0, { timeoutMs: ms, everyMs: 500 });
+  return open.map((why) => `${when}: ${why}`);
 }
 
 const resourceOf = ({ kind }: Thing): Resource => (kind === "StatefulSet" ? RESOURCES.statefulSets : RESOURCES.deployments);

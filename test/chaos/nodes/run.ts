@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { ENDED_RUNS_MAX } from "../../../src/node/kubelet/pods/limits.js";
 import { NodeCluster } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
+import { lastSeen, until } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
 import { wait } from "../clients.js";
 import { describeDoubles, type ListedProcess, MARK, podProcesses } from "./processes.js";
@@ -147,13 +147,9 @@ const insist = (cluster: NodeCluster, ...verb: readonly string[]): Promise<void>
   until(`trimast ${verb.join(" ")}`, () => cluster.trimast(...verb).then(() => true), 120_000).then(() => {});
 
 /** What is not as it was asked for when the time is over. */
-async function unsettled(cluster: NodeCluster, { settleMs }: NodesChaosOptions): Promise<readonly string[]> {
-  const end = performance.now() + settleMs;
-  for (;;) {
-    const open = await differences(cluster).catch((error: Error) => [error.message]);
-    if (open.length === 0 || performance.now() > end) return open;
-    await wait(LOOK_MS);
-  }
+function unsettled(cluster: NodeCluster, { settleMs }: NodesChaosOptions): Promise<readonly string[]> {
+  const look = () => differences(cluster).catch((error: Error) => [error.message]);
+  return lastSeen(look, ({ length }) => length === 0, { timeoutMs: settleMs, everyMs: LOOK_MS });
 }
 async function differences(cluster: NodeCluster): Promise<readonly string[]> {
   const { spec, status } = JSON.parse(await cluster.kubectl("get", "deployment", "web", "-o", "json")) as {

@@ -3,9 +3,9 @@ import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/cl
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { TestApi } from "../../kit/api.js";
+import { lastSeen } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
 import { attackMasters } from "../attack.js";
-import { wait } from "../clients.js";
 import { insist } from "../loops/workload.js";
 import { VolumesWitness } from "./witness.js";
 import { makeVolumes, VolumesWorkload } from "./workload.js";
@@ -77,10 +77,7 @@ export async function runVolumesChaos(options: VolumesChaosOptions): Promise<Vol
 
 async function settle(workload: VolumesWorkload, settleMs: number) {
   const from = performance.now();
-  for (;;) {
-    const unsettled = await insist("pods and claims", () => workload.unsettled());
-    const settledMs = Math.round(performance.now() - from);
-    if (unsettled.length === 0 || settledMs > settleMs) return { unsettled, settledMs };
-    await wait(200);
-  }
+  const look = () => insist("pods and claims", () => workload.unsettled());
+  const unsettled = await lastSeen(look, ({ length }) => length === 0, { timeoutMs: settleMs, everyMs: 200 });
+  return { unsettled, settledMs: Math.round(performance.now() - from) };
 }

@@ -77,13 +77,6 @@ export function liveMb(): number {
   return (heapUsed + external) / 1024 / 1024;
 }
 
-const REAL_MS_MAX = 60_000;
-/** `until` sleeps by setTimeout; this is for tests in which that is not real. */
-export async function realUntil(holds: () => boolean): Promise<void> {
-  const deadline = performance.now() + REAL_MS_MAX;
-  while (performance.now() < deadline) {
-    if (holds()) return;
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  throw new Error("never");
-}
+const WITHOUT_TIMERS = { nowMs: () => performance.now(), sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };
+/** By default `until` sleeps by setTimeout, which some tests replace with a fake. */
+export const realUntil = (holds: () => boolean) => until(String(holds), holds, { endsAtError: true, time: WITHOUT_TIMERS });

@@ -1,6 +1,7 @@
 // This is the command under `run --chaos --faults`. It takes its Participants as JSON, and prints a Truth for each once its input closes.
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { lastSeen } from "../../kit/until.js";
 import { startClientProcess } from "../client-process.js";
 import { readCluster, resumeFaults } from "../held-run.js";
 import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.js";
@@ -103,11 +104,11 @@ class ClientRecord {
 }
 
 /** Returns the names of the clients that made no progress in time. */
-async function waitForProgress(awaited: readonly ClientRecord[], limitMs: number): Promise<readonly string[]> {
+function waitForProgress(awaited: readonly ClientRecord[], limitMs: number): Promise<readonly string[]> {
   const sinceMs = servedMs;
   const listSilent = () => awaited.filter(({ lastProgressMs }) => lastProgressMs <= sinceMs).map(({ participant }) => participant.name);
-  while (listSilent().length > 0 && servedMs < sinceMs + limitMs) await sleep(FEED_EVERY_MS);
-  return listSilent();
+  const time = { nowMs: () => servedMs, sleep };
+  return lastSeen(listSilent, ({ length }) => length === 0, { timeoutMs: limitMs, everyMs: FEED_EVERY_MS, time });
 }
 
 const feeding = Promise.all(feeders.map(feed));

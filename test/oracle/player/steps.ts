@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { lastSeen } from "../../kit/until.js";
 import { formatJson, type Json, parseJson, valueAt } from "./json.js";
 import {
   EVENTS_MS_MAX,
@@ -159,8 +160,8 @@ export class StepRunner {
     const watch = this.#watches.get(name);
     if (watch === undefined) throw new Error(`no watch ${name}`);
     const { lines, response } = watch;
-    const deadlineMs = performance.now() + EVENTS_MS_MAX;
-    while (lines.length < (count ?? 0) && !response.readableEnded && performance.now() < deadlineMs) await sleep(EVENTS_POLL_MS);
+    const hasAll = () => lines.length >= (count ?? 0) || response.readableEnded;
+    await lastSeen(hasAll, Boolean, { timeoutMs: EVENTS_MS_MAX, everyMs: EVENTS_POLL_MS });
     await sleep(count === undefined ? EVENTS_UNCOUNTED_MS : EVENTS_SURPLUS_MS);
     const events = lines.splice(0).flatMap((line) => answerLines("  ", JSON.stringify(this.#maskJson(step, parseJson(line) ?? line))));
     return watch.isStream && response.readableEnded ? [...events, "? ended"] : events;
