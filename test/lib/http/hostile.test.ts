@@ -105,7 +105,7 @@ describe("over HTTP/2", () => {
       await othersAreServed();
       raw.socket.end();
       await until("closed", () => raw.closed);
-      expect(seen.began).toBeLessThanOrEqual(HTTP2_LIMITS.RESETS_MAX + 1);
+      expect(seen.began).toBeLessThanOrEqual((flood.streamsMax ?? HTTP2_LIMITS.STREAM_ERRORS_MAX) + 1);
       await until("all have heard", () => seen.aborted === seen.began);
       await letGo(before, 30);
     });

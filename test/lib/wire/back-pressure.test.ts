@@ -247,5 +247,5 @@ test("during a shortage, a long series of small reads saves up no more than one 
   const first = series.then(() => request(150 * MB));
   const second = first.then(() => request(150 * MB));
   await vi.runAllTimersAsync();
-  expect((await second) - (await first)).toBe(MEMORY_WAIT_MS_MAX);
+  expect(Number(await second) - Number(await first)).toBe(MEMORY_WAIT_MS_MAX);
 });

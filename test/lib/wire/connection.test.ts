@@ -385,7 +385,7 @@ describe("floods", () => {
     {
       name: "streams that make us reset them",
       say: (i) => Buffer.concat([open(1 + 2 * i), frame(TYPE.window, 0, 1 + 2 * i, uint32(0))]),
-      limit: HTTP2_LIMITS.RESETS_MAX,
+      limit: HTTP2_LIMITS.STREAM_ERRORS_MAX,
     },
   ];
   for (const flood of FLOODS)
@@ -416,11 +416,12 @@ describe("floods", () => {
 
   test("streams that are cancelled after their response has begun are no flood: Go's KeepAliveOnce ends each of its streams so", () => {
     const peer = new Recorder().greeted();
-    for (let i = 0; i < 3 * HTTP2_LIMITS.RESETS_MAX; i++) {
+    for (let i = 0; i <= HTTP2_LIMITS.RESETS_MAX; i++) {
       const id = 1 + 2 * i;
       peer.receive(open(id));
       peer.connection.sendHeaders(peer.stream(id), encodeHeaders([[":status", "200"]]), false);
-      peer.receive(frame(TYPE.rst, 0, id, uint32(8)), frame(TYPE.rst, 0, id, uint32(8)));
+      peer.receive(frame(TYPE.rst, 0, id, uint32(8)));
+      if (i < 3_000) peer.receive(frame(TYPE.rst, 0, id, uint32(8)));
     }
     expect(peer.connection.isClosed).toBe(false);
   });
@@ -438,32 +439,33 @@ describe("floods", () => {
     }
   });
 
-  test("a client whose deadlines are as short as 10 ms is no flood", () => {
+  test("2,000 calls a second that a slow server reads together with their resets are no flood", () => {
     const peer = new Recorder().greeted();
-    const ids = Array.from({ length: 2 * HTTP2_LIMITS.RESETS_MAX }, (_, i) => 1 + 2 * i);
-    peer.receive(...ids.map((id) => open(id)));
-    peer.nowMs += 10;
-    peer.receive(...ids.map((id) => frame(TYPE.rst, 0, id, uint32(8))));
+    for (let turn = 0; turn < 30; turn++) {
+      const ids = Array.from({ length: 1_000 }, (_, i) => 1 + 2 * (1_000 * turn + i));
+      peer.nowMs += 500;
+      peer.receive(...ids.flatMap((id) => [open(id), frame(TYPE.rst, 0, id, uint32(8))]));
+    }
     expect(peer.goaway()).toBeUndefined();
   });
 
   test("resets that are delayed on purpose have a limit too", () => {
     const peer = new Recorder().greeted();
     let count = 0;
-    for (; count < 2 * HTTP2_LIMITS.LATE_RESETS_MAX && !peer.connection.isClosed; count += 2_000) {
+    for (; count < 2 * HTTP2_LIMITS.RESETS_MAX && !peer.connection.isClosed; count += 2_000) {
       const ids = Array.from({ length: 2_000 }, (_, i) => 1 + 2 * (count + i));
       peer.receive(...ids.map((id) => open(id)));
-      peer.nowMs += HTTP2_LIMITS.RAPID_RESET_MS_MAX;
+      peer.nowMs += 5;
       peer.receive(...ids.map((id) => frame(TYPE.rst, 0, id, uint32(8))));
     }
-    expect(count).toBe(HTTP2_LIMITS.LATE_RESETS_MAX + 2_000);
+    expect(count).toBe(HTTP2_LIMITS.RESETS_MAX + 2_000);
   });
 
   test("calls that expired while the server stood still are no flood, but more than fit into that time are", () => {
     const peer = new Recorder().greeted();
     peer.connection.expectBacklog(1_000);
     let count = 0;
-    for (; count < 10_000 && !peer.connection.isClosed; count++)
+    for (; count < 2 * HTTP2_LIMITS.RESETS_MAX && !peer.connection.isClosed; count++)
       peer.receive(open(1 + 2 * count), frame(TYPE.rst, 0, 1 + 2 * count, uint32(8)));
     expect(count - 1).toBe(HTTP2_LIMITS.RESETS_MAX + 1_000 * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
   });

@@ -1,3 +1,4 @@
+import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import { END_HEADERS, frame, HELLO, requestHead, settings, TYPE, uint32 } from "./frames.js";
 
 /** What attackers say, at whatever port speaks HTTP/2. */
@@ -14,9 +15,13 @@ export const BOMB = Buffer.concat([
   Buffer.alloc(12_000, 0xbe),
 ]);
 
-/** Each of these is told to be calm, and cut. */
-export const FLOODS: readonly { readonly name: string; readonly say: () => Uint8Array }[] = [
-  { name: "rapid reset", say: () => many(3_000, (i) => Buffer.concat([open(i), frame(TYPE.rst, 0, id(i), uint32(8))])) },
+/** Each of these is told to be calm, and cut. At most `streamsMax` of its streams may be served, or else `STREAM_ERRORS_MAX`. */
+export const FLOODS: readonly { readonly name: string; readonly say: () => Uint8Array; readonly streamsMax?: number }[] = [
+  {
+    name: "rapid reset",
+    say: () => many(HTTP2_LIMITS.RESETS_MAX + 2_000, (i) => Buffer.concat([open(i), frame(TYPE.rst, 0, id(i), uint32(8))])),
+    streamsMax: HTTP2_LIMITS.RESETS_MAX,
+  },
   {
     name: "streams that make us reset them",
     say: () => many(3_000, (i) => Buffer.concat([open(i), frame(TYPE.window, 0, id(i), uint32(0))])),

@@ -125,7 +125,8 @@ describe("malformed requests (RFC 9113 8.1.1, 8.2.1)", () => {
 
   test("as many as a peer likes to send are a flood (CVE-2025-8671)", () => {
     const server = greeted();
-    for (let i = 0; i <= HTTP2_LIMITS.RESETS_MAX; i++) server.receive(head(1 + 2 * i, [["content-length", "1"]]), data(1 + 2 * i, "ab"));
+    for (let i = 0; i <= HTTP2_LIMITS.STREAM_ERRORS_MAX; i++)
+      server.receive(head(1 + 2 * i, [["content-length", "1"]]), data(1 + 2 * i, "ab"));
     expect(server.said.at(-1)).toBe("over: too many streams reset");
   });
 });

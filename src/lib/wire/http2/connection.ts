@@ -27,7 +27,6 @@ import {
   HEADER_LIST_BYTES_MAX,
   OUT_CUT_BYTES,
   PARTIAL_DATA_BYTES_MIN,
-  RAPID_RESET_MS_MAX,
   STREAM_OVERHEAD_BYTES,
   STREAM_WINDOW_BYTES,
   STREAMS_MAX,
@@ -157,8 +156,6 @@ export class Http2Connection<App = unknown> {
   /** A header block that is continued in CONTINUATION frames. */
   #block: { readonly streamId: number; readonly endStream: boolean; readonly parts: Bytes[]; bytes: number; frames: number } | undefined;
   readonly #flood: FloodGuard;
-  /** When the input that is being parsed was read. */
-  #receivedMs = 0;
   readonly #pings: PingPolicy | undefined;
   readonly #streamsMax: number;
   #pendingBytes = 0;
@@ -234,7 +231,6 @@ export class Http2Connection<App = unknown> {
   receive(chunk: Buffer): void {
     if (this.#closed) return;
     noteGarbage(chunk.length);
-    this.#receivedMs = this.#options.nowMs();
     try {
       const input = this.#joined(chunk);
       if (input !== undefined) this.#parse(input);
@@ -515,7 +511,6 @@ export class Http2Connection<App = unknown> {
   /** Opens a stream that the peer started. */
   #open(streamId: number, list: HeaderList | "tooLarge", endStream: boolean): void {
     const stream = new Http2Stream<App>(streamId, this.#peerInitialWindow, STREAM_WINDOW_BYTES);
-    stream.openedMs = this.#receivedMs;
     this.#streams.set(streamId, stream);
     if (list !== "tooLarge") this.keep(stream, STREAM_OVERHEAD_BYTES + heapBytesOf(list));
     this.#moreHeaders(stream, list, endStream);
@@ -595,8 +590,7 @@ export class Http2Connection<App = unknown> {
     // The reset was sent before the end of the response reached the peer.
     if (stream === undefined) return this.#countEcho();
     // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
-    const hasWaited = this.#receivedMs - stream.openedMs >= RAPID_RESET_MS_MAX;
-    if (!stream.headersSent) this.#countReset(hasWaited);
+    if (!stream.headersSent && this.#flood.reset()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
     this.#drop(stream, input.readUInt32BE(from));
   }
 
@@ -702,9 +696,6 @@ export class Http2Connection<App = unknown> {
   #countEcho(): void {
     if (this.#flood.echo()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many frames without work in them");
   }
-  #countReset(isLate = false): void {
-    if (this.#flood.reset(isLate)) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
-  }
 
   // ---------------------------------------------------------------- out
 
@@ -724,7 +715,6 @@ export class Http2Connection<App = unknown> {
   /** Creates the stream of a request that arrived as a whole, for an answer that comes later or in pieces. */
   adopt(streamId: number): Http2Stream<App> {
     const stream = new Http2Stream<App>(streamId, this.#peerInitialWindow, STREAM_WINDOW_BYTES);
-    stream.openedMs = this.#receivedMs;
     stream.headersSeen = true;
     stream.remoteClosed = true;
     this.#streams.set(streamId, stream);
@@ -991,7 +981,7 @@ export class Http2Connection<App = unknown> {
   #resetStream(stream: Http2Stream<App>, code: ErrorCode): void {
     this.#reset(stream.id, code);
     this.#drop(stream, code);
-    this.#countReset();
+    if (this.#flood.streamError()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
   }
 
   #goaway(code: ErrorCode, debug: string): void {

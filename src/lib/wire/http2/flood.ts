@@ -1,4 +1,4 @@
-import { BACKLOG_MS_MAX, BACKLOG_RESETS_PER_MS, FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, LATE_RESETS_MAX, RESETS_MAX } from "./limits.js";
+import { BACKLOG_MS_MAX, BACKLOG_RESETS_PER_MS, FLOOD_PERIOD_MS, IDLE_FRAMES_MAX, RESETS_MAX, STREAM_ERRORS_MAX } from "./limits.js";
 
 /** Frames that answer one of ours: for about every DATA frame, gRPC clients send a PING to measure bandwidth and a WINDOW_UPDATE. */
 const ECHOES_A_DATA_FRAME = 4;
@@ -9,7 +9,7 @@ export class FloodGuard {
   #periodStartMs: number;
   #idleFrames = 0;
   #resets = 0;
-  #lateResets = 0;
+  #streamErrors = 0;
   #echoes = 0;
   /** DATA frames that we sent in this period, and responses without any. */
   dataFramesSent = 0;
@@ -28,7 +28,7 @@ export class FloodGuard {
     this.#periodStartMs = now;
     this.#idleFrames = 0;
     this.#resets = 0;
-    this.#lateResets = 0;
+    this.#streamErrors = 0;
     this.#echoes = 0;
     this.dataFramesSent = 0;
   }
@@ -54,12 +54,15 @@ export class FloodGuard {
     return ++this.#echoes > this.dataFramesSent * ECHOES_A_DATA_FRAME && this.idle();
   }
 
-  /**
-   * Counts a stream that was opened and then reset, by the peer or by us after a protocol error: both are equally cheap ways to make us
-   * work.
-   */
-  reset(isLate = false): boolean {
+  /** Counts a stream that the peer reset before its response began; returns true when there are too many. */
+  reset(): boolean {
     this.#newPeriod();
-    return isLate ? ++this.#lateResets > LATE_RESETS_MAX : ++this.#resets > RESETS_MAX;
+    return ++this.#resets > RESETS_MAX;
+  }
+
+  /** Counts a stream that we reset after a protocol error of the peer; returns true when there are too many. */
+  streamError(): boolean {
+    this.#newPeriod();
+    return ++this.#streamErrors > STREAM_ERRORS_MAX;
   }
 }

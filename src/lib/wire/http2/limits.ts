@@ -34,12 +34,13 @@ export const OUT_CUT_BYTES = 256 * 1024 * 1024;
 export const BURST_BYTES = 512 * 1024;
 /** Frames per period without useful work (PING, SETTINGS, PRIORITY, empty DATA, WINDOW_UPDATE, RST_STREAM); more are a flood. */
 export const IDLE_FRAMES_MAX = 10_000;
-/** Streams that the peer may reset per period before their response has begun: CVE-2023-44487. */
-export const RESETS_MAX = 1_000;
-/** A reset is late, not rapid, if the server has kept its stream waiting for this long: clients' deadlines expire during an outage. */
-export const RAPID_RESET_MS_MAX = 5;
-/** Late resets per period. A client can delay its resets at will, so they have a limit too. */
-export const LATE_RESETS_MAX = 50_000;
+/**
+ * Streams that the peer may reset per period before their response has begun: CVE-2023-44487. How soon a reset follows its request is
+ * no evidence: an attacker can delay it, and a slow server or link delivers an expired call together with its reset.
+ */
+export const RESETS_MAX = 50_000;
+/** Streams per period that we reset after a protocol error of the peer: CVE-2025-8671. A correct peer causes none. */
+export const STREAM_ERRORS_MAX = 1_000;
 /** A connection gets no credit for stalls beyond this time, however many of them it has sat through. */
 export const BACKLOG_MS_MAX = 60_000;
 /** For each millisecond in which the server stood still, a client may have given up on this many calls that it had not read yet. */

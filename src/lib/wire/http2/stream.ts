@@ -30,8 +30,6 @@ export class Http2Stream<App = unknown> {
   retainedBytes = 0;
   /** This stream's share of the connection's `keptBytes`. */
   keptBytes = 0;
-  /** @internal When the peer opened the stream. */
-  openedMs = Number.NaN;
   /** @internal A borrowed buffer that `pending` may refer to. The connection releases it when the stream is over. */
   borrowed: Bytes | undefined;
   app: App | undefined;
