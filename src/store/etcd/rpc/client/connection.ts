@@ -1,13 +1,13 @@
 import * as grpc from "@grpc/grpc-js";
 import { asBuffer, utf8 } from "../../../../lib/base/index.js";
-import type { Clock } from "../../../../lib/host/index.js";
+import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.js";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
 import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
-import { ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
+import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
 
@@ -43,7 +43,8 @@ interface Request<Q, A> {
 /** Manages gRPC connections to several endpoints. Calls go to a healthy one, and repeatable calls fail over if it is down or unresponsive. */
 export class Connection implements Calls {
   readonly #endpoints: Endpoints<grpc.Client>;
-  readonly #probes = new Set<{ cancel(): void }>();
+  /** Probes and abandoned reads have no caller who would cancel them, so `close` does. */
+  readonly #unownedCalls = new Set<{ cancel(): void }>();
   readonly #ends = new CancellationMonitor();
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
@@ -100,7 +101,8 @@ export class Connection implements Calls {
 
   #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isIdempotent: boolean): Promise<A> {
     return new Promise((resolve, reject) => {
-      const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
+      const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) =>
+        isIdempotent ? this.#read(client, { method, context, request }, done) : this.#once(client, { method, context, request }, done);
       const options: UnaryOptions<grpc.Client, A> = {
         endpoints: this.#endpoints,
         clock: CLOCK,
@@ -116,6 +118,22 @@ export class Connection implements Calls {
         else reject(outcome.error);
       });
     });
+  }
+
+  /** Unlike a write, a read does no harm if it goes on after it was cancelled. */
+  #read<Q, A>(client: grpc.Client, request: Request<Q, A>, done: (outcome: Outcome<A>) => void): { cancel(): void } {
+    let grace: Timer | undefined;
+    const call = this.#once(client, request, (outcome) => {
+      grace?.cancel();
+      this.#unownedCalls.delete(call);
+      done(outcome);
+    });
+    const cancel = (): void => {
+      if (this.isClosed) return call.cancel();
+      this.#unownedCalls.add(call);
+      grace = CLOCK.after(ABANDONED_READ_GRACE_MS, () => call.cancel());
+    };
+    return { cancel };
   }
 
   #once<Q, A>(client: grpc.Client, { method, context, request }: Request<Q, A>, done: (outcome: Outcome<A>) => void): { cancel(): void } {
@@ -137,10 +155,10 @@ export class Connection implements Calls {
     const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS };
     return new Promise((resolve) => {
       const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
-        this.#probes.delete(call);
+        this.#unownedCalls.delete(call);
         resolve("response" in outcome || !isUnfit(outcome.error));
       });
-      this.#probes.add(call);
+      this.#unownedCalls.add(call);
     });
   }
 
@@ -261,7 +279,7 @@ export class Connection implements Calls {
 
   close(): void {
     this.#endpoints.close();
-    for (const probe of this.#probes) probe.cancel();
+    for (const call of this.#unownedCalls) call.cancel();
   }
 
   #metadata(context: CallContext): grpc.Metadata {

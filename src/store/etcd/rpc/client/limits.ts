@@ -33,6 +33,11 @@ export const WRITE_DELAY_MS_MAX = 3_000;
 export const STREAM_SILENCE_MS = 2_000;
 /** Attempts per endpoint, for one call or for a watch whose streams keep ending early. */
 export const ATTEMPTS_PER_ENDPOINT = 2;
+/**
+ * The stream of an abandoned read stays open for this long, so that its response can arrive. A response that crosses a reset counts
+ * against a limit of 1,000 frames in Node.js 24, which then stops using the connection, with its watches, and reports nothing.
+ */
+export const ABANDONED_READ_GRACE_MS = 1_000;
 
 /** Delay before a broken watch stream is reopened. */
 export const REWATCH_PAUSE_MS = 50;

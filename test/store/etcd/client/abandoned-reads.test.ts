@@ -1,0 +1,66 @@
+// Tier change: it waits for the grace period of a read.
+import { expect, onTestFinished, test, vi } from "vitest";
+import { utf8 } from "../../../../src/lib/base/index.js";
+import { openInMemory } from "../../../../src/master/memory/index.js";
+import { type CallContext, type EtcdApi, hasEnded, rangeRequest } from "../../../../src/store/etcd/api/index.js";
+import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
+import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.js";
+import * as rpc from "../../../../src/store/etcd/rpc/index.js";
+import { until } from "../../../kit/until.js";
+import { delegate } from "../../../sim/bug-hooks.js";
+
+const BYTES_MAX = 1024 * 1024;
+const READ = rangeRequest({ key: utf8("a") });
+
+/** Starts a server that holds the response of each read until the test releases it. */
+async function holdingServer() {
+  const store = await openInMemory();
+  const response = await store.api.range({}, READ);
+  const held: { readonly context: CallContext; release(): void }[] = [];
+  const api = delegate<EtcdApi>(store.api, {
+    range: (context) => new Promise((resolve) => held.push({ context, release: () => resolve(response) })),
+  });
+  const port = await rpc.openClientPort({
+    endpoint: { kind: "tcp", host: "127.0.0.1", port: 0, secure: false },
+    grpc: rpc.wireServer({ methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() }),
+    http: (_, response) => response.end(),
+  });
+  const client = new RemoteEtcd({ endpoints: [`http://127.0.0.1:${port.port}`] });
+  onTestFinished(async () => {
+    client.close();
+    await port.close();
+    await store.stop();
+  });
+  /** Sends reads, waits until the server has them all, and then aborts them. */
+  const abandon = async (count: number) => {
+    const controllers = Array.from({ length: count }, () => new AbortController());
+    const outcomes = Promise.allSettled(controllers.map(({ signal }) => client.range({ signal }, READ)));
+    await until("the reads arrive", () => held.length === count);
+    for (const controller of controllers) controller.abort();
+    expect(new Set((await outcomes).map(({ status }) => status))).toEqual(new Set(["rejected"]));
+    return held.splice(0);
+  };
+  return { client, abandon };
+}
+
+test("a connection survives reads that are aborted while their responses are on the way", async () => {
+  const { abandon } = await holdingServer();
+  // Node.js 24 gives up a connection after 1,000 frames for streams that it has reset. The reads of the next round would not arrive.
+  for (let round = 0; round < 4; round++) for (const { release } of await abandon(300)) release();
+});
+
+test("an aborted read without a response is cancelled after its grace period", async () => {
+  const { abandon } = await holdingServer();
+  const [read] = await abandon(1);
+  await until("the server sees its end", () => read !== undefined && hasEnded(read.context));
+});
+
+test("closing the client cancels an aborted read, and leaves no timer", async () => {
+  const { client, abandon } = await holdingServer();
+  const timers = vi.spyOn(CLOCK, "after").mockReturnValue({ cancel: vi.fn() });
+  onTestFinished(() => timers.mockRestore());
+  const [read] = await abandon(1);
+  client.close();
+  await until("the server sees its end", () => read !== undefined && hasEnded(read.context));
+  expect(timers.mock.results[0]?.value.cancel).toHaveBeenCalled();
+});
