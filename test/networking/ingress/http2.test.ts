@@ -7,10 +7,11 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
 import { type Backend, HttpFront } from "../../../src/networking/ingress/front/index.js";
+import { BACKEND_CANCELS_MAX } from "../../../src/networking/ingress/front/limits.js";
 import { machineNetwork } from "../../../src/networking/network/index.js";
 import { missingProgram } from "../../kit/missing.js";
 import { needing } from "../../kit/needs.js";
@@ -20,6 +21,7 @@ import { opened } from "./opened.js";
 
 const address = "127.0.0.1";
 const MUCH_BYTES = 64 * 1024 * 1024;
+const CANCELLED_DOWNLOADS = 400;
 const CHUNK = Buffer.alloc(64 * 1024, "trimast ");
 
 /** Called with the path of a request whose client is gone. */
@@ -197,6 +199,24 @@ describe("HTTP/2 at the server in front of services", () => {
       await closed;
     }
     quick.close();
+  });
+  test("goes on after many clients have cancelled their downloads from one backend", async () => {
+    const quick = new HttpFront({ clock: createNodeClock(), network: machineNetwork() });
+    onTestFinished(() => quick.close());
+    const at = await opened(quick, { route: () => backendOf("h2c"), certificate: () => undefined });
+    const streamCounts = new Map<unknown, number>();
+    const count = ({ session }: http2.ServerHttp2Stream) => streamCounts.set(session, (streamCounts.get(session) ?? 0) + 1);
+    servers.h2c.on("stream", count);
+    onTestFinished(() => void servers.h2c.off("stream", count));
+    // Node.js 24 gives up a connection after 1,000 frames for streams that it has reset, and its requests then fail or hang.
+    for (let i = 0; i < CANCELLED_DOWNLOADS; i++) {
+      const gone = new Promise((resolve) => (left = resolve));
+      const options = { host: address, port: at.http, path: "/much", agent: false };
+      const answer = await new Promise<IncomingMessage>((resolve) => http.get(options, resolve));
+      expect(answer.destroy().statusCode).toBe(200);
+      await gone;
+    }
+    expect(Math.max(...streamCounts.values())).toBe(BACKEND_CANCELS_MAX);
   });
   test("survives clients that cancel at once, and offers of protocols between unfinished answers", async () => {
     const session = http2.connect(`http://${address}:${ports.http}`);

@@ -34,5 +34,10 @@ export const JOINED_BYTES_MAX = 64 * 1024;
 export const BACKEND_SESSIONS_MAX = 16;
 /** An HTTP/2 connection gets no further streams after this time, for the same reason as with HTTP/1.1. */
 export const BACKEND_SESSION_MS = 60_000;
+/**
+ * An HTTP/2 connection gets no further streams after this many were cancelled. The backend's frames that cross a reset count against
+ * a limit of 1,000 in Node.js 24, which then stops using the connection and reports nothing.
+ */
+export const BACKEND_CANCELS_MAX = 16;
 /** A request tries to connect this many times, each time to another endpoint if the Service has enough. */
 export const CONNECT_TIMES = 3;

@@ -1,7 +1,7 @@
-import http2, { type ClientHttp2Session } from "node:http2";
+import http2, { type ClientHttp2Session, constants } from "node:http2";
 import type { Socket } from "node:net";
 import type { Clock } from "../../../lib/host/index.js";
-import { BACKEND_SESSION_MS, BACKEND_SESSIONS_MAX, HEADER_BYTES_MAX, WINDOW_BYTES } from "./limits.js";
+import { BACKEND_CANCELS_MAX, BACKEND_SESSION_MS, BACKEND_SESSIONS_MAX, HEADER_BYTES_MAX, WINDOW_BYTES } from "./limits.js";
 import type { Backend, Sent } from "./messages.js";
 import type { SentStream } from "./send-over2.js";
 
@@ -10,6 +10,7 @@ interface Session {
   readonly opening: Promise<ClientHttp2Session>;
   /** Also those that wait until it is open. */
   streams: number;
+  cancels: number;
   /** A retired session accepts no further streams, and is closed after its last one. */
   isRetired: boolean;
   /** Removes the session from those that new streams may use. */
@@ -41,7 +42,10 @@ export class Sessions {
     session.streams++;
     try {
       const { stream, sent } = open(await session.opening);
-      stream.once("close", () => release(session));
+      stream.once("close", () => {
+        if (stream.rstCode === constants.NGHTTP2_CANCEL && ++session.cancels === BACKEND_CANCELS_MAX) retire(session);
+        release(session);
+      });
       return sent;
     } catch (error) {
       release(session);
@@ -56,7 +60,7 @@ export class Sessions {
     const [least] = [...sessions].sort((a, b) => a.streams - b.streams);
     if (least !== undefined && (least.streams === 0 || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
     const session: Session = {
-      ...{ address: to.address, streams: 0, isRetired: false },
+      ...{ address: to.address, streams: 0, cancels: 0, isRetired: false },
       opening: this.#connect(to).then((socket) => this.#start(socket, session)),
       forget: () => {
         sessions.delete(session);
