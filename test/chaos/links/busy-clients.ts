@@ -92,14 +92,9 @@ export function apiClients(subject: Subject, url: string): BusyClients {
   const { ca, cert, key, token } = accessOf(subject);
   const identity = { "impersonate-user": USER, ...(token && { authorization: `Bearer ${token()}` }) };
   const sessions = new Map<string, ClientHttp2Session>();
-  const dial = (): ClientHttp2Session => {
-    const session = connect(url, { ca, cert, key }).on("error", () => {});
-    // Node.js can keep streams open after their socket has closed. A guard that closes the connection would then look like a stall.
-    return session.on("connect", (_, socket) => socket.on("close", () => session.destroy(new Error("the connection closed"))));
-  };
   const open = (connection: string, headers: Readonly<Record<string, string>>) => {
     let session = sessions.get(connection);
-    if (session === undefined || session.closed || session.destroyed) session = dial();
+    if (session === undefined || session.closed || session.destroyed) session = connect(url, { ca, cert, key }).on("error", () => {});
     sessions.set(connection, session);
     return session.request({ ...identity, ...headers }).on("error", () => {});
   };
@@ -114,7 +109,9 @@ export function apiClients(subject: Subject, url: string): BusyClients {
         outcome ??= "given up";
         stream.close(constants.NGHTTP2_CANCEL);
       };
-      if (timeoutMs !== undefined) setTimeout(giveUp, timeoutMs);
+      // A client that runs late first reads the responses that have arrived. Otherwise they would cross its resets: see the README.
+      if (timeoutMs !== undefined) setTimeout(() => setImmediate(giveUp), timeoutMs);
+      stream.on("frameError", () => report("this client's Node.js gave up the connection"));
       stream.on("response", ({ ":status": code }) => (outcome ??= code === 200 ? SERVED : `HTTP ${code}`));
       stream.on("close", () => report(outcome ?? `reset ${stream.rstCode}`)).resume();
       if (method === "PATCH") stream.end(JSON.stringify({ data: { at: String(Date.now()) } }));
