@@ -20,9 +20,11 @@ async function holdingServer() {
   const api = delegate<EtcdApi>(store.api, {
     range: (context) => new Promise((resolve) => held.push({ context, release: () => resolve(response) })),
   });
+  const options = { methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() };
+  const http = rpc.gatewayExchange(rpc.createGateway(options), async () => undefined, BYTES_MAX);
   const port = await rpc.openClientPort({
     endpoint: { kind: "tcp", host: "127.0.0.1", port: 0, secure: false },
-    grpc: rpc.wireServer({ methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() }),
+    grpc: rpc.wireServer({ ...options, http }),
     http: (_, response) => response.end(),
   });
   const client = new RemoteEtcd({ endpoints: [`http://127.0.0.1:${port.port}`] });
