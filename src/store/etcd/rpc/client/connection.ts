@@ -7,8 +7,9 @@ import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavai
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
-import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
+import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, RESET_CHECK_MS, STREAM_SILENCE_MS } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
+import { ResetCheck } from "./reset-check.js";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
 
 /** Calls that were refused for their token or its age, the first included. */
@@ -46,6 +47,7 @@ export class Connection implements Calls {
   /** Probes and abandoned reads have no caller who would cancel them, so `close` does. */
   readonly #unownedCalls = new Set<{ cancel(): void }>();
   readonly #ends = new CancellationMonitor();
+  readonly #resetCheck = new ResetCheck<grpc.Client>((client) => this.#check(client));
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
 
@@ -146,13 +148,13 @@ export class Connection implements Calls {
       this.#metadata(context),
       this.#options(context),
       (error, answer) =>
-        done(error ? { error: fromStatus(client, error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
+        done(error ? { error: this.#failure(client, error) } : { response: method.response.decode(ReaderClass.create(answer as Buffer)) }),
     );
   }
 
   /** A linearizable read succeeds only on a member that has a quorum and applies entries. An unhealthy Trimast member refuses it immediately. */
-  #probe(client: grpc.Client): Promise<boolean> {
-    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS };
+  #probe(client: grpc.Client, timeoutMs = PROBE_TIMEOUT_MS): Promise<boolean> {
+    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + timeoutMs };
     return new Promise((resolve) => {
       const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
         this.#unownedCalls.delete(call);
@@ -197,7 +199,7 @@ export class Connection implements Calls {
         waitsSinceMs = CLOCK.monotonicMs();
       }
     } catch (error) {
-      throw isLeft ? new EtcdError("timeoutConnectionLost") : fromStatus(client, error as grpc.ServiceError);
+      throw isLeft ? new EtcdError("timeoutConnectionLost") : this.#failure(client, error as grpc.ServiceError);
     } finally {
       release();
       call.cancel();
@@ -249,7 +251,7 @@ export class Connection implements Calls {
         if (open) on.message(method.response.decode(ReaderClass.create(bytes)));
       });
       begun.on("error", (status: grpc.ServiceError) => {
-        const error = fromStatus(endpoint.channel, status);
+        const error = this.#failure(endpoint.channel, status);
         if (isUnavailable(error)) this.#endpoints.reportUnavailable(endpoint);
         if (open && sent !== undefined && wasNeverSent(error) && tries < this.#endpoints.count && !this.#endpoints.isClosed) call = begin();
         else close(error);
@@ -282,6 +284,14 @@ export class Connection implements Calls {
     for (const call of this.#unownedCalls) call.cancel();
   }
 
+  #failure(client: grpc.Client, error: grpc.ServiceError): Error {
+    if (error.code === grpc.status.CANCELLED || error.code === grpc.status.DEADLINE_EXCEEDED) this.#resetCheck.noteReset(client);
+    return errorOf(error.code ?? grpc.status.UNKNOWN, failureMessage(client, error), { cause: error });
+  }
+  #check(client: grpc.Client): void {
+    if (this.#endpoints.isOpen(client)) void this.#probe(client, RESET_CHECK_MS);
+  }
+
   #metadata(context: CallContext): grpc.Metadata {
     const metadata = new grpc.Metadata();
     if (context.requireLeader) metadata.set("hasleader", "true");
@@ -296,9 +306,6 @@ export class Connection implements Calls {
     return deadlineMonotonicMs === undefined ? undefined : Math.max(0, deadlineMonotonicMs - this.#nowMs());
   }
 }
-
-const fromStatus = (client: grpc.Client, error: grpc.ServiceError): Error =>
-  errorOf(error.code ?? grpc.status.UNKNOWN, failureMessage(client, error), { cause: error });
 
 /** Other errors, such as for missing credentials, show that the member is serving. */
 function isUnfit(error: unknown): boolean {

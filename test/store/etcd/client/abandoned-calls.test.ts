@@ -1,8 +1,8 @@
-// Tier change: it waits for the grace period of a read.
+// Tier change: it waits for real timers.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { utf8 } from "../../../../src/lib/base/index.js";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
 import { openInMemory } from "../../../../src/master/memory/index.js";
-import { type CallContext, type EtcdApi, hasEnded, rangeRequest } from "../../../../src/store/etcd/api/index.js";
+import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
 import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.js";
 import * as rpc from "../../../../src/store/etcd/rpc/index.js";
@@ -11,14 +11,19 @@ import { delegate } from "../../../sim/bug-hooks.js";
 
 const BYTES_MAX = 1024 * 1024;
 const READ = rangeRequest({ key: utf8("a") });
+const WRITE = putRequest({ key: READ.key, value: utf8("v") });
+const WATCH = { ...READ, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false };
 
-/** Starts a server that holds the response of each read until the test releases it. */
+/** Starts a server that holds the responses for the key "a" until the test releases it. */
 async function holdingServer() {
   const store = await openInMemory();
-  const response = await store.api.range({}, READ);
+  const [read, written] = [await store.api.range({}, READ), await store.api.put({}, WRITE)];
   const held: { readonly context: CallContext; release(): void }[] = [];
+  const hold = <T>(context: CallContext, response: T) =>
+    new Promise<T>((resolve) => held.push({ context, release: () => resolve(response) }));
   const api = delegate<EtcdApi>(store.api, {
-    range: (context) => new Promise((resolve) => held.push({ context, release: () => resolve(response) })),
+    range: (context, request) => (utf8Text(request.key) === "a" ? hold(context, read) : store.api.range(context, request)),
+    put: (context) => hold(context, written),
   });
   const options = { methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() };
   const http = rpc.gatewayExchange(rpc.createGateway(options), async () => undefined, BYTES_MAX);
@@ -33,16 +38,18 @@ async function holdingServer() {
     await port.close();
     await store.stop();
   });
-  /** Sends reads, waits until the server has them all, and then aborts them. */
-  const abandon = async (count: number) => {
+  /** Sends calls, waits until the server has them all, and then aborts them. */
+  const abandon = async (count: number, kind: "read" | "write" = "read") => {
     const controllers = Array.from({ length: count }, () => new AbortController());
-    const outcomes = Promise.allSettled(controllers.map(({ signal }) => client.range({ signal }, READ)));
-    await until("the reads arrive", () => held.length === count);
+    const outcomes = Promise.allSettled(
+      controllers.map(({ signal }) => (kind === "read" ? client.range({ signal }, READ) : client.put({ signal }, WRITE))),
+    );
+    await until("the calls arrive", () => held.length === count);
     for (const controller of controllers) controller.abort();
     expect(new Set((await outcomes).map(({ status }) => status))).toEqual(new Set(["rejected"]));
     return held.splice(0);
   };
-  return { client, abandon };
+  return { client, abandon, store };
 }
 
 test("a connection survives reads that are aborted while their responses are on the way", async () => {
@@ -55,6 +62,28 @@ test("an aborted read without a response is cancelled after its grace period", a
   const { abandon } = await holdingServer();
   const [read] = await abandon(1);
   await until("the server sees its end", () => read !== undefined && hasEnded(read.context));
+});
+
+test("an aborted write is cancelled without a grace period", async () => {
+  const { abandon } = await holdingServer();
+  const timers = vi.spyOn(CLOCK, "after").mockReturnValue({ cancel: vi.fn() });
+  onTestFinished(() => timers.mockRestore());
+  const [write] = await abandon(1, "write");
+  await until("the server sees its end", () => write !== undefined && hasEnded(write.context));
+});
+
+test("a watch goes on or ends after writes that are aborted while their responses are on the way", async () => {
+  const { client, abandon, store } = await holdingServer();
+  const heard: string[] = [];
+  const sink = { deliver: () => void heard.push("response"), closed: () => void heard.push("end") };
+  client.watch({}, sink).create(WATCH);
+  await until("the watch is created", () => heard.length === 1);
+  for (const { release } of await abandon(600, "write")) release();
+  // The event must follow those responses on the connection.
+  await new Promise(setImmediate);
+  await store.api.put({}, WRITE);
+  await until("the watch has its event or its end", () => heard.length === 2);
+  await client.range({}, rangeRequest({ key: utf8("b") }));
 });
 
 test("closing the client cancels an aborted read, and leaves no timer", async () => {
