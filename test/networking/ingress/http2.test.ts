@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import http, { type IncomingMessage } from "node:http";
 import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
-import { type AddressInfo, connect, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
 import { type Backend, HttpFront } from "../../../src/networking/ingress/front/index.js";
-import { BACKEND_CANCELS_MAX } from "../../../src/networking/ingress/front/limits.js";
+import { BACKEND_CANCELS_MAX, BACKEND_SETTINGS_ACK_MS } from "../../../src/networking/ingress/front/limits.js";
 import { machineNetwork } from "../../../src/networking/network/index.js";
 import { missingProgram } from "../../kit/missing.js";
 import { needing } from "../../kit/needs.js";
@@ -217,6 +217,40 @@ describe("HTTP/2 at the server in front of services", () => {
       await gone;
     }
     expect(Math.max(...streamCounts.values())).toBe(BACKEND_CANCELS_MAX);
+  });
+  test.each([
+    ["goes silent", true],
+    ["survives", false],
+  ])("notices whether a backend's connection %s after a cancel", async (_, isSilent) => {
+    const clock = new ManualClock();
+    const quick = new HttpFront({ clock, network: machineNetwork() });
+    const relayed: Socket[] = [];
+    const relay = createServer((socket) => {
+      const backend = connect(backendOf("h2c").port, address).on("error", () => {});
+      socket.on("error", () => {}).on("close", () => backend.destroy());
+      socket.pipe(backend).pipe(socket);
+      relayed.push(backend);
+    });
+    onTestFinished(() => {
+      quick.close();
+      relay.close();
+    });
+    await once(relay.listen(0, address), "listening");
+    const to = { ...backendOf("h2c"), port: (relay.address() as AddressInfo).port };
+    const at = await opened(quick, { route: () => to, certificate: () => undefined });
+    const get = (path: string) =>
+      new Promise<IncomingMessage>((resolve) => http.get({ host: address, port: at.http, path, agent: false }, resolve));
+    const download = await get("/much");
+    const [first] = relayed;
+    if (isSilent) first?.unpipe();
+    const gone = new Promise((resolve) => (left = resolve));
+    download.destroy();
+    await gone;
+    expect((await get("/")).resume().statusCode).toBe(200);
+    await clock.advance(BACKEND_SETTINGS_ACK_MS);
+    if (isSilent) await until("the silent connection is closed", () => first?.destroyed);
+    expect((await get("/")).resume().statusCode).toBe(200);
+    expect(first?.destroyed).toBe(isSilent);
   });
   test("survives clients that cancel at once, and offers of protocols between unfinished answers", async () => {
     const session = http2.connect(`http://${address}:${ports.http}`);

@@ -30,7 +30,10 @@ export const BACKEND_IDLE_SOCKETS_MAX = 256;
 export const BACKEND_CONNECTION_MS = 60_000;
 /** Parts of a body up to this size are copied, so that they travel with what stands before them. */
 export const JOINED_BYTES_MAX = 64 * 1024;
-/** Limits the HTTP/2 connections to one backend. Another is opened while all are in use, because a backend limits the streams of each. */
+/**
+ * Limits the HTTP/2 connections to one backend that take new streams. Another is opened while all are in use, because a backend limits
+ * the streams of each. A retired connection stays open besides these until its last stream ends.
+ */
 export const BACKEND_SESSIONS_MAX = 16;
 /** An HTTP/2 connection gets no further streams after this time, for the same reason as with HTTP/1.1. */
 export const BACKEND_SESSION_MS = 60_000;
@@ -39,5 +42,7 @@ export const BACKEND_SESSION_MS = 60_000;
  * a limit of 1,000 in Node.js 24, which then stops using the connection and reports nothing.
  */
 export const BACKEND_CANCELS_MAX = 16;
+/** One stream of small frames can exceed that limit. So after a cancel, the backend must acknowledge a SETTINGS frame within this time. */
+export const BACKEND_SETTINGS_ACK_MS = 10_000;
 /** A request tries to connect this many times, each time to another endpoint if the Service has enough. */
 export const CONNECT_TIMES = 3;

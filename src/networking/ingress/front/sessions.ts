@@ -1,7 +1,14 @@
 import http2, { type ClientHttp2Session, constants } from "node:http2";
 import type { Socket } from "node:net";
 import type { Clock } from "../../../lib/host/index.js";
-import { BACKEND_CANCELS_MAX, BACKEND_SESSION_MS, BACKEND_SESSIONS_MAX, HEADER_BYTES_MAX, WINDOW_BYTES } from "./limits.js";
+import {
+  BACKEND_CANCELS_MAX,
+  BACKEND_SESSION_MS,
+  BACKEND_SESSIONS_MAX,
+  BACKEND_SETTINGS_ACK_MS,
+  HEADER_BYTES_MAX,
+  WINDOW_BYTES,
+} from "./limits.js";
 import type { Backend, Sent } from "./messages.js";
 import type { SentStream } from "./send-over2.js";
 
@@ -11,6 +18,8 @@ interface Session {
   /** Also those that wait until it is open. */
   streams: number;
   cancels: number;
+  /** The connection is known to have survived this many of its cancels. */
+  survivedCancels: number;
   /** A retired session accepts no further streams, and is closed after its last one. */
   isRetired: boolean;
   /** Removes the session from those that new streams may use. */
@@ -41,9 +50,10 @@ export class Sessions {
     const session = this.#choose(to);
     session.streams++;
     try {
-      const { stream, sent } = open(await session.opening);
+      const connection = await session.opening;
+      const { stream, sent } = open(connection);
       stream.once("close", () => {
-        if (stream.rstCode === constants.NGHTTP2_CANCEL && ++session.cancels === BACKEND_CANCELS_MAX) retire(session);
+        if (stream.rstCode === constants.NGHTTP2_CANCEL) this.#noteCancel(session, connection);
         release(session);
       });
       return sent;
@@ -53,14 +63,34 @@ export class Sessions {
     }
   }
 
+  #noteCancel(session: Session, connection: ClientHttp2Session): void {
+    const isChecking = isInDoubt(session);
+    if (++session.cancels === BACKEND_CANCELS_MAX) retire(session);
+    if (!isChecking) this.#check(session, connection);
+  }
+  /** The acknowledgement follows all frames that crossed the resets. A PING would do too, but gRPC servers punish frequent ones. */
+  #check(session: Session, connection: ClientHttp2Session): void {
+    if (connection.destroyed) return;
+    const { cancels } = session;
+    const timer = this.#clock.after(BACKEND_SETTINGS_ACK_MS, () => connection.destroy(new Error("its HTTP/2 connection went silent")));
+    const cancelTimer = (): void => timer.cancel();
+    connection.once("close", cancelTimer);
+    connection.settings({}, () => {
+      cancelTimer();
+      connection.off("close", cancelTimer);
+      session.survivedCancels = cancels;
+      if (isInDoubt(session)) this.#check(session, connection);
+    });
+  }
+
   #choose(to: Backend): Session {
     const key = `${to.address}:${to.port}/${to.isSecure}`;
     const sessions = this.#open.get(key) ?? new Set();
     this.#open.set(key, sessions);
-    const [least] = [...sessions].sort((a, b) => a.streams - b.streams);
-    if (least !== undefined && (least.streams === 0 || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
+    const [least] = [...sessions].sort((a, b) => Number(isInDoubt(a)) - Number(isInDoubt(b)) || a.streams - b.streams);
+    if (least !== undefined && ((least.streams === 0 && !isInDoubt(least)) || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
     const session: Session = {
-      ...{ address: to.address, streams: 0, cancels: 0, isRetired: false },
+      ...{ address: to.address, streams: 0, cancels: 0, survivedCancels: 0, isRetired: false },
       opening: this.#connect(to).then((socket) => this.#start(socket, session)),
       forget: () => {
         sessions.delete(session);
@@ -88,6 +118,8 @@ export class Sessions {
     return connection;
   }
 }
+
+const isInDoubt = ({ cancels, survivedCancels }: Session): boolean => survivedCancels < cancels;
 
 function retire(session: Session): void {
   session.isRetired = true;
