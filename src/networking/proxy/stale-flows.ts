@@ -5,8 +5,10 @@ import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 // Deletes the conntrack entries that a change of the Service rules has made stale: UDP flows, as kube-proxy does, and TCP connections
 // whose SYN got no response. A new connection that reuses the source port of such an entry would go to its backend, and prolong it.
 
-/** At most this many flows of each protocol wait for their deletion. Older ones stay until their clients stop using them. */
+/** At most this many flows of each protocol wait for their deletion. The entries of older ones last as long as their clients send. */
 const WAITING_FLOWS_MAX = 4_096;
+/** Each UDP flow takes a process. After this many, the TCP flows get a turn. */
+const UDP_FLOWS_PER_TURN = 64;
 /** This fits about 80,000 entries. */
 const LISTING_BYTES_MAX = 16 * 1024 * 1024;
 /** The flags of `conntrack` that select entries which can be deleted without breaking a connection. */
@@ -83,6 +85,7 @@ export class StaleFlowDeleter {
 
   /** Resolves when the flows are deleted, and never rejects. Each flow takes a process, so the next change of rules should not wait. */
   rulesChanged(before: Rules, current: Rules): Promise<void> {
+    if (this.#isStopped) return Promise.resolve();
     for (const protocol of ["udp", "tcp"] as const) {
       const stale = findStaleFlows(before, current, this.#nodeAddress, protocol);
       this.#waiting[protocol] = [...this.#waiting[protocol], ...stale].slice(-WAITING_FLOWS_MAX);
@@ -96,9 +99,9 @@ export class StaleFlowDeleter {
 
   async #deleteWaiting(): Promise<void> {
     do {
-      await this.#delete(this.#waiting.udp.splice(0), "udp");
       await this.#delete(await selectUnanswered(this.#network, this.#waiting.tcp.splice(0)), "tcp");
-    } while (this.#waiting.udp.length + this.#waiting.tcp.length > 0);
+      await this.#delete(this.#waiting.udp.splice(0, UDP_FLOWS_PER_TURN), "udp");
+    } while (!this.#isStopped && this.#waiting.udp.length + this.#waiting.tcp.length > 0);
     this.#deleting = undefined;
   }
   async #delete(flows: readonly Flow[], protocol: Protocol): Promise<void> {

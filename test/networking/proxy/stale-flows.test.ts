@@ -55,9 +55,25 @@ test("only listed TCP flows are deleted, one at a time, and changes that come me
   await Promise.all([first, deleter.rulesChanged(tcpRules("fd00::4"), tcpRules("fd00::5"))]);
   expect(commands).toEqual(["dump", "delete fd00:0:0::2", "dump", "delete fd00::4"]);
 
+  await deleter.rulesChanged(tcpRules("fd00::4"), []);
+  expect(commands.slice(4)).toEqual(["dump", "delete fd00::4"]);
+
   deleter.stop();
-  await deleter.rulesChanged([rule("10.244.0.2")], []);
-  expect(commands).toHaveLength(4);
+  await deleter.rulesChanged([rule("10.244.0.2"), ...tcpRules("fd00::4")], []);
+  expect(commands).toHaveLength(6);
+});
+
+test("TCP flows do not wait for a long queue of UDP flows", async () => {
+  const protocols: (string | undefined)[] = [];
+  const run = async (command: readonly string[]) => {
+    protocols.push(command[command.indexOf("--proto") + 1]);
+    await new Promise(setImmediate);
+    return { stdout: "" };
+  };
+  const deleter = new StaleFlowDeleter({ try: run } as never, NODE);
+  const udpRules = Array.from({ length: 200 }, (_, i) => rule(`10.244.1.${i}`));
+  await Promise.all([deleter.rulesChanged(udpRules, []), deleter.rulesChanged(tcpRules("10.244.0.2"), [])]);
+  expect([protocols.indexOf("tcp"), protocols.length]).toEqual([64, 201]);
 });
 
 test("flows end with their endpoint, and with its service", () => {
