@@ -111,7 +111,6 @@ export function apiClients(subject: Subject, url: string): BusyClients {
       };
       // A client that runs late first reads the responses that have arrived. Otherwise they would cross its resets: see the README.
       if (timeoutMs !== undefined) setTimeout(() => setImmediate(giveUp), timeoutMs);
-      stream.on("frameError", () => report("this client's Node.js gave up the connection"));
       stream.on("response", ({ ":status": code }) => (outcome ??= code === 200 ? SERVED : `HTTP ${code}`));
       stream.on("close", () => report(outcome ?? `reset ${stream.rstCode}`)).resume();
       if (method === "PATCH") stream.end(JSON.stringify({ data: { at: String(Date.now()) } }));
