@@ -5,6 +5,7 @@ import { openInMemory } from "../../../../src/master/memory/index.js";
 import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
 import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.js";
+import { ResetCheck } from "../../../../src/store/etcd/rpc/client/reset-check.js";
 import * as rpc from "../../../../src/store/etcd/rpc/index.js";
 import { until } from "../../../kit/until.js";
 import { delegate } from "../../../sim/bug-hooks.js";
@@ -94,4 +95,21 @@ test("closing the client cancels an aborted read, and leaves no timer", async ()
   client.close();
   await until("the server sees its end", () => read !== undefined && hasEnded(read.context));
   expect(timers.mock.results[0]?.value.cancel).toHaveBeenCalled();
+});
+
+test("one reset causes a check, and the checks end on a link that is slower than the first of them", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const [channel, roundTripMs] = [{}, 1_500];
+  const timeoutsMs: number[] = [];
+  const checks = new ResetCheck(async (_, timeoutMs) => {
+    timeoutsMs.push(timeoutMs);
+    if (timeoutMs < roundTripMs) checks.noteReset(channel);
+    return timeoutMs >= roundTripMs;
+  });
+  for (let round = 0; round < 2; round++) {
+    checks.noteReset(channel);
+    await vi.runAllTimersAsync();
+    expect(timeoutsMs.splice(0)).toEqual([500, 1_000, 2_000]);
+  }
 });

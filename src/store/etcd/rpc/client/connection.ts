@@ -7,7 +7,7 @@ import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavai
 import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
-import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, RESET_CHECK_MS, STREAM_SILENCE_MS } from "./limits.js";
+import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
 import { ResetCheck } from "./reset-check.js";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
@@ -47,7 +47,7 @@ export class Connection implements Calls {
   /** Probes and abandoned reads have no caller who would cancel them, so `close` does. */
   readonly #unownedCalls = new Set<{ cancel(): void }>();
   readonly #ends = new CancellationMonitor();
-  readonly #resetCheck = new ResetCheck<grpc.Client>((client) => this.#check(client));
+  readonly #resetCheck = new ResetCheck<grpc.Client>((client, timeoutMs) => this.#check(client, timeoutMs));
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
 
@@ -202,6 +202,7 @@ export class Connection implements Calls {
       throw isLeft ? new EtcdError("timeoutConnectionLost") : this.#failure(client, error as grpc.ServiceError);
     } finally {
       release();
+      if (!call.readableEnded) this.#resetCheck.noteReset(client);
       call.cancel();
     }
   }
@@ -288,8 +289,8 @@ export class Connection implements Calls {
     if (error.code === grpc.status.CANCELLED || error.code === grpc.status.DEADLINE_EXCEEDED) this.#resetCheck.noteReset(client);
     return errorOf(error.code ?? grpc.status.UNKNOWN, failureMessage(client, error), { cause: error });
   }
-  #check(client: grpc.Client): void {
-    if (this.#endpoints.isOpen(client)) void this.#probe(client, RESET_CHECK_MS);
+  async #check(client: grpc.Client, timeoutMs: number): Promise<boolean> {
+    return this.#endpoints.isOpen(client) && (await this.#probe(client, timeoutMs));
   }
 
   #metadata(context: CallContext): grpc.Metadata {

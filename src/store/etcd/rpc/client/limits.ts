@@ -38,9 +38,7 @@ export const ATTEMPTS_PER_ENDPOINT = 2;
  * against a limit of 1,000 frames in Node.js 24, which then stops using the connection, with its watches, and reports nothing.
  */
 export const ABANDONED_READ_GRACE_MS = 1_000;
-/** This many cancelled or expired calls stay below that limit. After further ones, the client checks that its connection still works. */
-export const UNCHECKED_RESETS_MAX = 100;
-/** The check begins this long after a reset, and has as long for its response. */
+/** This long after a call was cancelled or has expired, the client checks its connection. The first check has as long for its response. */
 export const RESET_CHECK_MS = 500;
 
 /** Delay before a broken watch stream is reopened. */
