@@ -3,9 +3,10 @@ import type { Socket } from "node:net";
 import type { Clock } from "../../../lib/host/index.js";
 import {
   BACKEND_CANCELS_MAX,
+  BACKEND_DOUBT_MS,
   BACKEND_SESSION_MS,
   BACKEND_SESSIONS_MAX,
-  BACKEND_SETTINGS_ACK_MS,
+  BACKEND_SILENCE_MS,
   HEADER_BYTES_MAX,
   WINDOW_BYTES,
 } from "./limits.js";
@@ -72,7 +73,10 @@ export class Sessions {
   #check(session: Session, connection: ClientHttp2Session): void {
     if (connection.destroyed) return;
     const { cancels } = session;
-    const timer = this.#clock.after(BACKEND_SETTINGS_ACK_MS, () => connection.destroy(new Error("its HTTP/2 connection went silent")));
+    let timer = this.#clock.after(BACKEND_DOUBT_MS, () => {
+      timer = this.#clock.after(BACKEND_SILENCE_MS, () => connection.destroy(new Error("its HTTP/2 connection went silent")));
+      retire(session);
+    });
     const cancelTimer = (): void => timer.cancel();
     connection.once("close", cancelTimer);
     connection.settings({}, () => {
