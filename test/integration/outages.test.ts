@@ -2,7 +2,7 @@
 // Tier change: it is costly, but checks what many changes can break.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -137,12 +137,24 @@ test.each(["m3 m4 m5", "m1"])("a watch at m1 survives more expired calls than a 
   expect(seen.slice(0, 2)).toEqual(["created", "event"]);
 });
 
+/** Linux gives one local port to connections with different peers, and those of other tests hold it for a minute after their end. */
+function isSharedPort(port: number): boolean {
+  const rows = ["/proc/net/tcp", "/proc/net/tcp6"].filter(existsSync).flatMap((file) => readFileSync(file, "utf8").split("\n"));
+  const localPorts = rows.map((row) => Number.parseInt(row.trim().split(/[ :]+/)[2] ?? "", 16));
+  return localPorts.filter((local) => local === port).length > 1;
+}
+
 test("a start waits for a port that an outgoing connection holds", async () => {
   const server = createServer((socket) => socket.on("error", () => {})).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
-  const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
-  await once(socket, "connect");
+  const socket = await until("a connection has a port of its own", async () => {
+    const candidate = connect((server.address() as AddressInfo).port, "127.0.0.1");
+    await once(candidate, "connect");
+    if (!isSharedPort(candidate.localPort ?? 0)) return candidate;
+    candidate.resetAndDestroy();
+    return undefined;
+  });
   const masters = [
     { name: "m", clientUrls: [`http://127.0.0.1:${socket.localPort}`], peerUrls: [], advertiseClientUrls: [], advertisePeerUrls: [] },
   ];
