@@ -69,7 +69,7 @@ export class Sessions {
     if (++session.cancels === BACKEND_CANCELS_MAX) retire(session);
     if (!isChecking) this.#check(session, connection);
   }
-  /** The acknowledgement follows all frames that crossed the resets. A PING would do too, but gRPC servers punish frequent ones. */
+  /** The acknowledgement follows all frames that crossed the resets. PINGs are avoided, as gRPC servers limit their rate. */
   #check(session: Session, connection: ClientHttp2Session): void {
     if (connection.destroyed) return;
     const { cancels } = session;

@@ -44,7 +44,7 @@ interface Request<Q, A> {
 /** Manages gRPC connections to several endpoints. Calls go to a healthy one, and repeatable calls fail over if it is down or unresponsive. */
 export class Connection implements Calls {
   readonly #endpoints: Endpoints<grpc.Client>;
-  /** Probes and abandoned reads have no caller who would cancel them, so `close` does. */
+  /** `close` cancels these calls, which are probes and abandoned reads, because nothing else refers to them. */
   readonly #unownedCalls = new Set<{ cancel(): void }>();
   readonly #ends = new CancellationMonitor();
   readonly #resetCheck = new ResetCheck<grpc.Client>((client, timeoutMs) => this.#check(client, timeoutMs));

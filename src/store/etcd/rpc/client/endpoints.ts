@@ -35,7 +35,7 @@ const hasOpenCalls = ({ failoverCallbacks }: TrackedEndpoint<unknown>): boolean 
  *
  * While the client has calls, it probes the endpoints that they use. An endpoint becomes suspect if its probe fails or is overdue. All
  * endpoints are then probed, and the client fails over to the first that passes. There is thus no failover if no endpoint has a quorum.
- * A client that is idle, or has a single endpoint, sends no probes.
+ * This class sends no probes while the client is idle, or has a single endpoint.
  */
 export class Endpoints<Channel extends { close(): void }> {
   readonly #options: EndpointsOptions<Channel>;
