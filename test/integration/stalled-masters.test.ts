@@ -5,6 +5,7 @@ import { isAlive, signal } from "../../src/cluster/directory/index.js";
 import { assertDefined } from "../../src/lib/base/index.js";
 import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { Workshop } from "../kit/command-line.js";
+import { nodeOptionsWith } from "../kit/node-options.js";
 import { until } from "../kit/until.js";
 
 /** A master stands still at a point while the file stall-POINT exists, and first writes its pid to stalled-POINT. */
@@ -27,7 +28,7 @@ else if (process.argv[1].endsWith("master-process.js")) {
 `;
 
 const shop = new Workshop();
-const env = { NODE_OPTIONS: `--require ${JSON.stringify(shop.path("preload.cjs"))}` };
+const env = { NODE_OPTIONS: nodeOptionsWith(`--require ${JSON.stringify(shop.path("preload.cjs"))}`) };
 const run = (...args: readonly string[]) => shop.run([...args, "--data-dir", "d"], { env });
 
 async function whileStalled(point: string, check: (stalledPid: () => Promise<number>) => Promise<void>): Promise<void> {

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { nodeOptionsWith } from "../../kit/node-options.js";
 import { until } from "../../kit/until.js";
 import { type ClusterProcess, listProcesses, MARKER, sendSignal } from "./process-table.js";
 
@@ -82,7 +83,7 @@ export class Session {
   run(command: string, { signal, afterMs }: Interruption = HANG): Promise<Outcome> {
     const env = {
       ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_(?!VERIFY$)/.test(name))),
-      ...(this.options.imitatesMacOs && { NODE_OPTIONS: MACOS_OPTIONS }),
+      ...(this.options.imitatesMacOs && { NODE_OPTIONS: nodeOptionsWith(MACOS_OPTIONS) }),
       [MARKER]: this.directory,
       KUBECONFIG: join(this.directory, "config"),
       NO_COLOR: "1",
