@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -52,6 +52,7 @@ export class Fleet {
       this.lan.add(name, address);
       this.addresses.set(name, address);
     }
+    process.once("exit", this.#abandon);
   }
 
   dataDir(name: string): string {
@@ -223,12 +224,27 @@ export class Fleet {
 
   /** Set `keepsFiles` to keep the data and logs for inspection after a failure. */
   async close({ keepsFiles = false } = {}): Promise<void> {
+    process.off("exit", this.#abandon);
     await Promise.all([...this.#services.keys()].map((name) => this.stop(name, "SIGKILL")));
-    for (const name of this.addresses.keys())
-      if (existsSync(join(this.dataDir(name), "node")))
-        await this.trimast(name, "uninstall", "--yes", ...(keepsFiles ? ["--keep-data"] : []));
+    for (const name of this.#machinesWithNode()) await this.trimast(name, "uninstall", "--yes", ...(keepsFiles ? ["--keep-data"] : []));
     await this.lan.close();
     if (!keepsFiles) rmSync(this.directory, { recursive: true, force: true });
+  }
+
+  /** Cleans up after an interrupted run. It is synchronous, because it runs while the process exits. */
+  readonly #abandon = (): void => {
+    this.lan.killProcesses();
+    const outcomes = this.#machinesWithNode().map((name) => {
+      const [program = "", ...args] = this.lan.inside(name, this.command("uninstall", "--yes"));
+      return spawnSync(program, args, { env: this.#environment(name), stdio: ["ignore", "ignore", "inherit"], timeout: COMMAND_MS_MAX });
+    });
+    this.lan.deleteNamespaces();
+    // After a failed uninstall, the directory may still have mounts in it.
+    if (outcomes.every(({ status }) => status === 0)) rmSync(this.directory, { recursive: true, force: true });
+  };
+
+  #machinesWithNode(): readonly string[] {
+    return [...this.addresses.keys()].filter((name) => existsSync(join(this.dataDir(name), "node")));
   }
 }
 

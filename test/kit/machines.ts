@@ -2,6 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { signalPid } from "../../src/lib/host/process/index.js";
 import { outputOf, stopCommandHosts } from "./commands.js";
 import { has } from "./etcd.js";
 import { longRunChecks } from "./long-run-checks.js";
@@ -155,6 +156,16 @@ export class Lan {
   async close(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((what) => this.kill(what)));
     await stopCommandHosts();
+    this.deleteNamespaces();
+  }
+
+  /** Kills every process that runs on one of the machines. */
+  killProcesses(): void {
+    for (const { name } of this.#machines)
+      for (const pid of ip("netns", "pids", this.#space(name)).split("\n").filter(Boolean)) signalPid(Number(pid), "SIGKILL");
+  }
+
+  deleteNamespaces(): void {
     // A namespace takes its links with it.
     for (const name of [...this.#machines.map((m) => m.name), "switch"]) ip("netns", "del", this.#space(name));
   }
