@@ -4,20 +4,14 @@ import { once } from "node:events";
 import http, { type IncomingMessage } from "node:http";
 import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { Duplex, Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
 import { type Backend, HttpFront } from "../../../src/networking/ingress/front/index.js";
-import {
-  BACKEND_CANCELS_MAX,
-  BACKEND_DOUBT_MS,
-  BACKEND_SESSIONS_MAX,
-  BACKEND_SILENCE_MS,
-} from "../../../src/networking/ingress/front/limits.js";
-import { Sessions } from "../../../src/networking/ingress/front/sessions.js";
+import { BACKEND_CANCELS_MAX, BACKEND_SETTINGS_ACK_MS, BACKEND_SILENCE_MS } from "../../../src/networking/ingress/front/limits.js";
 import { machineNetwork } from "../../../src/networking/network/index.js";
 import { missingProgram } from "../../kit/missing.js";
 import { needing } from "../../kit/needs.js";
@@ -253,34 +247,10 @@ describe("HTTP/2 at the server in front of services", () => {
     download.destroy();
     await gone;
     expect((await get("/")).resume().statusCode).toBe(200);
-    await clock.advance(BACKEND_DOUBT_MS + (isSilent ? BACKEND_SILENCE_MS : 0));
+    await clock.advance(BACKEND_SETTINGS_ACK_MS + (isSilent ? BACKEND_SILENCE_MS : 0));
     if (isSilent) await until("the silent connection is closed", () => first?.destroyed);
     expect((await get("/")).resume().statusCode).toBe(200);
     expect(first?.destroyed).toBe(isSilent);
-  });
-  test.each([
-    [BACKEND_SILENCE_MS - 1, false],
-    [BACKEND_SILENCE_MS, true],
-  ])("after a cancel and %i ms of silence, the other streams of a backend's connection are closed: %s", async (silenceMs, isClosed) => {
-    const clock = new ManualClock();
-    // Nothing ever answers on this connection, as with a paused backend.
-    const mute = () => new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() }) as Socket;
-    const pool = new Sessions(clock, async () => mute());
-    onTestFinished(() => pool.close());
-    const streams: http2.ClientHttp2Stream[] = [];
-    const open = (session: ClientHttp2Session) => {
-      const stream = session.request({}).on("error", () => {});
-      streams.push(stream);
-      return { stream, sent: {} as never };
-    };
-    // The last of these shares the connection of the first.
-    for (let i = 0; i <= BACKEND_SESSIONS_MAX; i++) await pool.use(backendOf("h2c"), open);
-    const [cancelled, other] = [streams[0] as http2.ClientHttp2Stream, streams.at(-1)];
-    expect(other?.session).toBe(cancelled.session);
-    cancelled.close(http2.constants.NGHTTP2_CANCEL);
-    await once(cancelled, "close");
-    await clock.advance(BACKEND_DOUBT_MS + silenceMs);
-    expect(other?.destroyed).toBe(isClosed);
   });
   test("survives clients that cancel at once, and offers of protocols between unfinished answers", async () => {
     const session = http2.connect(`http://${address}:${ports.http}`);

@@ -42,9 +42,12 @@ export const BACKEND_SESSION_MS = 60_000;
  * a limit of 1,000 in Node.js 24, which then stops using the connection and reports nothing.
  */
 export const BACKEND_CANCELS_MAX = 16;
-/** One stream of small frames can exceed that limit. So a connection is retired unless, after a cancel, the backend responds in this time. */
-export const BACKEND_DOUBT_MS = 1_000;
-/** After this much more silence, it is closed with its streams. A backend that is only paused looks the same, so the time is long. */
+/**
+ * After a cancel, a connection is retired unless the backend acknowledges a SETTINGS frame within this time. One stream of small frames
+ * can be enough for Node.js 24 to give the connection up.
+ */
+export const BACKEND_SETTINGS_ACK_MS = 1_000;
+/** After this much more silence, the connection is closed with its streams. The time is long, because a paused backend looks the same. */
 export const BACKEND_SILENCE_MS = 60_000;
 /** A request tries to connect this many times, each time to another endpoint if the Service has enough. */
 export const CONNECT_TIMES = 3;

@@ -3,9 +3,9 @@ import type { Socket } from "node:net";
 import type { Clock } from "../../../lib/host/index.js";
 import {
   BACKEND_CANCELS_MAX,
-  BACKEND_DOUBT_MS,
   BACKEND_SESSION_MS,
   BACKEND_SESSIONS_MAX,
+  BACKEND_SETTINGS_ACK_MS,
   BACKEND_SILENCE_MS,
   HEADER_BYTES_MAX,
   WINDOW_BYTES,
@@ -13,9 +13,13 @@ import {
 import type { Backend, Sent } from "./messages.js";
 import type { SentStream } from "./send-over2.js";
 
+interface Link {
+  readonly connection: ClientHttp2Session;
+  readonly socket: Socket;
+}
 interface Session {
   readonly address: string;
-  readonly opening: Promise<ClientHttp2Session>;
+  readonly opening: Promise<Link>;
   /** Also those that wait until it is open. */
   streams: number;
   cancels: number;
@@ -32,7 +36,7 @@ export class Sessions {
   readonly #clock: Clock;
   readonly #connect: (to: Backend) => Promise<Socket>;
   readonly #open = new Map<string, Set<Session>>();
-  readonly #all = new Set<ClientHttp2Session>();
+  readonly #all = new Set<Link>();
   #isClosed = false;
   constructor(clock: Clock, connect: (to: Backend) => Promise<Socket>) {
     this.#clock = clock;
@@ -40,7 +44,7 @@ export class Sessions {
   }
   close(): void {
     this.#isClosed = true;
-    for (const session of this.#all) session.destroy();
+    for (const link of this.#all) destroy(link);
   }
   retire(addresses: ReadonlySet<string>): void {
     for (const sessions of this.#open.values()) for (const session of sessions) if (addresses.has(session.address)) retire(session);
@@ -51,30 +55,43 @@ export class Sessions {
     const session = this.#choose(to);
     session.streams++;
     try {
-      const connection = await session.opening;
-      const { stream, sent } = open(connection);
-      stream.once("close", () => {
-        if (stream.rstCode === constants.NGHTTP2_CANCEL) this.#noteCancel(session, connection);
-        release(session);
-      });
-      return sent;
+      const link = await session.opening;
+      return this.#track(session, link, open(link.connection));
     } catch (error) {
       release(session);
       throw error;
     }
   }
 
-  #noteCancel(session: Session, connection: ClientHttp2Session): void {
-    const isChecking = isInDoubt(session);
+  /** An abort ends the stream here too, because Node.js emits no `close` for a stream whose reset it has not written. */
+  #track(session: Session, link: Link, { stream, sent }: SentStream): Sent {
+    let hasEnded = false;
+    const end = (): void => {
+      if (hasEnded) return;
+      hasEnded = true;
+      if (stream.rstCode === constants.NGHTTP2_CANCEL) this.#noteCancel(session, link);
+      release(session);
+    };
+    stream.once("close", end);
+    const abort = (): void => {
+      sent.abort();
+      end();
+    };
+    return { ...sent, abort };
+  }
+
+  #noteCancel(session: Session, link: Link): void {
+    const isChecking = hasUncheckedCancel(session);
     if (++session.cancels === BACKEND_CANCELS_MAX) retire(session);
-    if (!isChecking) this.#check(session, connection);
+    if (!isChecking) this.#check(session, link);
   }
   /** The acknowledgement follows all frames that crossed the resets. PINGs are avoided, as gRPC servers limit their rate. */
-  #check(session: Session, connection: ClientHttp2Session): void {
+  #check(session: Session, link: Link): void {
+    const { connection } = link;
     if (connection.destroyed) return;
     const { cancels } = session;
-    let timer = this.#clock.after(BACKEND_DOUBT_MS, () => {
-      timer = this.#clock.after(BACKEND_SILENCE_MS, () => connection.destroy(new Error("its HTTP/2 connection went silent")));
+    let timer = this.#clock.after(BACKEND_SETTINGS_ACK_MS, () => {
+      timer = this.#clock.after(BACKEND_SILENCE_MS, () => destroy(link, new Error("its HTTP/2 connection went silent")));
       retire(session);
     });
     const cancelTimer = (): void => timer.cancel();
@@ -83,7 +100,7 @@ export class Sessions {
       cancelTimer();
       connection.off("close", cancelTimer);
       session.survivedCancels = cancels;
-      if (isInDoubt(session)) this.#check(session, connection);
+      if (hasUncheckedCancel(session)) this.#check(session, link);
     });
   }
 
@@ -91,8 +108,8 @@ export class Sessions {
     const key = `${to.address}:${to.port}/${to.isSecure}`;
     const sessions = this.#open.get(key) ?? new Set();
     this.#open.set(key, sessions);
-    const [least] = [...sessions].sort((a, b) => Number(isInDoubt(a)) - Number(isInDoubt(b)) || a.streams - b.streams);
-    if (least !== undefined && ((least.streams === 0 && !isInDoubt(least)) || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
+    const [least] = [...sessions].sort((a, b) => Number(hasUncheckedCancel(a)) - Number(hasUncheckedCancel(b)) || a.streams - b.streams);
+    if (least !== undefined && ((least.streams === 0 && !hasUncheckedCancel(least)) || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
     const session: Session = {
       ...{ address: to.address, streams: 0, cancels: 0, survivedCancels: 0, isRetired: false },
       opening: this.#connect(to).then((socket) => this.#start(socket, session)),
@@ -105,25 +122,26 @@ export class Sessions {
     sessions.add(session);
     return session;
   }
-  #start(socket: Socket, session: Session): ClientHttp2Session {
+  #start(socket: Socket, session: Session): Link {
     const settings = { enablePush: false, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: HEADER_BYTES_MAX };
     const connection = http2.connect("http://backend", { createConnection: () => socket, settings });
     const timer = this.#clock.after(BACKEND_SESSION_MS, () => retire(session));
-    this.#all.add(connection);
+    const link = { connection, socket };
+    this.#all.add(link);
     // Each stream reports its own error.
     connection.on("error", () => {});
     connection.on("goaway", () => retire(session));
     connection.on("close", () => {
       timer.cancel();
       session.forget();
-      this.#all.delete(connection);
+      this.#all.delete(link);
     });
-    if (this.#isClosed) connection.destroy();
-    return connection;
+    if (this.#isClosed) destroy(link);
+    return link;
   }
 }
 
-const isInDoubt = ({ cancels, survivedCancels }: Session): boolean => survivedCancels < cancels;
+const hasUncheckedCancel = ({ cancels, survivedCancels }: Session): boolean => survivedCancels < cancels;
 
 function retire(session: Session): void {
   session.isRetired = true;
@@ -137,8 +155,10 @@ function release(session: Session): void {
 /** An earlier GOAWAY could overtake the headers of a stream that was just opened, and the backend would refuse that stream. */
 function closeIfDrained({ isRetired, streams, opening }: Session): void {
   if (!isRetired || streams > 0) return;
-  opening.then(
-    (connection) => connection.close(),
-    () => {},
-  );
+  opening.then(destroy, () => {});
+}
+/** Node.js would keep the socket until the backend has read everything and closed its side, which a paused backend never does. */
+function destroy({ connection, socket }: Link, error?: Error): void {
+  connection.destroy(error);
+  socket.destroy();
 }
