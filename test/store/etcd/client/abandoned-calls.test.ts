@@ -5,6 +5,7 @@ import { openInMemory } from "../../../../src/master/memory/index.js";
 import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
 import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.js";
+import { RESET_CHECK_MS } from "../../../../src/store/etcd/rpc/client/limits.js";
 import { ResetCheck } from "../../../../src/store/etcd/rpc/client/reset-check.js";
 import * as rpc from "../../../../src/store/etcd/rpc/index.js";
 import { until } from "../../../kit/until.js";
@@ -16,7 +17,7 @@ const WRITE = putRequest({ key: READ.key, value: utf8("v") });
 const WATCH = { ...READ, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false };
 
 /** Starts a server that holds the responses for the key "a" until the test releases it. */
-async function holdingServer() {
+async function holdingServer(overrides: Partial<EtcdApi> = {}) {
   const store = await openInMemory();
   const [read, written] = [await store.api.range({}, READ), await store.api.put({}, WRITE)];
   const held: { readonly context: CallContext; release(): void }[] = [];
@@ -25,6 +26,7 @@ async function holdingServer() {
   const api = delegate<EtcdApi>(store.api, {
     range: (context, request) => (utf8Text(request.key) === "a" ? hold(context, read) : store.api.range(context, request)),
     put: (context) => hold(context, written),
+    ...overrides,
   });
   const options = { methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() };
   const http = rpc.gatewayExchange(rpc.createGateway(options), async () => undefined, BYTES_MAX);
@@ -112,4 +114,21 @@ test("one reset causes a check, and the checks end on a link that is slower than
     await vi.runAllTimersAsync();
     expect(timeoutsMs.splice(0)).toEqual([500, 1_000, 2_000]);
   }
+});
+
+test("a stream that is left early causes checks, and their deadline grows while the member does not answer", async () => {
+  const never = new Promise<never>(() => {});
+  const timeoutsMs: number[] = [];
+  const { client } = await holdingServer({
+    async *snapshot() {
+      yield { remainingBytes: 1, blob: utf8("a"), version: "" };
+      await never;
+    },
+    range: ({ deadlineMonotonicMs = 0 }) => {
+      timeoutsMs.push(deadlineMonotonicMs - performance.now());
+      return never;
+    },
+  });
+  for await (const _ of client.snapshot({})) break;
+  await until("a check has more time than the first", () => timeoutsMs.some((ms) => ms > 1.5 * RESET_CHECK_MS));
 });

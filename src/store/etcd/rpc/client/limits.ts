@@ -38,7 +38,7 @@ export const ATTEMPTS_PER_ENDPOINT = 2;
  * against a limit of 1,000 frames in Node.js 24, which then stops using the connection, with its watches, and reports nothing.
  */
 export const ABANDONED_READ_GRACE_MS = 1_000;
-/** This long after a call was cancelled or has expired, the client checks its connection. The first check has as long for its response. */
+/** This long after a call was cancelled or has expired, the client checks its connection. It is also the first check's timeout. */
 export const RESET_CHECK_MS = 500;
 
 /** Delay before a broken watch stream is reopened. */

@@ -1,14 +1,14 @@
 import { PROBE_TIMEOUT_MS, RESET_CHECK_MS } from "./limits.js";
 
 /**
- * Revives a connection that Node.js 24 has given up. It does so without any event after about 1,000 frames for streams that it has
+ * Makes grpc-js replace a lost connection. Node.js 24 gives one up without any event after about 1,000 frames for streams that it has
  * reset, and the watches of that connection then stay silent. grpc-js notices it only when one call has timed out and another begins.
  * So a check follows the resets of a channel. A check that times out is a reset too, and causes the next check.
  */
 export class ResetCheck<Channel extends object> {
   readonly #check: (channel: Channel, timeoutMs: number) => Promise<boolean>;
   readonly #scheduled = new Set<Channel>();
-  /** The timeout doubles with each failed check, so that the checks end on a slow link too. */
+  /** The timeout doubles with each failed check, so that the checks end on any link that is faster than PROBE_TIMEOUT_MS. */
   readonly #timeoutsMs = new WeakMap<Channel, number>();
 
   /** `check` must send a cheap call, and resolve with true if it was answered. It must not reject. */
