@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
+import { nodeOptionsWith } from "../kit/node-options.js";
 
 /** Like Yarn's Plug'n'Play, this breaks `FileHandle.readv`. While a file named "broken" exists, the socket tables cannot be opened either. */
 const PRELOAD = `const { existsSync, promises } = require("node:fs");
@@ -17,7 +18,7 @@ test.skipIf(lacks(missingLinux()))("a store that cannot tell a client's user ref
   const shop = new Workshop();
   onTestFinished(() => shop.close());
   shop.write("preload.cjs", PRELOAD);
-  const preloaded = { env: { NODE_OPTIONS: `--require ${JSON.stringify(shop.path("preload.cjs"))}` } };
+  const preloaded = { env: { NODE_OPTIONS: nodeOptionsWith(`--require ${JSON.stringify(shop.path("preload.cjs"))}`) } };
   const at = ["--data-dir", "data"];
   const up = await shop.run(["up", "--detach", "--masters", "1", "--roles", "store", "--ports", "auto", ...at], preloaded);
   expect(up).toMatchObject({ code: 0 });
