@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { folderFor } from "../kit/folder.js";
+import { findChanges } from "./changed-types.js";
 import { extractReport, REPORT_FILE } from "./report/extract.js";
 import { newLeaks } from "./report/leaks.js";
 import { readExports, type Surface } from "./surface.js";
@@ -12,7 +13,11 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
 const VERSIONS = readdirSync(RELEASES);
 /** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = { "./testing": ["FailoverCluster", "FailoverOptions"] };
+const ADDED: Readonly<Record<string, readonly string[]>> = {};
+/** Releases before this one differ from it in ways that later programs rely on. Their typed programs are still compiled. */
+const FIRST_COMPARED = "0.7.0";
+/** Where today's types differ from those of a release, because a later one wins. Each has a line in that release's `conflicts.ts`. */
+const CONFLICTS: Readonly<Record<string, readonly string[]>> = { "0.7.0": ["TestCluster.etcd."] };
 
 const recordedBy = (release: string, name: string): Buffer => readFileSync(join(RELEASES, release, name));
 const promisedBy = (release: string) => JSON.parse(recordedBy(release, "surface.json").toString("utf8")) as Surface;
@@ -36,6 +41,18 @@ test("programs that were compiled against a release's types compile", async () =
     "releases without programs",
   ).toEqual([]);
   expect((await compileReleases(TYPED, types, join(work, "compiled"))).join("\n")).toBe("");
+});
+
+test("the parameters and results of released members are assignable both ways", () => {
+  const compared = TYPED.filter(({ version }) => version.localeCompare(FIRST_COMPARED, "en", { numeric: true }) >= 0);
+  const releases = new Map(compared.map((release) => [release.version, release.types]));
+  for (const [version, changes] of findChanges(releases, types, join(work, "compared"))) {
+    const pinned = CONFLICTS[version] ?? [];
+    const unpinned = changes.filter(({ place }) => !pinned.some((start) => place.startsWith(start)));
+    expect(unpinned, `a program of ${version} that calls or wraps these breaks: add a member or an overload instead`).toEqual([]);
+    const stale = pinned.filter((start) => !changes.some(({ place }) => place.startsWith(start)));
+    expect(stale, `conflicts of ${version} that are gone`).toEqual([]);
+  }
 });
 
 test("an entry point exports what a release has promised, and the listed additions", async () => {

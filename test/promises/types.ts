@@ -115,7 +115,7 @@ export async function compileReleases(releases: readonly TypedRelease[], now: Re
   return output.split(/\n(?! )/).filter((error) => error !== "");
 }
 
-function writeDeclarations(folder: string, { files }: ReleaseTypes, change = (text: string): string => text): void {
+export function writeDeclarations(folder: string, { files }: ReleaseTypes, change = (text: string): string => text): void {
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, `${file}.d.ts`), change(text));
