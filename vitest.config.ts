@@ -14,18 +14,20 @@ import { testFiles } from "./test/runner/tiers.js";
 
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
 const WORKERS = Math.min(availableParallelism() + 1, 8);
+const MODES = ["quick", "change", "rest", "long"] as const;
 setExtraCertificatesAside();
 createRunCgroup();
 
 export default defineConfig(({ mode }) => {
   const hasNames = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length > 0;
-  const tier = !hasNames && (mode === "quick" || mode === "change" || mode === "rest") ? mode : "all";
+  const tier = hasNames ? "any" : (MODES.find((each) => each === mode) ?? "all");
   const { together, alone, unbundled } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
   // A few files load faster than the bundle is built, and watch mode must see changes. A second try in CI runs as its first did.
   const isBundled = process.argv.includes("run") && (!hasNames || process.env["TRIMAST_TEST_RECORD"] !== undefined);
   const plugins = isBundled ? [sourceBundle()] : [];
+  const TRIMAST_LONG_CASES = mode === "long" ? "1" : "0";
   // By default, kubectl spends much of its start on collecting garbage and on idle threads.
-  const env = { GOGC: "400", GOMAXPROCS: "1", TRIMAST_VERIFY: "1", TRIMAST_SEED: String(RUN_SEED) };
+  const env = { GOGC: "400", GOMAXPROCS: "1", TRIMAST_VERIFY: "1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_LONG_CASES };
   return {
     test: {
       pool: "forks",

@@ -39,6 +39,7 @@ jobs:
       fail-fast: false
       matrix:
         command:
+          - npm run test:long
           - npm run sim -- --seeds 10000
           - npm run sim -- starts --seeds 5000
           - npm run sim -- liveness --seeds 1000

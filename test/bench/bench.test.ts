@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { assertRunning } from "./api-systems.js";
 import { frameOf, parse } from "./h2load.js";
 import { whereIs } from "./systems.js";
@@ -38,23 +39,25 @@ describe("a bench runs and prints what it measured; how fast is no test's busine
   }, 600_000);
 });
 
-describe("benches without a peer", () => {
-  test("pods are bound, nodes join, and puts wait beside a large range, on this machine alone", async () => {
-    const table = await bench(["scheduler", "hollow", "held", "reload", "large-range", "--short", ...BRIEF]);
-    expect(table).toMatch(/^pod anti-affinity, 12 nodes +[\d,.]+ +- +pods\/s/m);
-    expect(table).toMatch(/^hollow nodes registered and Ready +[\d,.]+ +- +ms/m);
-    expect(table).toMatch(/^- memory of one master and the nodes' process +[\d,.]+ +- +MiB/m);
-    expect(table).toMatch(/^- longest put beside it +[\d,.]+ +- +ms/m);
-  }, 600_000);
-});
+if (IS_LONG_RUN)
+  describe("benches without a peer", () => {
+    test("pods are bound, nodes join, and puts wait beside a large range, on this machine alone", async () => {
+      const table = await bench(["scheduler", "hollow", "held", "reload", "large-range", "--short", ...BRIEF]);
+      expect(table).toMatch(/^pod anti-affinity, 12 nodes +[\d,.]+ +- +pods\/s/m);
+      expect(table).toMatch(/^hollow nodes registered and Ready +[\d,.]+ +- +ms/m);
+      expect(table).toMatch(/^- memory of one master and the nodes' process +[\d,.]+ +- +MiB/m);
+      expect(table).toMatch(/^- longest put beside it +[\d,.]+ +- +ms/m);
+    }, 600_000);
+  });
 
-describe("within TLS", () => {
-  test("both systems are loaded by the same client", async () => {
-    const table = await bench(["range", "--tls", "--short", ...BRIEF]);
-    expect(table).toMatch(/^range within TLS: /m);
-    expect(table).toMatch(/^serializable range 1 x 1 +[1-9][\d,.]* /m);
-  }, 600_000);
-});
+if (IS_LONG_RUN)
+  describe("within TLS", () => {
+    test("both systems are loaded by the same client", async () => {
+      const table = await bench(["range", "--tls", "--short", ...BRIEF]);
+      expect(table).toMatch(/^range within TLS: /m);
+      expect(table).toMatch(/^serializable range 1 x 1 +[1-9][\d,.]* /m);
+    }, 600_000);
+  });
 
 describe("figures", () => {
   test("the ratio is the median of the pairs, with its spread", () => {

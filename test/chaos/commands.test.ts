@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { RUN_SEED } from "../kit/seeds.js";
@@ -25,8 +26,9 @@ describe.skipIf(lacks(missingLinux()))("a cluster works, and status tells the tr
     expect((await playRound(options, () => steps)).failure).toBeUndefined();
   });
 
-  test("after random commands", async () => {
-    const options = { ...DETACHED, isAttached: RUN_SEED % 3 === 2 };
-    expect((await playRound(options, (session) => randomSteps(session, RUN_SEED, 6))).failure).toBeUndefined();
-  });
+  if (IS_LONG_RUN)
+    test("after random commands", async () => {
+      const options = { ...DETACHED, isAttached: RUN_SEED % 3 === 2 };
+      expect((await playRound(options, (session) => randomSteps(session, RUN_SEED, 6))).failure).toBeUndefined();
+    });
 });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ApiObject } from "../../src/kube/client/index.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";
 import { broken, type Event, type Snapshot, stuckIn, unsettled } from "./loops/checks.js";
@@ -114,16 +115,17 @@ describe("what a chaos run of the loops finds", () => {
   });
 });
 
-test.each(seedsOf("loops"))(
-  "seed %i: three masters with all loops are killed and restarted while things are made, scaled, rolled and deleted, and everything is as asked",
-  async (seed) => {
-    const times = { durationMs: 9_000, faultsMin: 5, createdMin: 9, harmMs: 300, calmMs: 400, settleMs: 180_000 };
-    const report = await runLoopsChaos({ seed, live: 16, ...times, progress: () => {} });
-    console.log(loopsReportText(report));
-    expect(violationsOf(report), violation(loopsReportText(report))).toEqual([]);
-    expect(isGoodLoops(report), loopsReportText(report)).toBe(true);
-    expect(report.counts.created).toBeGreaterThan(8);
-    expect(report.faults.length).toBeGreaterThan(1);
-  },
-  600_000,
-);
+if (IS_LONG_RUN)
+  test.each(seedsOf("loops"))(
+    "seed %i: three masters with all loops are killed and restarted while things are made, scaled, rolled and deleted, and everything is as asked",
+    async (seed) => {
+      const times = { durationMs: 9_000, faultsMin: 5, createdMin: 9, harmMs: 300, calmMs: 400, settleMs: 180_000 };
+      const report = await runLoopsChaos({ seed, live: 16, ...times, progress: () => {} });
+      console.log(loopsReportText(report));
+      expect(violationsOf(report), violation(loopsReportText(report))).toEqual([]);
+      expect(isGoodLoops(report), loopsReportText(report)).toBe(true);
+      expect(report.counts.created).toBeGreaterThan(8);
+      expect(report.faults.length).toBeGreaterThan(1);
+    },
+    600_000,
+  );

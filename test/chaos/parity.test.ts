@@ -1,4 +1,5 @@
 // Needs Unix: it pauses processes.
+// Tier long: it is a short form of `npm run chaos -- parity`, and repeats on real masters what test/testing checks in memory.
 import { expect, test } from "vitest";
 import { runParity } from "./parity/run.js";
 

@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- sick`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
 import { startOurs } from "./sick/ours.js";
 import { runSickChaos, sickTableText } from "./sick/run.js";

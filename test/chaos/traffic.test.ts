@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- traffic`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
 import { lacks } from "../kit/needs.js";
 import { missingForNodeCluster } from "../kit/node-cluster.js";

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";
 import { runVolumesChaos } from "./volumes/run.js";
@@ -23,15 +24,16 @@ test("what must never be is found", () => {
   expect(shared([claim("a", "Bound"), claim("b", "Lost")] as never)).toEqual(["claim n/b is lost", "volume v has the claims n/a and n/b"]);
 });
 
-test.each(seedsOf("volumes"))(
-  "seed %i: volumes and claims stay pairs, and pods run where their volumes are, while masters die",
-  async (seed) => {
-    const times = { durationMs: 0, faultsMin: 3, harmMs: 400, calmMs: 1_000, settleMs: 180_000 };
-    const report = await runVolumesChaos({ seed, nodes: 4, volumesEach: 20, live: 20, ...times, progress: () => {} });
-    console.log(JSON.stringify(report));
-    expect(report.broken, violation(report.broken.join("\n"))).toEqual([]);
-    expect(report.unsettled).toEqual([]);
-    expect(report.podsPlaced).toBeGreaterThan(20);
-  },
-  600_000,
-);
+if (IS_LONG_RUN)
+  test.each(seedsOf("volumes"))(
+    "seed %i: volumes and claims stay pairs, and pods run where their volumes are, while masters die",
+    async (seed) => {
+      const times = { durationMs: 0, faultsMin: 3, harmMs: 400, calmMs: 1_000, settleMs: 180_000 };
+      const report = await runVolumesChaos({ seed, nodes: 4, volumesEach: 20, live: 20, ...times, progress: () => {} });
+      console.log(JSON.stringify(report));
+      expect(report.broken, violation(report.broken.join("\n"))).toEqual([]);
+      expect(report.unsettled).toEqual([]);
+      expect(report.podsPlaced).toBeGreaterThan(20);
+    },
+    600_000,
+  );

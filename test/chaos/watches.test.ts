@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";
 import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.js";
@@ -45,26 +46,27 @@ describe("a listener notices what", () => {
   });
 });
 
-test.each(seedsOf("watches"))(
-  "seed %i: no watcher misses, repeats or reorders a change, over HTTP/1.1, HTTP/2 and a published client, while masters die and come back",
-  async (seed) => {
-    const faults = ["kill leader", "kill one", "kill leader", "restart"] as const;
-    const report = await runWatchesChaos({
-      seed,
-      durationMs: DURATION_MS,
-      faultsMin: faults.length,
-      writers: 2,
-      harmMs: 400,
-      calmMs: 600,
-      faults,
-      progress: () => {},
-    });
-    console.log(watchesReportText(report));
-    expect(report.wrong, `${violation("a watch differs from the history")}\n${watchesReportText(report)}`).toEqual([]);
-    expect(isGoodWatches(report), watchesReportText(report)).toBe(true);
-    expect(report.faults.length).toBeGreaterThanOrEqual(faults.length);
-    expect(report.objects).toBeGreaterThan(30);
-    expect(report.resumed).toBeGreaterThan(report.watchers);
-  },
-  DURATION_MS + 600_000,
-);
+if (IS_LONG_RUN)
+  test.each(seedsOf("watches"))(
+    "seed %i: no watcher misses, repeats or reorders a change, over HTTP/1.1, HTTP/2 and a published client, while masters die and come back",
+    async (seed) => {
+      const faults = ["kill leader", "kill one", "kill leader", "restart"] as const;
+      const report = await runWatchesChaos({
+        seed,
+        durationMs: DURATION_MS,
+        faultsMin: faults.length,
+        writers: 2,
+        harmMs: 400,
+        calmMs: 600,
+        faults,
+        progress: () => {},
+      });
+      console.log(watchesReportText(report));
+      expect(report.wrong, `${violation("a watch differs from the history")}\n${watchesReportText(report)}`).toEqual([]);
+      expect(isGoodWatches(report), watchesReportText(report)).toBe(true);
+      expect(report.faults.length).toBeGreaterThanOrEqual(faults.length);
+      expect(report.objects).toBeGreaterThan(30);
+      expect(report.resumed).toBeGreaterThan(report.watchers);
+    },
+    DURATION_MS + 600_000,
+  );

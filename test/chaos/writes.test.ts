@@ -1,3 +1,4 @@
+// Tier long: it is a short form of `npm run chaos -- writes`, and repeats on real masters what test/sim/writes checks.
 import { expect, test } from "vitest";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";

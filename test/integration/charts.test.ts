@@ -4,12 +4,13 @@ import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.js";
 import { Helm, helmProgram } from "../kit/helm.js";
+import { longCases } from "../kit/long.js";
 import { missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 
 /** Charts as people write them (test/charts) through their whole lives, by helm 3, which merges, and helm 4, which applies. */
-const MAJORS = [3, 4] as const;
+const MAJORS = [...longCases([3] as const), 4] as const;
 const WAIT = ["--wait", "--timeout", "150s"] as const;
 /** For what cannot come to an end; what is rolled back then must have come to its end in as much. */
 const NEVER_COMES = ["--wait", "--timeout", "15s"] as const;

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findProgram } from "../../src/lib/host/programs/index.js";
 import { TestApi } from "../kit/api.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { lacks } from "../kit/needs.js";
 import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
@@ -109,25 +110,26 @@ describe.skipIf(lacks(missing)).concurrent("three nodes on one machine", () => {
     await expectToTalk(api);
   });
 
-  test.sequential("lose the pods of one that is drained, and of one that is killed, until it comes back", async () => {
-    const [, second = "", third = ""] = names;
-    await api.trimast("kill", third);
-    expect(await api.trimast("status")).toMatch(new RegExp(`${third} +down`));
-    expect(execFileSync("ps", ["ax", "-o", "args"], { encoding: "utf8" })).not.toContain(join(api.directory, "node", third, "runtime"));
-    await api.kubectl("drain", second, "--ignore-daemonsets");
-    await until(
-      "the cluster misses it, and its pods are replaced",
-      async () => (await nodesOfWeb(api, PODS)).join() === first,
-      LOST_NODE_MS_MAX,
-    );
-    await api.trimast("start", third);
-    await until("it is ready", () => isNodeReady(third));
-    await until("what had to go is gone", async () => {
-      const { items } = (await api.request("GET", `/api/v1/pods?fieldSelector=spec.nodeName=${third}`)).json();
-      return (items as readonly Pod[]).length === 0;
+  if (IS_LONG_RUN)
+    test.sequential("lose the pods of one that is drained, and of one that is killed, until it comes back", async () => {
+      const [, second = "", third = ""] = names;
+      await api.trimast("kill", third);
+      expect(await api.trimast("status")).toMatch(new RegExp(`${third} +down`));
+      expect(execFileSync("ps", ["ax", "-o", "args"], { encoding: "utf8" })).not.toContain(join(api.directory, "node", third, "runtime"));
+      await api.kubectl("drain", second, "--ignore-daemonsets");
+      await until(
+        "the cluster misses it, and its pods are replaced",
+        async () => (await nodesOfWeb(api, PODS)).join() === first,
+        LOST_NODE_MS_MAX,
+      );
+      await api.trimast("start", third);
+      await until("it is ready", () => isNodeReady(third));
+      await until("what had to go is gone", async () => {
+        const { items } = (await api.request("GET", `/api/v1/pods?fieldSelector=spec.nodeName=${third}`)).json();
+        return (items as readonly Pod[]).length === 0;
+      });
+      await api.kubectl("uncordon", second);
     });
-    await api.kubectl("uncordon", second);
-  });
 
   test.sequential("are as many as `up` says, and the same after `down`", async () => {
     const nodes = async (): Promise<string> => {

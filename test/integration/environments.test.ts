@@ -7,6 +7,7 @@ import { CLIENT, copyClient, travel } from "../journey/journey.js";
 import { Project } from "../journey/project.js";
 import { folderFor } from "../kit/folder.js";
 import { HOME } from "../kit/home.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { cleanEnvironment, Lan } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { asUser, missingForNodeCluster, NO_ORDINARY_USER, NODE, ordinaryUser } from "../kit/node-cluster.js";
@@ -81,5 +82,8 @@ async function play({ user, folder, umask, variables, prepare, whileRunning, whi
   expect(readFileSync(proxied, "utf8")).toMatch(/^(store\.invalid:2379\n)+$/);
 }
 
-for (const [name, environment] of Object.entries(ENVIRONMENTS))
+// The journey of an ordinary user has containers too, so if it can run, that of root repeats most of it.
+const isPlayed = ({ user }: Environment): boolean => IS_LONG_RUN || user !== "root" || MISSING.ordinary !== undefined;
+
+for (const [name, environment] of Object.entries(ENVIRONMENTS).filter(([, each]) => isPlayed(each)))
   test.skipIf(lacks(MISSING[environment.user]))(name, () => play(environment), JOURNEY_MS_MAX);

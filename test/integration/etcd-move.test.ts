@@ -202,7 +202,7 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
     ["renameSync .*/identity.json", "", "backend"],
     ["renameSync .*/converted-etcd-1", "member/wal", "backend"],
   ] as const)("finishes a conversion of 0.7.0 that was killed at %s", { timeout: 900_000 }, async ([step, log, backend], { skip }) => {
-    const releases = recordedReleases();
+    const releases = recordedReleases(["0.7.0"]);
     if (typeof releases === "string") return skip(releases);
     restore(first, "newer");
     if (log !== "") first.flags = [...first.flags, "--wal-dir", join(first.dataDir, log)];

@@ -1,4 +1,5 @@
 // A pod's volume fills the disk of a machine that was added with `trimast join`.
+// Tier long: it is a rare accident of a node, and test/node/kubelet checks eviction.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

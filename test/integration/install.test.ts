@@ -11,6 +11,7 @@ import { startCluster } from "../../src/testing/cluster/index.js";
 import { CHECKS, type CheckName, runCheck, writePrograms } from "../journey/tools/checks.js";
 import { examplesOf } from "../kit/examples.js";
 import { withExtraCertificates } from "../kit/extra-certificates.js";
+import { longCases } from "../kit/long.js";
 import { missingForMachines } from "../kit/machines.js";
 import { missingProgram } from "../kit/missing.js";
 import { playService } from "./example-service.js";
@@ -67,19 +68,19 @@ describe("the packed package", () => {
   }, INSTALL_MS_MAX);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test.for([
-    { resolution: "node16", module: "node16" },
-    { resolution: "bundler", module: "esnext" },
-  ])("a program that imports every entry compiles under $resolution", async ({ resolution, module }, { skip }) => {
-    if (!isThere) skip("no registry can be reached");
-    const types = ["--typeRoots", join(MODULES, "@types"), "--types", "node"];
-    const options = ["--strict", "--target", "es2022", "--module", module, "--moduleResolution", resolution, "--outDir", resolution];
-    const { stdout } = await exec(process.execPath, [TSC, ...options, ...types, "program.ts"], { cwd: app }).catch(
-      (error: { readonly stdout: string }) => error,
-    );
-    expect(stdout).toBe("");
-    expect(await run(process.execPath, join(resolution, "program.js"))).toBe("0 default\n");
-  });
+  test.for([{ resolution: "node16", module: "node16" }, ...longCases([{ resolution: "bundler", module: "esnext" }])])(
+    "a program that imports every entry compiles under $resolution",
+    async ({ resolution, module }, { skip }) => {
+      if (!isThere) skip("no registry can be reached");
+      const types = ["--typeRoots", join(MODULES, "@types"), "--types", "node"];
+      const options = ["--strict", "--target", "es2022", "--module", module, "--moduleResolution", resolution, "--outDir", resolution];
+      const { stdout } = await exec(process.execPath, [TSC, ...options, ...types, "program.ts"], { cwd: app }).catch(
+        (error: { readonly stdout: string }) => error,
+      );
+      expect(stdout).toBe("");
+      expect(await run(process.execPath, join(resolution, "program.js"))).toBe("0 default\n");
+    },
+  );
 
   test("each library is either installed and loaded, or bundled and listed with its licence", ({ skip }) => {
     if (!isThere) skip("no registry can be reached");
@@ -196,13 +197,10 @@ describe("the packed package", () => {
 
   test.for<CheckName>([
     "node:test",
-    "the other faults",
-    "a faulty client",
-    "timers faked before the import",
     "sockets under fake timers",
     "the CommonJS copy",
-    "a CommonJS bundle",
     "a module bundle",
+    ...longCases<CheckName>(["the other faults", "a faulty client", "timers faked before the import", "a CommonJS bundle"]),
   ])("a user's project with %s ends as it must", async (name, { skip }) => {
     if (!isThere) skip("no registry can be reached");
     writePrograms(ROOT, app);

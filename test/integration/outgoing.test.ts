@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { longCases } from "../kit/long.js";
 import { Lan, missingForMachines } from "../kit/machines.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -12,7 +13,7 @@ import { lacks } from "../kit/needs.js";
  * would leave a laptop, a request for a name too, is in its set.
  */
 const ROOT = resolve(import.meta.dirname, "../..");
-const PAGES = ["README.md", "docs/setup/install.md", "docs/testing/faults.md"];
+const PAGES = ["README.md", ...longCases(["docs/setup/install.md"]), "docs/testing/faults.md"];
 const MS_MAX = 900_000;
 const ADDRESS = "10.78.0.1";
 

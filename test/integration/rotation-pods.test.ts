@@ -1,4 +1,5 @@
 // Pods on a node beside the master and on one that joined with a token call the API while both kinds of keys change.
+// Tier long: it repeats both rotations of rotation.test.ts, with containers.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.js";

@@ -1,6 +1,7 @@
 // A short form of `npm run chaos -- planted`: each planted bug is found by its kind of fault, and the fixed program passes the same plan.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
+import { sampleUnlessLong } from "../kit/long.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { isPlantedName, PLANTED, plantedCommand } from "../planted/table.js";
@@ -30,6 +31,8 @@ const FINDINGS = {
   drifter: ["child-deleted", "state", /configmaps.*\(absent\)/],
 } as const;
 
+const NAMES = sampleUnlessLong(Object.keys(PLANTED).filter(isPlantedName), ["issuer", "janitor", "leader"]);
+
 let at: Workshop;
 beforeAll(() => {
   at = new Workshop();
@@ -37,7 +40,7 @@ beforeAll(() => {
 afterAll(() => at.close());
 
 describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl"), missingProgram("openssl")))("trimast try", () => {
-  test.concurrent.for(Object.keys(PLANTED).filter(isPlantedName))("finds the bug of %s", async (name, { expect }) => {
+  test.concurrent.for(NAMES)("finds the bug of %s", async (name, { expect }) => {
     const [{ setup, steps, flags }, [fault, kind, words]] = [PLANTED[name], FINDINGS[name]];
     at.write(`${name}/setup.sh`, setup.join("\n"));
     at.write(`${name}/steps.sh`, steps.join("\n"));

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 
@@ -121,12 +122,13 @@ describe.skipIf(lacks(missingProgram("kubectl")))("trimast try in a project", ()
     for (const end of ["log", "recording.gz"]) expect(existsSync(at.path(`out${flag}/without-faults.${end}`))).toBe(exit === 3);
   });
 
-  test.concurrent("names the port of a webhook that the program never opens", async ({ expect }) => {
-    at.write("closed/setup.sh", SETUP.replace("sideEffects: None", "sideEffects: None\n    timeoutSeconds: 1"));
-    const flags = ["--setup", "closed/setup.sh", "--steps", "steps.sh", "--for", "deployment/op", "--out", "closed"];
-    const { code, stderr } = await at.run(["try", ...QUICK, ...flags, "--", "kubectl", "get", "configmaps", "--watch"]);
-    expect([code, stderr]).toEqual([3, expect.stringContaining("the program did not open port 9443")]);
-  });
+  if (IS_LONG_RUN)
+    test.concurrent("names the port of a webhook that the program never opens", async ({ expect }) => {
+      at.write("closed/setup.sh", SETUP.replace("sideEffects: None", "sideEffects: None\n    timeoutSeconds: 1"));
+      const flags = ["--setup", "closed/setup.sh", "--steps", "steps.sh", "--for", "deployment/op", "--out", "closed"];
+      const { code, stderr } = await at.run(["try", ...QUICK, ...flags, "--", "kubectl", "get", "configmaps", "--watch"]);
+      expect([code, stderr]).toEqual([3, expect.stringContaining("the program did not open port 9443")]);
+    });
 
   test.concurrent("ends the plan under way at an interruption, and leaves its log", async ({ expect }) => {
     const inFourthRun = "echo >> runs; if [ $(wc -l < runs) -gt 3 ]; then kill -INT $PPID; sleep 600; fi";

@@ -1,6 +1,7 @@
 // Checks `trimast try` for false positives and for missed findings.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 
@@ -47,14 +48,15 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
     expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("the recovery timeout was a hard deadline")]);
   });
 
-  test.concurrent("calls a lock that a retry releases once more another trace", async ({ expect }) => {
-    const program = `await loop(async (value) => {
+  if (IS_LONG_RUN)
+    test.concurrent("calls a lock that a retry releases once more another trace", async ({ expect }) => {
+      const program = `await loop(async (value) => {
       await put("lock", "", await grant(2));
       await put("out", value).finally(() => call("kv/deleterange", { key: btoa("lock") }));
     });`;
-    const { code, stdout } = await search("lock", program, ["--only", "write-throttle"]);
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/: another trace\n.*only its history differs\n.*lock +deleted once/)]);
-  });
+      const { code, stdout } = await search("lock", program, ["--only", "write-throttle"]);
+      expect([code, stdout]).toEqual([0, expect.stringMatching(/: another trace\n.*only its history differs\n.*lock +deleted once/)]);
+    });
 
   test.concurrent.for([3_600, 50])(
     "does not blame a program for a result with a TTL of %i s that is never renewed",
@@ -71,48 +73,53 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
     },
   );
 
-  test.concurrent("finds a registration that a restart loses, although it was killed before its first renewal", async ({ expect }) => {
-    const program = `const ID = await grant(10);
+  if (IS_LONG_RUN)
+    test.concurrent("finds a registration that a restart loses, although it was killed before its first renewal", async ({ expect }) => {
+      const program = `const ID = await grant(10);
       setInterval(() => call("lease/keepalive", { ID }), 300);
       const success = [["installed"], ["members/me", ID]].map(([key, lease]) => ({ request_put: { key: btoa(key), lease } }));
       if (!(await get("installed"))) await call("kv/txn", { success });`;
-    const { code, stdout } = await search("registration", program, [...DEADLINE, "--only", "kill"]);
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/with the fault +members\/\* with a lease +\(absent\)/)]);
-  });
+      const { code, stdout } = await search("registration", program, [...DEADLINE, "--only", "kill"]);
+      expect([code, stdout]).toEqual([1, expect.stringMatching(/with the fault +members\/\* with a lease +\(absent\)/)]);
+    });
 
-  test.concurrent("does not blame a program for the long lease of its dead process", async ({ expect }) => {
-    const program = `await put("members/" + process.pid, "", await grant(120));
+  if (IS_LONG_RUN)
+    test.concurrent("does not blame a program for the long lease of its dead process", async ({ expect }) => {
+      const program = `await put("members/" + process.pid, "", await grant(120));
       await loop((value) => put("out", value));`;
-    const { code, stdout } = await search("long-lease", program, [...DEADLINE, "--only", "kill"]);
-    expect([code, stdout]).toEqual([0, expect.stringContaining("2 of 2 plans passed")]);
-  });
+      const { code, stdout } = await search("long-lease", program, [...DEADLINE, "--only", "kill"]);
+      expect([code, stdout]).toEqual([0, expect.stringContaining("2 of 2 plans passed")]);
+    });
 
-  test.concurrent("finds a program that trips over its own old key", async ({ expect }) => {
-    const program = `if (await get("members/me")) process.exit(1);
+  if (IS_LONG_RUN)
+    test.concurrent("finds a program that trips over its own old key", async ({ expect }) => {
+      const program = `if (await get("members/me")) process.exit(1);
       await put("members/me", "", await grant(60));
       await loop((value) => put("out", value));`;
-    const { code, stdout } = await search("old-key", program, [...DEADLINE, "--only", "restart"]);
-    expect([code, stdout]).toEqual([
-      1,
-      expect.stringMatching(/old locks still exist: wrong behavior\n.*exited with 1.*1 of 3 plans failed/s),
-    ]);
-  });
+      const { code, stdout } = await search("old-key", program, [...DEADLINE, "--only", "restart"]);
+      expect([code, stdout]).toEqual([
+        1,
+        expect.stringMatching(/old locks still exist: wrong behavior\n.*exited with 1.*1 of 3 plans failed/s),
+      ]);
+    });
 
-  test.concurrent("names a race that only the later runs without faults show, and fails nothing for it", async ({ expect }) => {
-    const program = `appendFileSync("starts", "x");
+  if (IS_LONG_RUN)
+    test.concurrent("names a race that only the later runs without faults show, and fails nothing for it", async ({ expect }) => {
+      const program = `appendFileSync("starts", "x");
       const isOdd = [4, 6].includes(readFileSync("starts").length);
       await loop((value) => put("phase", btoa(isOdd ? "Pending" : "Running")).then(() => put("out", value)));`;
-    const { code, stdout } = await search("race", program, [...DEADLINE, "--only", "write-throttle"]);
-    expect([code, stdout]).toEqual([
-      0,
-      expect.stringMatching(/a race in the program: phase value ends as Pending or Running.*1 with a race/s),
-    ]);
-  });
+      const { code, stdout } = await search("race", program, [...DEADLINE, "--only", "write-throttle"]);
+      expect([code, stdout]).toEqual([
+        0,
+        expect.stringMatching(/a race in the program: phase value ends as Pending or Running.*1 with a race/s),
+      ]);
+    });
 
-  test.concurrent("judges a step that comes long after the leader's kill", async ({ expect }) => {
-    const program = `await loop((value) => put("out", value));`;
-    const steps = "etcdctl put in 1\necho >> runs; test $(wc -l < runs) -le 3";
-    const { code, stdout } = await search("later-step", program, [...DEADLINE, "--only", "kill-leader"], steps);
-    expect([code, stdout]).toEqual([1, expect.stringContaining("step 2 exited with 1")]);
-  });
+  if (IS_LONG_RUN)
+    test.concurrent("judges a step that comes long after the leader's kill", async ({ expect }) => {
+      const program = `await loop((value) => put("out", value));`;
+      const steps = "etcdctl put in 1\necho >> runs; test $(wc -l < runs) -le 3";
+      const { code, stdout } = await search("later-step", program, [...DEADLINE, "--only", "kill-leader"], steps);
+      expect([code, stdout]).toEqual([1, expect.stringContaining("step 2 exited with 1")]);
+    });
 });

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isAlive } from "../../src/cluster/directory/index.js";
 import { getProcessRef } from "../../src/lib/host/process/index.js";
 import { Workshop } from "../kit/command-line.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
@@ -43,17 +44,18 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     expect(existsSync(at.path("invariant/try/1.recording.gz"))).toBe(true);
   });
 
-  test.concurrent("finds a program that takes a short page for the whole list", async ({ expect }) => {
-    at.write(
-      "pages/program.mjs",
-      `import { CONFIG_MAPS, call, putSecret, reconcileEach } from "${new URL("../planted/kit.mjs", import.meta.url)}";
+  if (IS_LONG_RUN)
+    test.concurrent("finds a program that takes a short page for the whole list", async ({ expect }) => {
+      at.write(
+        "pages/program.mjs",
+        `import { CONFIG_MAPS, call, putSecret, reconcileEach } from "${new URL("../planted/kit.mjs", import.meta.url)}";
       await reconcileEach(async () => putSecret("count", String((await call("GET", CONFIG_MAPS + "?limit=500")).items.length)));`,
-    );
-    const steps = ["kubectl create configmap other", ...PLANTED.issuer.steps];
-    const { code, stdout } = await tryWith("pages", steps, ["--only", "page-error", "--", process.execPath, "program.mjs"]);
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/secrets\/default\/count +data\.text/)]);
-    expect(at.read("pages/try/1.log")).toMatch(/fault +"list configmaps" gets a short page/);
-  });
+      );
+      const steps = ["kubectl create configmap other", ...PLANTED.issuer.steps];
+      const { code, stdout } = await tryWith("pages", steps, ["--only", "page-error", "--", process.execPath, "program.mjs"]);
+      expect([code, stdout]).toEqual([1, expect.stringMatching(/secrets\/default\/count +data\.text/)]);
+      expect(at.read("pages/try/1.log")).toMatch(/fault +"list configmaps" gets a short page/);
+    });
 
   test.concurrent("runs a job again that fails, and lets it survive a killed leader", async ({ expect }) => {
     const { code, stdout } = await tryWith(
@@ -64,22 +66,23 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     expect([code, stdout]).toEqual([0, expect.stringContaining("3 of 3 plans passed")]);
   });
 
-  test.concurrent("goes on with a program that waits for a kind which a step defines", async ({ expect }) => {
-    const names = { kind: "Widget", plural: "widgets" };
-    const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
-    const spec = { group: "example.com", scope: "Cluster", names, versions };
-    const definition = {
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: "widgets.example.com" },
-      spec,
-    };
-    const program =
-      "until kubectl get --raw /apis/example.com/v1/widgets; do sleep 0.1; done; until kubectl create configmap seen; do sleep 0.1; done";
-    const step = `echo '${JSON.stringify(definition)}' | kubectl create --validate=false -f -`;
-    const { code, stdout } = await tryWith("waits", [step], ["--only", "write-throttle", "--", "sh", "-c", program]);
-    expect([code, stdout]).toEqual([0, expect.stringContaining("1 of 1 plan passed")]);
-  });
+  if (IS_LONG_RUN)
+    test.concurrent("goes on with a program that waits for a kind which a step defines", async ({ expect }) => {
+      const names = { kind: "Widget", plural: "widgets" };
+      const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+      const spec = { group: "example.com", scope: "Cluster", names, versions };
+      const definition = {
+        apiVersion: "apiextensions.k8s.io/v1",
+        kind: "CustomResourceDefinition",
+        metadata: { name: "widgets.example.com" },
+        spec,
+      };
+      const program =
+        "until kubectl get --raw /apis/example.com/v1/widgets; do sleep 0.1; done; until kubectl create configmap seen; do sleep 0.1; done";
+      const step = `echo '${JSON.stringify(definition)}' | kubectl create --validate=false -f -`;
+      const { code, stdout } = await tryWith("waits", [step], ["--only", "write-throttle", "--", "sh", "-c", program]);
+      expect([code, stdout]).toEqual([0, expect.stringContaining("1 of 1 plan passed")]);
+    });
 
   const ONCE = "test -e was || kubectl create configmap once; touch was; kubectl get configmaps --watch";
   test.concurrent.for([

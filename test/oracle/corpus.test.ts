@@ -1,3 +1,8 @@
+import { sampleUnlessLong } from "../kit/long.js";
+import { apiFiles } from "./api.js";
 import { testFolder } from "./folder.js";
 
-testFolder("corpus");
+/** The other files take the same path through defaults and validation with rarer kinds. */
+const SAMPLE = ["batch", "core-small", "pod", "service", "workload-apps"].map((topic) => `${topic}.a.jsonl`);
+
+testFolder("corpus", { files: sampleUnlessLong(apiFiles("corpus"), SAMPLE) });

@@ -1,13 +1,19 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { COST } from "../../src/master/process/index.js";
 import { underOneLeader } from "../kit/leaders.js";
+import { sampleUnlessLong } from "../kit/long.js";
 import { TestCluster } from "../kit/masters.js";
 import { missingNewEtcdctl } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
-import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
+import { ALONE, etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
 
 /** What a real etcd answered, step by step, and what we answer: against one fresh member and against three. */
 const why = missing();
+/** Only these files have steps that three members cannot check. */
+const FILES_OF_ONE = sampleUnlessLong(
+  etcdFiles(),
+  ALONE.map(({ file }) => file),
+);
 
 test("there are answers to play", () => {
   expect(etcdFiles().length).toBeGreaterThan(10);
@@ -21,7 +27,7 @@ for (const members of [1, 3]) {
     });
     afterAll(() => cluster?.stop());
 
-    for (const file of etcdFiles()) {
+    for (const file of members === 1 ? FILES_OF_ONE : etcdFiles()) {
       test(file, { concurrent: false }, () =>
         underOneLeader(
           () => cluster.term(),

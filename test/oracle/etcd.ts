@@ -14,7 +14,7 @@ interface Excused {
   readonly why: string;
 }
 /** Recorded on one member, and a matter of how many there are. */
-const ALONE: readonly Excused[] = [
+export const ALONE: readonly Excused[] = [
   { file: "cluster.a.scn", steps: [3, 14, 15, 17, 22], why: "lists or counts the members" },
   { file: "new-txn.a.scn", steps: [16], why: "lists the members" },
 ];

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { sampleUnlessLong } from "../kit/long.js";
 import { apiFiles } from "./api.js";
 import { testFolder } from "./folder.js";
 import { SCENARIOS } from "./paths.js";
@@ -9,7 +10,7 @@ import { parseScenario } from "./player/scenario.js";
 /** Only for these topics does kubectl 1.27 have different features or send different requests. Elsewhere only its wording differs. */
 const PLAYED = ["apply", "auth", "describe", "discover", "events", "scale"].map((topic) => `k27-${topic}.a.scn`);
 
-testFolder("kubectl-1.27", { files: PLAYED });
+testFolder("kubectl-1.27", { files: sampleUnlessLong(PLAYED, ["k27-discover.a.scn"]) });
 
 function commandsOf(folder: string, file: string): readonly string[] {
   const entries = parseScenario(readFileSync(join(SCENARIOS, folder, file), "utf8").replaceAll("k27", "kc"));

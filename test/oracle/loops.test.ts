@@ -1,3 +1,8 @@
+import { sampleUnlessLong } from "../kit/long.js";
+import { apiFiles } from "./api.js";
 import { testFolder } from "./folder.js";
 
-testFolder("loops", { clusters: 2 });
+/** test/beside also compares the controllers and the scheduler with those of Kubernetes. */
+const SAMPLE = ["dep", "gc", "job", "ns"].map((topic) => `${topic}.a.scn`);
+
+testFolder("loops", { files: sampleUnlessLong(apiFiles("loops"), SAMPLE), clusters: 2 });

@@ -10,6 +10,7 @@ import { TRIMAST } from "../chaos/accidents/run.js";
 import { type Machine, Site } from "../chaos/accidents/site.js";
 import { dataDigests } from "../chaos/disks/files.js";
 import { Workshop } from "../kit/command-line.js";
+import { longCases } from "../kit/long.js";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
@@ -37,9 +38,9 @@ async function run(program: readonly string[] = TRIMAST, ...flags: readonly stri
 }
 
 function release(version: string, skip: (reason: string) => never): readonly string[] {
-  const releases = recordedReleases();
+  const releases = recordedReleases([version]);
   if (typeof releases === "string") return skip(releases);
-  return [process.execPath, releases.find((each) => each.version === version)?.program ?? "", "etcd"];
+  return [process.execPath, releases[0]?.program ?? "", "etcd"];
 }
 
 const LOG_FOLDERS = ["", "member/wal", "wal", "../log"];
@@ -125,7 +126,7 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
   test("is refused unchanged by releases 0.2.0 to 0.7.0", async ({ skip }) => {
     await run();
     const before = dataDigests(machine.dataDir);
-    for (const minor of [2, 3, 4, 5, 6, 7]) expect(await run(release(`0.${minor}.0`, skip))).toContain("TE0111");
+    for (const minor of [2, ...longCases([3, 4, 5, 6]), 7]) expect(await run(release(`0.${minor}.0`, skip))).toContain("TE0111");
     expect(dataDigests(machine.dataDir)).toEqual(before);
   });
 

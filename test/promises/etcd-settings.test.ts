@@ -9,13 +9,14 @@ import { prepareMember, readConfigFile } from "../../src/compat/etcd/index.js";
 import { SILENT } from "../../src/lib/host/index.js";
 import { makeCa } from "../../src/lib/pki/index.js";
 import { folderFor } from "../kit/folder.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 import { ROOT } from "./upgrade/old-release.js";
-import { recordedReleases } from "./upgrade/releases.js";
+import { recordedReleases, recordedVersions } from "./upgrade/releases.js";
 
 /** Settings are the text of a configuration file, or flags. */
 type Settings = string | readonly string[];
@@ -68,9 +69,13 @@ const CASES: readonly (readonly [title: string, settings: Settings, directories:
   [
     "certificates under an anchor",
     "x-tls: &tls { cert-file: ../cert, key-file: ../key, trusted-ca-file: ../cert }\nclient-transport-security: *tls",
-    { "0.1.0": REFUSED, "0.2.0": "default.etcd", "0.7.0": REFUSED, today: "default.etcd" },
+    { "0.1.0": REFUSED, "0.2.0": "default.etcd", "0.7.0": REFUSED, "0.8.0": "default.etcd" },
   ],
 ];
+
+/** These releases chose the same directories as their predecessors. */
+const UNCHANGED = ["0.3.0", "0.5.0", "0.6.0"];
+const VERSIONS = recordedVersions().filter((version) => IS_LONG_RUN || !UNCHANGED.includes(version));
 
 describe.skipIf(lacks(missingLinux()))("trimast etcd", () => {
   beforeAll(() => {
@@ -80,7 +85,7 @@ describe.skipIf(lacks(missingLinux()))("trimast etcd", () => {
   });
 
   test.for(CASES)("finds the data of every release, with %s", { timeout: 900_000 }, async ([, settings, expected], { skip }) => {
-    const releases = recordedReleases();
+    const releases = recordedReleases(VERSIONS);
     if (typeof releases === "string") return skip(releases);
     const runs = [];
     for (const { version, program } of [...releases, { version: "today", program: TODAY }]) {

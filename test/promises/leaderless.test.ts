@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { outcomeOf, putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { Site } from "../chaos/accidents/site.js";
+import { sampleUnlessLong } from "../kit/long.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
@@ -14,9 +15,10 @@ import { violation } from "../kit/violation.js";
 import { etcdProgramOf } from "./converted-data.js";
 import { runTrimast } from "./surface.js";
 import { ROOT } from "./upgrade/old-release.js";
-import { recordedReleases } from "./upgrade/releases.js";
+import { recordedReleases, recordedVersions } from "./upgrade/releases.js";
 
 const run = promisify(execFile);
+const VERSIONS = sampleUnlessLong(recordedVersions(), ["0.1.0", ...recordedVersions().slice(-2)]);
 const NO_QUORUM_EXIT = 4;
 const TEXT = "etcdserver: request timed out, possibly due to previous leader failure";
 /** This uses etcd's interface, which `connect` has in every release. */
@@ -40,8 +42,8 @@ beforeAll(async () => {
 });
 afterAll(() => site.close());
 
-test("the libraries and commands of all releases report a missing quorum", { timeout: 900_000 }, async ({ skip }) => {
-  const releases = recordedReleases();
+test("the libraries and commands of earlier releases report a missing quorum", { timeout: 900_000 }, async ({ skip }) => {
+  const releases = recordedReleases(VERSIONS);
   if (typeof releases === "string") return skip(releases);
   const checks = [...releases.map(({ program }) => dirname(dirname(program))), ROOT].map(async (root) => {
     const [library, command] = await Promise.all([

@@ -9,6 +9,7 @@ import { volumesIn } from "../../src/node/kubelet/claims/folder/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
 import { parsePlanFile } from "../../src/testing/try/index.js";
 import { Site } from "../chaos/accidents/site.js";
+import { IS_LONG_RUN } from "../kit/long.js";
 import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
@@ -31,6 +32,8 @@ import { readSurface, runTrimast, type Surface } from "./surface.js";
 const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
 const VERSIONS = readdirSync(RELEASES);
+/** Each format of these releases is also in the data of 0.2.0 or 0.7.0, so only the long run starts clusters on theirs. */
+const REPEATING = ["0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 const LOST = violation("a write that the release acknowledged is lost");
 
 const work = mkdtempSync(join(tmpdir(), "trimast-promises-"));
@@ -93,6 +96,7 @@ describe.each(VERSIONS)("release %s", (release) => {
   });
 
   describe("data", () => {
+    const startsClusters = IS_LONG_RUN || !REPEATING.includes(release);
     const open = async (name: string): Promise<string> => {
       const directory = join(work, `${release}-${name}`);
       unpackDirectory(recorded(`${name}.gz`), directory);
@@ -138,39 +142,42 @@ describe.each(VERSIONS)("release %s", (release) => {
       });
     };
 
-    test("a cluster that was stopped comes back whole, with its objects", () =>
-      withRecorded("stopped", [], async (directory) => {
-        await expectKeys(directory);
-        await expectObjects(directory);
-      }));
+    if (startsClusters)
+      test("a cluster that was stopped comes back whole, with its objects", () =>
+        withRecorded("stopped", [], async (directory) => {
+          await expectKeys(directory);
+          await expectObjects(directory);
+        }));
 
-    test("three masters that were killed come back whole, with their cluster's version", () =>
-      withRecorded("killed", [], async (directory) => {
-        await expectKeys(directory);
-        const statuses = await Promise.all((readClusterFile(directory)?.masters ?? []).map((master) => statusOf(master)));
-        expect(statuses.flatMap((status) => status?.versions?.cluster ?? [])).toContain(clusterVersionOf(release));
-      }));
+    if (startsClusters)
+      test("three masters that were killed come back whole, with their cluster's version", () =>
+        withRecorded("killed", [], async (directory) => {
+          await expectKeys(directory);
+          const statuses = await Promise.all((readClusterFile(directory)?.masters ?? []).map((master) => statusOf(master)));
+          expect(statuses.flatMap((status) => status?.versions?.cluster ?? [])).toContain(clusterVersionOf(release));
+        }));
 
-    test("a backup can be restored", async () => {
-      const directory = join(work, `${release}-restored`);
-      // Other tests of this machine may have the ports that everybody knows.
-      const [client, peer, apiserver, front] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
-      const spec = { front, masters: [{ name: "m1", client, peer, apiserver }] };
-      const config = join(work, `${release}-restored.yaml`);
-      writeFileSync(config, JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
-      await run("snapshot", "restore", join(RELEASES, release, "backup.db"), "--data-dir", directory, "--config", config);
-      try {
-        await run("up", "--detach", "--data-dir", directory);
-        await expectKeys(directory);
-        await expectObjects(directory, withoutAuthority);
-      } finally {
-        await run("reset", "--yes", "--data-dir", directory);
-      }
-    });
+    if (startsClusters)
+      test("a backup can be restored", async () => {
+        const directory = join(work, `${release}-restored`);
+        // Other tests of this machine may have the ports that everybody knows.
+        const [client, peer, apiserver, front] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
+        const spec = { front, masters: [{ name: "m1", client, peer, apiserver }] };
+        const config = join(work, `${release}-restored.yaml`);
+        writeFileSync(config, JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
+        await run("snapshot", "restore", join(RELEASES, release, "backup.db"), "--data-dir", directory, "--config", config);
+        try {
+          await run("up", "--detach", "--data-dir", directory);
+          await expectKeys(directory);
+          await expectObjects(directory, withoutAuthority);
+        } finally {
+          await run("reset", "--yes", "--data-dir", directory);
+        }
+      });
 
     const has = (name: string): boolean => existsSync(join(RELEASES, release, name));
 
-    if (has("backup.db.cluster"))
+    if (startsClusters && has("backup.db.cluster"))
       test("a backup with its cluster's file gives back roles and keys", async () => {
         const directory = join(work, `${release}-whole`);
         const [backup, before] = [join(RELEASES, release, "backup.db"), JSON.parse(recorded("backup.db.cluster").toString("utf8"))];
@@ -184,7 +191,7 @@ describe.each(VERSIONS)("release %s", (release) => {
         }
       });
 
-    if (has("served.gz"))
+    if (startsClusters && has("served.gz"))
       test("encrypted values and images of the registry are read", async () => {
         writeFileSync(join(work, "served.yaml"), servedConfiguration());
         writeFileSync(join(work, ENCRYPTION_FILE), JSON.stringify(ENCRYPTION));
@@ -197,7 +204,7 @@ describe.each(VERSIONS)("release %s", (release) => {
         });
       });
 
-    if (has("recording.gz"))
+    if (startsClusters && has("recording.gz"))
       test("a recording can be replayed", async () => {
         const directory = join(work, `${release}-replayed`);
         try {
@@ -209,7 +216,7 @@ describe.each(VERSIONS)("release %s", (release) => {
         }
       });
 
-    if (has("node.gz"))
+    if (startsClusters && has("node.gz"))
       test.skipIf(lacks(missingForNode()))(
         "a node finds its images and volumes, in a directory with another name than they were made in",
         { timeout: 200_000 },
@@ -240,19 +247,20 @@ describe.each(VERSIONS)("release %s", (release) => {
         expect(readMachineFile(await open("machine"))).toMatchObject({ phase: { kind: "ready" }, role: "master", name: MACHINE });
       });
 
-      test.skipIf(lacks(missingForMachines()))("a machine of init serves again, with its settings", async () => {
-        const fleet = machineFleet();
-        try {
-          unpackDirectory(recorded("machine.gz"), fleet.dataDir(MACHINE));
-          fleet.powerOn(MACHINE);
-          const get = ["kubectl", "get", "configmap", KEPT_ON_MACHINE.name, "--ignore-not-found", "-o", "jsonpath={.data.text}"];
-          const { text } = await until("its API answers", async () => ({ text: await fleet.run(MACHINE, get) }));
-          expect(text, LOST).toBe(KEPT_ON_MACHINE.text);
-          expect(readClusterFile(fleet.dataDir(MACHINE))?.spec.eventTtlMs).toBe(KEPT_ON_MACHINE.eventTtlMs);
-        } finally {
-          await fleet.close();
-        }
-      });
+      if (startsClusters)
+        test.skipIf(lacks(missingForMachines()))("a machine of init serves again, with its settings", async () => {
+          const fleet = machineFleet();
+          try {
+            unpackDirectory(recorded("machine.gz"), fleet.dataDir(MACHINE));
+            fleet.powerOn(MACHINE);
+            const get = ["kubectl", "get", "configmap", KEPT_ON_MACHINE.name, "--ignore-not-found", "-o", "jsonpath={.data.text}"];
+            const { text } = await until("its API answers", async () => ({ text: await fleet.run(MACHINE, get) }));
+            expect(text, LOST).toBe(KEPT_ON_MACHINE.text);
+            expect(readClusterFile(fleet.dataDir(MACHINE))?.spec.eventTtlMs).toBe(KEPT_ON_MACHINE.eventTtlMs);
+          } finally {
+            await fleet.close();
+          }
+        });
     }
 
     if (has("converted.gz"))

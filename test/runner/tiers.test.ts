@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { GROUPS } from "../rooms.js";
@@ -10,20 +10,31 @@ import { declaredTier, runsOn, type Tier, testFiles } from "./tiers.js";
 const ROOT = resolve(import.meta.dirname, "../..");
 const filesOf = (tier: Tier, shard?: string): string[] => Object.values(testFiles(ROOT, tier, parseShard(shard))).flat();
 const ALL = filesOf("all").sort();
+const ANY = filesOf("any").sort();
+const sourceOf = (file: string): string => readFileSync(resolve(ROOT, file), "utf8");
+const ONLY_LONG = ANY.filter((file) => /^\/\/ Tier long: /m.test(sourceOf(file)));
 
-test("the two runs of CI cover every file that is named like a test", () => {
+test("the two runs of CI cover every file that is named like a test, except those that declare the long tier", () => {
   const named = ["src", "scripts", "test"]
     .flatMap((folder) => readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`))
     .map((file) => file.replaceAll("\\", "/"))
     .filter((file) => /\.(test|spec)\.\w+$/.test(file));
-  expect([...filesOf("quick"), ...filesOf("rest")].sort()).toEqual(named.sort());
+  expect([...filesOf("quick"), ...filesOf("rest"), ...ONLY_LONG].sort()).toEqual(named.sort());
   expect(filesOf("quick")).toEqual(expect.arrayContaining(["test/integration/leader-killed.test.ts", "test/sim/few-seeds.test.ts"]));
+});
+
+test("the long run has the files of its tier, and every file with long cases", () => {
+  const sources = readdirSync(resolve(ROOT, "test"), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
+  // A helper that marked cases would hide them from the long run, which looks only at the test files' own imports.
+  const marking = sources.map((name) => `test/${name.replaceAll("\\", "/")}`).filter((file) => /\/long\.js";$/m.test(sourceOf(file)));
+  expect(filesOf("long").sort()).toEqual([...new Set([...ONLY_LONG, ...marking])].sort());
+  expect(marking).toContain("test/promises/upgrade.test.ts");
 });
 
 test("the quick tier has tests of every group, and the record names no file that is gone", () => {
   const quick = filesOf("quick");
   expect(GROUPS.filter((group) => !quick.some((file) => file.startsWith(`test/${group}/`)))).toEqual([]);
-  expect(Object.keys(COSTS).filter((file) => !ALL.includes(file))).toEqual([]);
+  expect(Object.keys(COSTS).filter((file) => !ANY.includes(file))).toEqual([]);
 });
 
 test("the tier of a change has the quick tier, and the simulator with its planted bugs", () => {
@@ -40,12 +51,13 @@ test.each([
   ["store/a.test.ts", "// A heading.\n// Tier change: it is slow.", "change"],
   ["integration/a.test.ts", "// Tier quick: it shows the product.", "quick"],
   ["store/a.test.ts", "needing(root)", "change"],
+  ["integration/a.test.ts", "// Tier long: it repeats a path.\nneeding(root)", "long"],
 ])("%s with %j is in the tier %s", (name, source, tier) => {
   expect(declaredTier(name, source)).toBe(tier);
 });
 
 test("a misspelt tier is refused", () => {
-  expect(() => declaredTier("store/a.test.ts", "// Tier slow: it is slow.")).toThrow("write one of quick, change, all");
+  expect(() => declaredTier("store/a.test.ts", "// Tier slow: it is slow.")).toThrow("write one of quick, change, all, long");
 });
 
 test.each([

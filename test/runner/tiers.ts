@@ -5,15 +5,18 @@ import { filesOfShard, type Shard } from "./shards.js";
 
 /** These are `npm test`, `npm run test:change` and `npm run test:all`. Each has the files of the tiers before it. */
 const NESTED_TIERS = ["quick", "change", "all"] as const;
-type DeclaredTier = (typeof NESTED_TIERS)[number];
-/** `rest` is what `.ci/run` adds to `quick`. */
-export type Tier = DeclaredTier | "rest";
+/** `npm run test:long` has the files that none of those has, and the files with single long cases. */
+const DECLARED_TIERS = [...NESTED_TIERS, "long"] as const;
+type DeclaredTier = (typeof DECLARED_TIERS)[number];
+/** `rest` is what `.ci/run` adds to `quick`. A run that names its files chooses from `any`. */
+export type Tier = DeclaredTier | "rest" | "any";
 
 /** A file is in the tier of its folder below test/. All other folders hold end-to-end tests, and are only in the tier `all`. */
 const QUICK_FOLDERS: readonly string[] = [...GROUPS.filter((group) => group !== "testing"), "runner"];
 const CHANGE_FOLDERS: readonly string[] = ["testing", "sim", "tidy", "guarantees", "libraries", "mutation", "operator"];
 /** A file declares another tier than its folder's in a comment such as `// Tier change: it is too slow for the quick tier.` */
 const OWN_TIER = /^\/\/ Tier (\w+): \S/m;
+const HAS_LONG_CASES = /^import .* from "[./]+kit\/long\.js";$/m;
 /** A file cannot take the source from the bundle if it mocks a module, or must see modules being evaluated. */
 const NEEDS_OWN_MODULES = /\bvi\.(mock|doMock|resetModules)\(/;
 /** A file needs its own process if it mocks timers, changes the environment, or measures memory. Spies are restored. */
@@ -38,8 +41,8 @@ export interface TestFiles {
 /** Returns the first tier that has the file. `name` is its path below test/. */
 export function declaredTier(name: string, source: string): DeclaredTier {
   const declared = OWN_TIER.exec(source)?.[1] ?? tierOfFolder(name.split("/")[0] ?? "");
-  const tier = NESTED_TIERS.find((each) => each === declared);
-  if (tier === undefined) throw new Error(`test/${name} declares the tier "${declared}": write one of ${NESTED_TIERS.join(", ")}`);
+  const tier = DECLARED_TIERS.find((each) => each === declared);
+  if (tier === undefined) throw new Error(`test/${name} declares the tier "${declared}": write one of ${DECLARED_TIERS.join(", ")}`);
   const needsMoreThanNode = /\b(lacks|needing)\(/.test(source);
   return tier === "quick" && needsMoreThanNode ? "change" : tier;
 }
@@ -50,8 +53,12 @@ function tierOfFolder(folder: string): DeclaredTier {
 }
 
 function isInTier(tier: Tier, name: string, source: string): boolean {
+  const declared = declaredTier(name, source);
+  if (tier === "any") return true;
+  if (declared === "long") return tier === "long";
+  if (tier === "long") return HAS_LONG_CASES.test(source);
   if (tier === "rest") return !isInTier("quick", name, source);
-  const first = runsOn(process.platform, source) ? declaredTier(name, source) : "all";
+  const first = runsOn(process.platform, source) ? declared : "all";
   return NESTED_TIERS.indexOf(first) <= NESTED_TIERS.indexOf(tier);
 }
 

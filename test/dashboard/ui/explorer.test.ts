@@ -8,6 +8,7 @@ import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { barriersIn } from "../../kit/accessibility.js";
 import { TestApi } from "../../kit/api.js";
 import { type FakeNode, registerFakeNode, startFakeNode } from "../../kit/fake-node.js";
+import { IS_LONG_RUN, longCases } from "../../kit/long.js";
 import { missingUnless } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
@@ -294,7 +295,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     await search.waitFor({ state: "detached" });
   });
 
-  describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
+  describe.each(["light", ...longCases(["dark"] as const)] as const)("%s", (colorScheme) => {
     test.each(["pods/default/web", "pods/default/web/yaml", "pods/default/web/logs", "pods/default/web/terminal", "configmaps"])(
       "nobody is kept out of %s",
       async (path) => {
@@ -344,28 +345,29 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
   });
 
   // Behind the others: their lists would be as long.
-  test("thousands of objects: only those in sight are made, and keys reach all of them", async () => {
-    const names = Array.from({ length: MANY }, (_, i) => `many-${String(i).padStart(5, "0")}`);
-    const rest = [...names];
-    const make = async (): Promise<void> => {
-      for (let name = rest.pop(); name !== undefined; name = rest.pop()) await put(name);
-    };
-    await Promise.all(Array.from({ length: 16 }, make));
-    await go("#/objects/configmaps?text=many-");
-    await page.getByText(`${MANY.toLocaleString("en")} of `).waitFor();
-    await row("Config maps", names[0] as string).focus();
-    await page.keyboard.press("ArrowDown");
-    await until("the second has the focus", async () => (await focused()) === names[1]);
-    await page.keyboard.press("End");
-    await until("the last has the focus", async () => (await focused()) === names.at(-1));
-    expect(await table("Config maps").getByRole("row").count()).toBeLessThan(120);
-    await page.keyboard.press("Enter");
-    await pane(`ConfigMap ${names.at(-1)}`)
-      .getByText(MARKUP)
-      .waitFor();
-    await page.keyboard.press("Escape");
-    await pane(`ConfigMap ${names.at(-1)}`).waitFor({ state: "detached" });
-  });
+  if (IS_LONG_RUN)
+    test("thousands of objects: only those in sight are made, and keys reach all of them", async () => {
+      const names = Array.from({ length: MANY }, (_, i) => `many-${String(i).padStart(5, "0")}`);
+      const rest = [...names];
+      const make = async (): Promise<void> => {
+        for (let name = rest.pop(); name !== undefined; name = rest.pop()) await put(name);
+      };
+      await Promise.all(Array.from({ length: 16 }, make));
+      await go("#/objects/configmaps?text=many-");
+      await page.getByText(`${MANY.toLocaleString("en")} of `).waitFor();
+      await row("Config maps", names[0] as string).focus();
+      await page.keyboard.press("ArrowDown");
+      await until("the second has the focus", async () => (await focused()) === names[1]);
+      await page.keyboard.press("End");
+      await until("the last has the focus", async () => (await focused()) === names.at(-1));
+      expect(await table("Config maps").getByRole("row").count()).toBeLessThan(120);
+      await page.keyboard.press("Enter");
+      await pane(`ConfigMap ${names.at(-1)}`)
+        .getByText(MARKUP)
+        .waitFor();
+      await page.keyboard.press("Escape");
+      await pane(`ConfigMap ${names.at(-1)}`).waitFor({ state: "detached" });
+    });
   const focused = () => page.evaluate("document.activeElement?.textContent");
 
   test("the page had nothing to complain of, and ran nobody's text", async () => {

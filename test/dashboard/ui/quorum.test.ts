@@ -14,6 +14,7 @@ import { TestApi } from "../../kit/api.js";
 import { Workshop } from "../../kit/command-line.js";
 import { TestDashboard } from "../../kit/dashboard.js";
 import { registerFakeNode, startFakeNode } from "../../kit/fake-node.js";
+import { IS_LONG_RUN } from "../../kit/long.js";
 import { missingUnless } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
@@ -131,50 +132,52 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });
 
-  test("whichever master is paused, the page can end that", async () => {
-    for (const name of ["m1", "m2", "m3"]) {
-      await page.getByRole("button", { name: new RegExp(`^${name} `) }).click();
-      await page.getByRole("button", { name: "Pause" }).click();
-      await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
-      await page.getByRole("button", { name: "Resume", exact: true }).click();
-      await page.getByText("3 of 3 masters, can lose 1").waitFor();
-    }
-  });
-
-  test("whichever master dies, lists and logs go on, and no line comes twice", async () => {
-    const transport = httpsTransport(readKubeconfig(api.kubeconfig));
-    const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "test" });
-    const node = await startFakeNode(api.access.ca.toString("utf8"));
-    const objects = await browser.newPage();
-    try {
-      await registerFakeNode(client, node);
-      objects.setDefaultTimeout(60_000);
-      const itsComplaints = complaintsOf(objects);
-      await objects.goto(dashboardLink(api.directory) as string);
-      await objects.getByRole("link", { name: "Objects", exact: true }).click();
-      await objects.evaluate('location.hash = "#/objects/pods/default/web/logs"');
-      const lines = objects.getByRole("log", { name: "Lines" });
-      await lines.getByText("three").first().waitFor();
-      for (const [i, master] of ["m1", "m2", "m3"].entries()) {
-        await api.trimast("kill", master);
-        const name = `without-${master}`;
-        const body = { metadata: { name }, spec: { containers: [{ name: "main", image: "script" }] } };
-        await until("the others write", () => client.json({ method: "POST", path: "/api/v1/namespaces/default/pods", body }));
-        await objects.getByRole("table", { name: "Pods", exact: true }).getByRole("link", { name, exact: true }).waitFor();
-        node.say(`2026-01-01T00:00:0${i}.000000000Z without ${master}`);
-        await lines.getByText(`without ${master}`).waitFor();
-        await api.trimast("start", master);
-        await objects.getByText("3 of 3 masters, can lose 1").waitFor();
+  if (IS_LONG_RUN)
+    test("whichever master is paused, the page can end that", async () => {
+      for (const name of ["m1", "m2", "m3"]) {
+        await page.getByRole("button", { name: new RegExp(`^${name} `) }).click();
+        await page.getByRole("button", { name: "Pause" }).click();
+        await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
+        await page.getByRole("button", { name: "Resume", exact: true }).click();
+        await page.getByText("3 of 3 masters, can lose 1").waitFor();
       }
-      const said = (await lines.textContent())?.match(/without m\d/g);
-      expect(said).toEqual(["without m1", "without m2", "without m3"]);
-      expect(itsComplaints).toEqual([]);
-    } finally {
-      await objects.close();
-      transport.close();
-      await node.stop();
-    }
-  });
+    });
+
+  if (IS_LONG_RUN)
+    test("whichever master dies, lists and logs go on, and no line comes twice", async () => {
+      const transport = httpsTransport(readKubeconfig(api.kubeconfig));
+      const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "test" });
+      const node = await startFakeNode(api.access.ca.toString("utf8"));
+      const objects = await browser.newPage();
+      try {
+        await registerFakeNode(client, node);
+        objects.setDefaultTimeout(60_000);
+        const itsComplaints = complaintsOf(objects);
+        await objects.goto(dashboardLink(api.directory) as string);
+        await objects.getByRole("link", { name: "Objects", exact: true }).click();
+        await objects.evaluate('location.hash = "#/objects/pods/default/web/logs"');
+        const lines = objects.getByRole("log", { name: "Lines" });
+        await lines.getByText("three").first().waitFor();
+        for (const [i, master] of ["m1", "m2", "m3"].entries()) {
+          await api.trimast("kill", master);
+          const name = `without-${master}`;
+          const body = { metadata: { name }, spec: { containers: [{ name: "main", image: "script" }] } };
+          await until("the others write", () => client.json({ method: "POST", path: "/api/v1/namespaces/default/pods", body }));
+          await objects.getByRole("table", { name: "Pods", exact: true }).getByRole("link", { name, exact: true }).waitFor();
+          node.say(`2026-01-01T00:00:0${i}.000000000Z without ${master}`);
+          await lines.getByText(`without ${master}`).waitFor();
+          await api.trimast("start", master);
+          await objects.getByText("3 of 3 masters, can lose 1").waitFor();
+        }
+        const said = (await lines.textContent())?.match(/without m\d/g);
+        expect(said).toEqual(["without m1", "without m2", "without m3"]);
+        expect(itsComplaints).toEqual([]);
+      } finally {
+        await objects.close();
+        transport.close();
+        await node.stop();
+      }
+    });
 
   test.each(["light", "dark"] as const)("nobody is kept out by its %s colours or its markup", async (colorScheme) => {
     await page.emulateMedia({ colorScheme });

@@ -6,10 +6,13 @@ import { isGoodUpgrade, type Release, runUpgrade, upgradeText } from "./run.js";
 
 const FOLDER = join(ROOT, "test/promises/releases");
 
-/** All that are recorded, oldest first. A text: why they cannot be built here. */
-export function recordedReleases(): readonly Release[] | string {
+/** The versions of all recorded releases, oldest first. */
+export const recordedVersions = (): readonly string[] => readdirSync(FOLDER).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+
+/** Builds the releases, or returns the reason why they cannot be built here. */
+export function recordedReleases(versions = recordedVersions()): readonly Release[] | string {
   const releases: Release[] = [];
-  for (const version of readdirSync(FOLDER).sort((a, b) => a.localeCompare(b, "en", { numeric: true }))) {
+  for (const version of versions) {
     const commit = readFileSync(join(FOLDER, version, "commit"), "utf8").trim();
     const program = buildRelease(version, commit);
     if ("missing" in program) return program.missing;
