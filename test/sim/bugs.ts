@@ -88,7 +88,7 @@ const TABLE = {
   readBeforeOwnCommit: {
     says: "a new leader answers a read before it knows what is committed",
     caughtAs: /was committed before it began/,
-    seed: 1,
+    seed: 3,
     raft: (config, start) => createCore(config, start, { readBeforeOwnCommit: true }),
   },
   staleRead: {

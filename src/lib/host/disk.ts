@@ -12,7 +12,7 @@ export class DiskError extends Error {
   }
 }
 
-/** An open file. Offsets and lengths are bytes. One writer at a time; every method rejects with DiskError. */
+/** An open file. Offsets and lengths are bytes. Concurrent calls must be plain writes to separate ranges; every method rejects with DiskError. */
 export interface DiskFile {
   /** Up to `length` bytes from `offset`; shorter only at the end of the file. */
   read(offset: number, length: number): Promise<Bytes>;

@@ -17,13 +17,20 @@ export const RECYCLED_SEGMENTS_MAX = 2;
 /** One entry. etcd's default request limit is 1.5 MiB; --max-request-bytes may raise it. */
 export const RECORD_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Zeroes are written in small pieces, for two reasons. A sync of the log waits for one piece at most. And where the page cache's pages are
+ * Zeroes are written in small pieces, for two reasons. While filling keeps pace, a sync of the log waits for one piece at most. And where the page cache's pages are
  * as large as the writes that created them, each synced write of a sector processes a whole page (measured: 210 us after pieces of 1 MiB,
  * 150 us after these).
  */
 export const FILL_CHUNK_BYTES = 16 * 1024;
 /** The next segment is prepared once this part of the current one is used. */
 export const PREPARE_AT_FRACTION = 0.25;
+/** Filling keeps pace with the log, so that it is complete when this part of the current segment is used. */
+export const FILLED_AT_FRACTION = 0.75;
+/**
+ * Each write completes in a later turn of the event loop, and turns can be long. Filling that has fallen behind therefore writes up to
+ * this many pieces in one turn.
+ */
+export const FILL_PIECES_MAX = 256;
 /** An encoding buffer larger than this is not kept after the batch that needed it. */
 export const BUFFER_KEEP_BYTES = 4 * 1024 * 1024;
 /** Read ahead while opening. Entries keep views into these pieces. */

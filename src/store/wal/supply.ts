@@ -2,7 +2,7 @@ import type { Bytes } from "../../lib/base/index.js";
 import { type Disk, DiskError, type DiskFile, type Log } from "../../lib/host/index.js";
 import { type LogSegment, removeDisposableFile, retireSegment, type SegmentProof } from "../disposal/index.js";
 import { blankName } from "./format.js";
-import { FILL_CHUNK_BYTES } from "./limits.js";
+import { FILL_CHUNK_BYTES, FILL_PIECES_MAX, FILLED_AT_FRACTION, PREPARE_AT_FRACTION } from "./limits.js";
 
 /** A prepared file that becomes a segment later: it has its full length and a temporary name. */
 export interface Blank {
@@ -27,6 +27,8 @@ export class SegmentSupply {
   readonly #recycled: Recycled[] = [];
   #names = 0;
   #prepared: { readonly sizeBytes: number; readonly blank: Promise<Blank | DiskError> } | undefined;
+  /** The part of the next segment that should be filled by now. */
+  #dueFraction = 0;
   #closed = false;
 
   constructor(options: {
@@ -46,9 +48,13 @@ export class SegmentSupply {
     return this.#recycled.reduce((sum, file) => sum + file.sizeBytes, 0);
   }
 
-  /** Starts preparing a file in the background, unless one is being prepared. A failure is logged, and `take` tries again. */
-  prepare(sizeBytes: number): void {
-    if (this.#closed || this.#prepared !== undefined) return;
+  /**
+   * Prepares a file in the background, at a pace that follows the used part of the current segment. A failure is logged, and `take` tries
+   * again.
+   */
+  prepare(sizeBytes: number, usedFraction: number): void {
+    this.#dueFraction = (usedFraction - PREPARE_AT_FRACTION) / (FILLED_AT_FRACTION - PREPARE_AT_FRACTION);
+    if (this.#dueFraction <= 0 || this.#closed || this.#prepared !== undefined) return;
     const blank = this.#make(sizeBytes).catch((error: unknown) => {
       if (!(error instanceof DiskError)) throw error;
       if (!this.#closed) this.#log.warn("cannot prepare the next log segment yet", { error: error.message });
@@ -59,6 +65,7 @@ export class SegmentSupply {
 
   /** Returns a file of at least `sizeBytes`, already prepared if `prepare` had enough time. */
   async take(sizeBytes: number): Promise<Blank> {
+    this.#dueFraction = 1;
     const prepared = this.#prepared;
     this.#prepared = undefined;
     const blank = await prepared?.blank;
@@ -113,9 +120,12 @@ export class SegmentSupply {
   }
 
   async #fill(file: DiskFile, sizeBytes: number): Promise<void> {
-    for (let at = 0; at < sizeBytes; at += FILL_CHUNK_BYTES) {
+    for (let at = 0; at < sizeBytes; ) {
       if (this.#closed) throw new DiskError("ECANCELED", this.#directory, "prepare a segment in");
-      await file.write(at, zeroes(Math.min(FILL_CHUNK_BYTES, sizeBytes - at)));
+      const overduePieces = Math.ceil((this.#dueFraction * sizeBytes - at) / FILL_CHUNK_BYTES);
+      const end = Math.min(sizeBytes, at + FILL_CHUNK_BYTES * Math.min(Math.max(overduePieces, 1), FILL_PIECES_MAX));
+      await writeZeroes(file, at, end);
+      at = end;
     }
     await file.sync();
   }
@@ -129,6 +139,13 @@ export class SegmentSupply {
     this.#names++;
     return `${this.#directory}/${blankName(this.#names)}`;
   }
+}
+
+/** Starts all pieces together. It waits for all of them even if one fails, because the caller then closes the file. */
+async function writeZeroes(file: DiskFile, from: number, to: number): Promise<void> {
+  const writes: Promise<void>[] = [];
+  for (let at = from; at < to; at += FILL_CHUNK_BYTES) writes.push(file.write(at, zeroes(Math.min(FILL_CHUNK_BYTES, to - at))));
+  for (const result of await Promise.allSettled(writes)) if (result.status === "rejected") throw result.reason;
 }
 
 let sharedZeroes: Bytes | undefined;

@@ -3,7 +3,7 @@ import type { Disk, DiskFile, Log } from "../../lib/host/index.js";
 import type { SegmentProof } from "../disposal/index.js";
 import { BatchEncoder, batchBytes } from "./batch-encoder.js";
 import { encodeSegmentHeader, FORMAT_VERSION, type FormatVersion, saltSeed, segmentName } from "./format.js";
-import { PREPARE_AT_FRACTION, SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits } from "./limits.js";
+import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits } from "./limits.js";
 import type { Sealed } from "./recover.js";
 import type { ExpectedBatch, SegmentFile } from "./segment-reader.js";
 import { SegmentSupply } from "./supply.js";
@@ -205,7 +205,7 @@ export class SegmentedWal implements Wal {
       this.#last = { index: newest.index, term: newest.term };
       active.maxIndex = Math.max(active.maxIndex, highestIndex(entries));
     }
-    if (active.tail > active.sizeBytes * PREPARE_AT_FRACTION) this.#supply.prepare(this.#nextSizeBytes());
+    this.#supply.prepare(this.#nextSizeBytes(), active.tail / active.sizeBytes);
   }
 
   #encode(
