@@ -35,10 +35,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Whose folder it is.
   "lib/host/folders": { may: [], node: true },
   "lib/host/node": {
-    may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/host/start", "lib/wire"],
+    may: ["lib/host/lookup", "lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/host/start", "lib/wire"],
     node: true,
   },
-  "lib/host/node/tls": { may: ["lib/pki", "lib/base", "lib/host"], node: true },
+  "lib/host/node/tls": { may: ["lib/host/lookup", "lib/pki", "lib/base", "lib/host"], node: true },
   "lib/host/sim": { may: ["lib/base", "lib/host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
   "lib/pki": { may: ["lib/base", "lib/pki/codec"], node: true },
@@ -54,11 +54,14 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/mvcc": { may: ["lib/base", "store/backend", "store/etcd/api"], pure: true },
   "lib/wire": { may: ["lib/base"] },
   // The one part of it that has sockets.
-  "lib/wire/socket": { may: ["lib/base", "lib/wire"], node: true },
+  "lib/wire/socket": { may: ["lib/host/process", "lib/host/lookup", "lib/base", "lib/wire"], node: true },
   // gRPC to programs beside a node.
   "lib/wire/calls": { may: ["lib/base", "lib/wire"], node: true },
   // HTTPS for every server and client but the store's: no Kubernetes here.
-  "lib/http": { may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"], node: true },
+  "lib/http": {
+    may: ["lib/host/lookup", "lib/base", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
+    node: true,
+  },
   "store/etcd/codec": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/auth": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/database": { may: ["lib/base", "store/bbolt", "store/mvcc", "lib/wire", "store/etcd/api", "store/etcd/auth"], pure: true },
@@ -108,6 +111,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // How a bundled program loads: before all else, so without any of it.
   "lib/host/start": { may: [], node: true },
   "lib/host/text": { may: ["lib/base"], node: true },
+  "lib/host/lookup": { may: ["lib/host/programs"], node: true },
   "lib/host/proxy": { may: ["lib/base/ip"], node: true },
   "lib/host/process": { may: ["lib/base"], node: true },
   // Starts programs with lists of arguments.
@@ -532,6 +536,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/apiserver/streams": {
     may: [
+      "lib/host/lookup",
       "lib/http",
       "lib/base",
       "kube/meta",
@@ -909,6 +914,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // One node: its process, its traffic and names. Runs on machines without a master too.
   "node/process": {
     may: [
+      "lib/host/lookup",
       "node/containers/held",
       "lib/host/cgroups",
       "lib/host/programs",
@@ -964,6 +970,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/process": {
     may: [
+      "lib/host/lookup",
       "faults/journal",
       "master/routes",
       "lib/http",
@@ -1119,6 +1126,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "lib/host/lookup",
       "compat/apiserver-flags",
       "kube/meta",
       "lib/host/folders",
@@ -1216,6 +1224,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cluster/pki": { may: ["cluster/directory", "cluster/limits", "cluster/settings", "lib/base", "lib/host", "lib/pki"], node: true },
   "cluster/processes": {
     may: [
+      "lib/host/lookup",
       "lib/host/folders",
       "cluster/control",
       "cluster/directory",

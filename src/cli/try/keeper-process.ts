@@ -3,6 +3,7 @@
 // the commands `up` and `reset`.
 
 import { resolveFix } from "../../cluster/settings/index.js";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";
 import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
@@ -25,6 +26,7 @@ function reportFailure(error: unknown): void {
   sendToParent({ kind: "failed", failure: { code, message, fix: resolveFix(fix, "run") } });
 }
 
+replaceNodeLookup();
 runCleanupProcess<TemporaryClusterFlags>({
   up: async ({ keepPorts, ...flags }, dataDir, signal) => {
     // `context: false` keeps the temporary cluster out of the user's kubeconfig.

@@ -1,8 +1,8 @@
 import type { SendHandle } from "node:child_process";
-import { lookup } from "node:dns/promises";
 import net from "node:net";
 import { constants } from "node:os";
 import { endpointOf, setAccepting } from "../../lib/host/index.js";
+import { lookupAll } from "../../lib/host/lookup/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 import type { MasterMessage } from "../control/index.js";
 
@@ -33,7 +33,7 @@ const BACKLOG = 511;
 export async function bindSharedSocket(url: string): Promise<SharedSocket | "inUse" | undefined> {
   const at = endpointOf(url);
   if (at.kind !== "tcp" || process.platform === "win32") return undefined;
-  const ip = await lookup(at.host).catch(() => undefined);
+  const [ip] = await lookupAll(at.host).catch(() => []);
   const socket = ip && createServerHandle?.(ip.address, at.port, ip.family);
   if (typeof socket !== "object") return undefined;
   // `setAccepting` works only on a socket that libuv has opened by its descriptor.

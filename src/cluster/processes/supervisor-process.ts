@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import { type ProcessRef, signalPid } from "../../lib/host/process/index.js";
 import { type MasterMessage, serveControl } from "../control/index.js";
 import {
@@ -69,6 +70,7 @@ async function supervise(dataDir: string): Promise<void> {
   process.send?.({ kind: "listening" } satisfies MasterMessage, undefined, undefined, () => {});
 }
 
+replaceNodeLookup();
 const [, , dataDir] = process.argv;
 if (dataDir === undefined) throw new Error("supervisor-process needs the cluster's data directory");
 supervise(dataDir).catch(({ message }: Error) => {

@@ -3,6 +3,7 @@ import net, { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls, { type ConnectionOptions } from "node:tls";
 import { tlsTrustOptions } from "../base/index.js";
+import { lookup } from "../host/lookup/index.js";
 import { connectThrough } from "../wire/socket/index.js";
 import { distrust } from "./server-trust.js";
 
@@ -27,7 +28,7 @@ export interface ClientTls extends Pick<ConnectionOptions, "key" | "cert" | "sec
  */
 export type Dial = (target: Target, signal: AbortSignal) => Promise<Duplex>;
 
-export const dialTcp: Dial = ({ host, port }, signal) => opened(net.connect({ host, port, noDelay: true }), "connect", signal);
+export const dialTcp: Dial = ({ host, port }, signal) => opened(net.connect({ host, port, noDelay: true, lookup }), "connect", signal);
 
 /** Through an HTTP proxy at this URL. */
 export const dialThrough =

@@ -14,6 +14,7 @@ import type { MasterArguments } from "../../cluster/settings/index.js";
 import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
@@ -176,6 +177,7 @@ async function withSharedSockets(args: SpawnArguments): Promise<SpawnArguments> 
 
 async function main(file: string): Promise<void> {
   closeStrayDescriptors();
+  replaceNodeLookup();
   keepOwnLogShort(file);
   const args = await withSharedSockets(JSON.parse(readFileSync(file, "utf8")) as SpawnArguments);
   const log = createNodeLog(logOptions(args));

@@ -11,6 +11,7 @@ import {
   type ProcessMessage,
 } from "../../cluster/processes/index.js";
 import type { ChildProcessComponent } from "../../cluster/settings/index.js";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.js";
 import type { OwnNodeArguments } from "./own-node.js";
@@ -43,6 +44,7 @@ function tell(message: ProcessMessage, then: () => void = () => {}): void {
 
 async function run(file: string): Promise<void> {
   closeStrayDescriptors();
+  replaceNodeLookup();
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   // A rootless node runs this program again inside its namespaces. Only the outer process is recorded.

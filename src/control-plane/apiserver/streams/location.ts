@@ -1,6 +1,6 @@
-import { lookup } from "node:dns/promises";
 import { BlockList, isIP, isIPv6 } from "node:net";
 import { badRequest, failure, isHollowNode, notFound } from "../../../kube/meta/index.js";
+import { lookupAll } from "../../../lib/host/lookup/index.js";
 import { hollowText, isHollowPod, type ObjectReader } from "../resources/index.js";
 import { unnamed } from "./errors.js";
 import { KUBELET_PORT } from "./limits.js";
@@ -169,7 +169,7 @@ export async function nodeProxyPlace(reader: ObjectReader, id: string): Promise<
   return { scheme: schemeOf(scheme), host: node.host, port: portOf(port, scheme) };
 }
 async function checkHost(host: string): Promise<void> {
-  const found = await lookup(host, { all: true }).catch(() => {
+  const found = await lookupAll(host).catch(() => {
     throw badRequest(`lookup ${host}: no such host`);
   });
   if (found.length === 0) throw badRequest("no addresses for hostname");

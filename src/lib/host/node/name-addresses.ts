@@ -1,6 +1,6 @@
-import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { Endpoint } from "../index.js";
+import { lookupAll } from "../lookup/index.js";
 
 /** Errors of an address that this machine has in a file of names and not on a device: ::1 without IPv6. */
 const ABSENT: ReadonlySet<string | undefined> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);
@@ -30,7 +30,7 @@ export async function openAtEachAddress<T extends { close(): Promise<void> }>(
 async function addressesOf(endpoint: Endpoint): Promise<readonly Endpoint[]> {
   // A port that the system chooses would be another one at each address.
   if (endpoint.kind !== "tcp" || endpoint.port === 0 || isIP(endpoint.host) !== 0) return [endpoint];
-  const found = await lookup(endpoint.host, { all: true }).catch(() => []);
+  const found = await lookupAll(endpoint.host).catch(() => []);
   const addresses = [...new Set(found.map(({ address }) => address))];
   return addresses.length === 0 ? [endpoint] : addresses.map((host) => ({ ...endpoint, host }));
 }

@@ -1,5 +1,5 @@
-import { lookup } from "node:dns/promises";
 import { endpointOf } from "../index.js";
+import { lookupAll } from "../lookup/index.js";
 
 /** Compares the ports of two URLs and the addresses of their hosts, but not their schemes. "unknown" means that a name does not resolve. */
 export async function compareAddresses(firstUrl: string, secondUrl: string): Promise<"same" | "different" | "unknown"> {
@@ -13,6 +13,6 @@ export async function compareAddresses(firstUrl: string, secondUrl: string): Pro
 }
 
 async function resolveHost(host: string): Promise<readonly string[]> {
-  const results = await lookup(host, { all: true }).catch(() => []);
+  const results = await lookupAll(host).catch(() => []);
   return results.map(({ address }) => address);
 }

@@ -4,6 +4,7 @@ import { type CallHandler, type GrpcCall, GrpcClientSession, GrpcServerSession }
 import { UNHEARD } from "../../wire/http/index.js";
 import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
+import { lookup } from "../lookup/index.js";
 import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
 import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.js";
 import type { NetLimits, PeerPortCalls } from "./net.js";
@@ -44,7 +45,7 @@ export function wireNet(options: WireNetOptions): Net {
 }
 
 function open(endpoint: Endpoint, security: PeerSecurity | undefined, connectPlain = connectWithProof): Socket {
-  if (!endpoint.secure) return connectPlain({ ...addressOf(endpoint), noDelay: true });
+  if (!endpoint.secure) return connectPlain({ ...addressOf(endpoint), noDelay: true, lookup });
   if (security !== undefined) return security.connect(endpoint);
   // A member was added with an https address: report an error on the link instead of crashing.
   return new Socket().destroy(new Error("the address is https, and there are no peer certificates here"));

@@ -2,6 +2,7 @@ import { request } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { Socket } from "node:net";
 import { parseHostAndPort } from "../../base/index.js";
+import { lookup } from "../../host/lookup/index.js";
 
 /** Why a proxy with this URL cannot be used; undefined: it can. */
 export function validateProxyUrl(url: string): string | undefined {
@@ -29,6 +30,7 @@ export function connectThrough(
       path: to,
       headers: { host: to, ...(username === "" ? {} : { "proxy-authorization": `Basic ${login}` }) },
       agent: false,
+      lookup,
       signal,
     });
     asked.once("connect", ({ statusCode }, socket, head) => {

@@ -4,6 +4,7 @@ import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorRes
 import { startJournalFile } from "../../../faults/journal/index.js";
 import { targetsPath } from "../../../faults/table/index.js";
 import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.js";
+import { replaceNodeLookup } from "../../../lib/host/lookup/index.js";
 import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
 import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
@@ -205,4 +206,5 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return void stop();
   }
 });
+replaceNodeLookup();
 postEvent({ kind: "loaded" });

@@ -3,6 +3,7 @@ import { isIP, type Socket } from "node:net";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../../../base/index.js";
 import { addressOf, type Endpoint, type Log } from "../../index.js";
+import { lookup } from "../../lookup/index.js";
 import type { Credentials, Loaded } from "./credentials.js";
 import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.js";
 import { certificateOf, commonNameOf, refuseCertificate, refuseStranger } from "./verify.js";
@@ -121,6 +122,7 @@ export function connectSecurely(endpoint: Endpoint, options: Pick<SecureOptions,
   const socket = connect({
     ...loaded.client,
     ...addressOf(endpoint),
+    lookup,
     secureOptions: SECURE_OPTIONS,
     ALPNProtocols: [...options.protocols],
     rejectUnauthorized: files.selfSigned !== true,

@@ -1,9 +1,10 @@
 import { X509Certificate } from "node:crypto";
-import { lookup, reverse } from "node:dns/promises";
+import { reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
 import { PeerChains, presentedChain } from "../../../pki/index.js";
 import type { TlsFiles } from "../../index.js";
+import { lookupAll } from "../../lookup/index.js";
 import type { Loaded } from "./credentials.js";
 import { NAME_LOOKUP_TIMEOUT_MS } from "./limits.js";
 
@@ -71,13 +72,19 @@ export async function refuseStranger(certificate: X509Certificate, remoteAddress
   return `"${address}" does not match any name of the certificate: ${names}${causes}`;
 }
 
-async function isOneOf(address: string, dnsNames: readonly string[], failures: string[]): Promise<boolean> {
-  const found = (await inTime(reverse(address), failures)) ?? [];
-  const fits = found.some((name) => dnsNames.some((d) => (d.startsWith("*.") ? name.endsWith(d.slice(1)) : d === name)));
-  if (fits) return true;
-  const plain = dnsNames.filter((d) => !d.startsWith("*."));
-  const addresses = await Promise.all(plain.map((name) => inTime(lookup(name, { all: true }), failures)));
-  return addresses.some((list) => list?.some((a) => a.address === address));
+/** The first match decides: a certificate may name all members, and a dead member's name must not delay the others. */
+function isOneOf(address: string, dnsNames: readonly string[], failures: string[]): Promise<boolean> {
+  const isListed = (name: string): boolean => dnsNames.some((d) => (d.startsWith("*.") ? name.endsWith(d.slice(1)) : d === name));
+  const byAddress = reverse(address).then((names) => names.some(isListed));
+  const byName = dnsNames
+    .filter((name) => !name.startsWith("*."))
+    .map(async (name) => (await lookupAll(name)).some((found) => found.address === address));
+  return new Promise((resolve) => {
+    const checks = [byAddress, ...byName].map(async (check) => {
+      if (await inTime(check, failures)) resolve(true);
+    });
+    void Promise.all(checks).then(() => resolve(false));
+  });
 }
 
 /** Resolves to undefined when the name service fails or is too slow, and adds the cause to `failures`. */

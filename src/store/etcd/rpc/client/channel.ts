@@ -120,6 +120,8 @@ export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignor
     "grpc.max_send_message_length": -1,
     "grpc.initial_reconnect_backoff_ms": 50,
     "grpc.max_reconnect_backoff_ms": 1_000,
+    // By default, a member that returns with a new address would be dialled at its old one for 30 s.
+    "grpc.dns_min_time_between_resolutions_ms": 1_000,
   });
   if (advice !== undefined) ADVICE.set(client, advice);
   return client;

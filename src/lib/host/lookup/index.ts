@@ -1,0 +1,1 @@
+export { lookup, lookupAll, replaceNodeLookup } from "./lookup.js";

@@ -1,0 +1,12 @@
+// Plays one scenario of slow-names.test.ts, in that test's namespaces and working directory.
+import { lookups } from "./lookups.js";
+import { members } from "./members.js";
+import { NameServer } from "./name-server.js";
+import { webhooks } from "./webhooks.js";
+
+const SCENARIOS = { lookups, members, webhooks };
+
+if (process.pid !== 1) throw new Error("this program replaces files in /etc, so it needs its own namespaces");
+await SCENARIOS[process.argv[2] as keyof typeof SCENARIOS](await NameServer.start());
+// The exit of PID 1 ends all processes that the scenario has left.
+process.exit(0);
