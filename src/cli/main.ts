@@ -1,4 +1,5 @@
-import { applySourceMaps } from "../lib/host/start/index.js";
+import { replaceNodeLookup } from "../lib/host/lookup/index.js";
+import { applySourceMaps, handlePendingSignals } from "../lib/host/start/index.js";
 import { fullPlace } from "../operations/start/index.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
@@ -12,7 +13,12 @@ const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "maste
 
 /** Verbs load when they are used: a start must not wait for what it does not need. */
 async function main(): Promise<void> {
-  if (SERVER_COMMANDS.has(process.argv[2])) (await import("../cluster/processes/index.js")).restartWithEngineSettings();
+  if (SERVER_COMMANDS.has(process.argv[2])) {
+    const { restartWithEngineSettings } = await import("../cluster/processes/index.js");
+    await handlePendingSignals();
+    restartWithEngineSettings();
+  }
+  replaceNodeLookup();
   hideSecrets();
   const out = processOut();
   // stdout may close early (`trimast up | head`); `up` must survive that.

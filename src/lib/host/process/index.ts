@@ -1,3 +1,4 @@
+export { usableMemoryBytes } from "./memory.js";
 export { activeResources, processFamilies } from "./process.js";
 export {
   descendantsOf,

@@ -1,1 +1,2 @@
+export { handlePendingSignals } from "./init-signals.js";
 export { applySourceMaps } from "./source-maps.js";

@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { type CodeCache, openCodeCache } from "./code-cache.js";
+import { exitOnSignalsAsInit } from "./init-signals.js";
 import { applySourceMaps } from "./source-maps.js";
 
 /** A part of a program, as a CommonJS module. */
@@ -111,6 +112,7 @@ export function run(program: string, build: string): void {
 }
 
 function openParts(build: string): Parts {
+  exitOnSignalsAsInit();
   const opened = new Parts(__dirname, openCodeCache(__dirname, build));
   process.on("uncaughtExceptionMonitor", showSource);
   process.on("exit", () => opened.keepWarmCode());

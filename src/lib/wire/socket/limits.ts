@@ -1,5 +1,11 @@
 // Timeouts and memory limits for the servers' HTTP/1.1, HTTP/2 and WebSocket connections.
 
+import { usableMemoryBytes } from "../../host/process/index.js";
+
+const MIB = 1024 * 1024;
+/** Connections get a quarter of a small machine or container. The lower bound leaves room for the largest requests. */
+const connectionsBytesMaxFor = (memoryBytes: number): number => Math.min(512 * MIB, Math.max(64 * MIB, Math.floor(memoryBytes / 4)));
+
 /** An HTTP/2 client must send its preface and SETTINGS within this time. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Time for the peer to read the last frame and close. */
@@ -7,7 +13,7 @@ export const LINGER_MS = 2_000;
 /** Time for a WebSocket peer to read the last messages and close. */
 export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
-export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
+export const CONNECTIONS_BYTES_MAX = connectionsBytesMaxFor(usableMemoryBytes());
 /** How many times idle connections are checked in one period, which is the keep-alive interval or timeout, whichever is shorter. */
 export const KEEPALIVE_CHECKS_PER_PERIOD = 4;
 /** If a keep-alive check is late by more than this many periods, the process is assumed to have been suspended. */

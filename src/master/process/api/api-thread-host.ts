@@ -1,9 +1,9 @@
-import { totalmem } from "node:os";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { bundledScriptPath, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
 import type { InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
+import { usableMemoryBytes } from "../../../lib/host/process/index.js";
 import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import { AbsentPeers, type StoreMember } from "../../../store/etcd/member/index.js";
 import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
@@ -63,8 +63,8 @@ export interface ApiThread {
 }
 
 function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
-  // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the machine's memory.
-  const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
+  // The watch cache lives on this heap, which V8 would otherwise limit to 2 or 4 GB regardless of the memory of the machine or container.
+  const resourceLimits = { maxOldGenerationSizeMb: Math.floor(usableMemoryBytes() / 1024 ** 2) };
   // Both threads count their connection buffers in shared memory, so that they share one memory budget. Each thread has its own counter.
   const currentThreadName = "store";
   const memoryCounters = new ThreadTotals(currentThreadName);
