@@ -807,6 +807,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // What the masters of a cluster do now, and starting and ending them.
   "cluster/members": {
     may: [
+      "cluster/lock",
       "lib/base",
       "lib/host/folders",
       "faults/conduct",
@@ -971,6 +972,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "master/process": {
     may: [
       "lib/host/lookup",
+      "cluster/lock",
       "faults/journal",
       "master/routes",
       "lib/http",
@@ -1028,6 +1030,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/verify": {
     may: [
+      "cluster/lock",
       "lib/base",
       "lib/host",
       "lib/host/node",
@@ -1127,6 +1130,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   cli: {
     may: [
       "lib/host/lookup",
+      "cluster/lock",
       "compat/apiserver-flags",
       "kube/meta",
       "lib/host/folders",
@@ -1221,6 +1225,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
+  "cluster/lock": { may: ["cluster/directory", "lib/host", "lib/host/node", "lib/host/process", "store/backend"], node: true },
   "cluster/pki": { may: ["cluster/directory", "cluster/limits", "cluster/settings", "lib/base", "lib/host", "lib/pki"], node: true },
   "cluster/processes": {
     may: [
@@ -1243,6 +1248,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/lifecycle": { may: ["cluster/directory", "node/containers", "cluster/processes"], node: true },
   "operations/member-data": {
     may: [
+      "cluster/lock",
       "cluster/directory",
       "cluster/limits",
       "cluster/settings",
@@ -1269,6 +1275,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/service": {
     may: [
+      "cluster/lock",
       "cluster/directory",
       "cluster/limits",
       "cluster/pki",
@@ -1368,6 +1375,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/base": { may: ["cluster/settings"] },
   "operations/observe": {
     may: [
+      "cluster/lock",
       "cluster/control",
       "cluster/directory",
       "cluster/members",
@@ -1428,6 +1436,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/etcd": {
     may: [
+      "cluster/lock",
       "cluster/control",
       "cluster/directory",
       "cluster/settings",
@@ -1488,6 +1497,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/restore": {
     may: [
+      "cluster/lock",
       "cluster/directory",
       "cluster/limits",
       "cluster/processes",
@@ -1540,6 +1550,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/lifecycle": {
     may: [
+      "cluster/lock",
       "lib/host/folders",
       "cluster/control",
       "cluster/directory",
@@ -1557,6 +1568,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/up": {
     may: [
+      "cluster/lock",
       "cluster/control",
       "cluster/context",
       "cluster/directory",
@@ -1579,6 +1591,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/upgrade": { may: ["operations/base", "operations/observe/remote", "store/etcd/api", "store/etcd/rpc/client"] },
   "operations/rejoin": {
     may: [
+      "cluster/lock",
       "cluster/directory",
       "cluster/members",
       "cluster/processes",

@@ -218,7 +218,7 @@ export const ERRORS = {
   TE0301: defineError(
     EXIT.locked,
     "the data directory is locked",
-    "Another running process has the directory open. Two masters on one directory would destroy it. The lock is released when that process exits.",
+    "Another running process has the directory open, perhaps in another container. Two masters on one directory would destroy it. The lock is released when that process exits.",
     (clusterKind) => `${advise("needsStop", clusterKind)}, or end that process`,
   ),
   TE0302: defineError(

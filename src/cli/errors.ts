@@ -4,6 +4,7 @@ import {
   ClusterFileBroken,
   ClusterFileTooNew,
   CommandLockTimeout,
+  DirectoryLocked,
   DirectoryNotEmpty,
   FrontRefused,
   MachineFileBroken,
@@ -12,6 +13,7 @@ import {
   NotReadyInTime,
   StartRefused,
 } from "../cluster/directory/index.js";
+import { RunsInOtherContainer } from "../cluster/lock/index.js";
 import { KeyDamaged } from "../cluster/pki/index.js";
 import type { Fix } from "../cluster/settings/index.js";
 import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.js";
@@ -139,6 +141,9 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
     const code = OF_FAILURE[error.failure.code];
     return new CliError(code, error.message, { fix: (kind) => resolveFix(ERRORS[code].fix, kind, error.master), cause: error });
   }
+  if (error instanceof RunsInOtherContainer)
+    return new CliError("TE0301", error.message, { fix: "repeat the command there, or stop it there first", cause: error });
+  if (error instanceof DirectoryLocked) return new CliError("TE0301", error.message, { fix: "end that process first", cause: error });
   if (error instanceof CommandLockTimeout)
     return new CliError("TE0301", error.message, { fix: "resume or end that command, then repeat this one", cause: error });
   if (error instanceof ControlUnreachable) return new CliError("TE0204", error.message, { cause: error });

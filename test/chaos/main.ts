@@ -14,6 +14,7 @@ import { runAccidents } from "./accidents/run.js";
 import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { runCommandsChaos } from "./commands/run.js";
+import { runContenders } from "./contenders.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
 import { runLargeRanges } from "./large-ranges.js";
@@ -91,6 +92,11 @@ async function watches(): Promise<void> {
 }
 async function ranges(): Promise<void> {
   process.stdout.write(`${JSON.stringify(await runLargeRanges(common))}\n`);
+}
+async function contenders(): Promise<void> {
+  const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program });
+  process.stdout.write(`${JSON.stringify(report)}\n`);
+  process.exitCode = report.wrong.length === 0 ? 0 : 1;
 }
 async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
@@ -271,6 +277,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   definitions,
   watches,
   webhooks,
+  contenders,
   ranges,
   writes,
   nodes,

@@ -1,4 +1,5 @@
-import { type ClusterFile, ClusterFileBroken, listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
+import { type ClusterFile, ClusterFileBroken, listLiveMasters, listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { type ClusterView, observeMembers, verdictOf } from "../../cluster/members/index.js";
 import { contextName } from "../../cluster/pki/index.js";
 import { withRemoteMembers } from "../../operations/observe/index.js";
@@ -44,6 +45,7 @@ async function look({ name, directory }: { readonly name: string; readonly direc
   let file: ClusterFile | undefined;
   try {
     file = readClusterFile(directory);
+    if (file !== undefined && listLiveMasters(file).length === 0) await throwIfInOtherContainer(directory, file);
   } catch (error) {
     const state = error instanceof ClusterFileBroken ? "damaged" : "unknown";
     return { name, state, masters: { up: 0, members: 0 }, version: null, dataDir: directory, context: null };

@@ -1,9 +1,11 @@
 import { once } from "node:events";
 import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, resolve as resolvePath } from "node:path";
-import { CONTROL_BODY_BYTES_MAX, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
+import { setTimeout as sleep } from "node:timers/promises";
+import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
 
 /** One row a request: method and path to what answers it. A thrown error is a refusal with its text. */
 export type ControlRoutes = Readonly<Record<string, (body: unknown) => Promise<unknown> | unknown>>;
@@ -35,10 +37,26 @@ export async function serveControl(socket: string, routes: ControlRoutes): Promi
 
 async function listen(server: Server, socket: string): Promise<void> {
   const isFile = !socket.startsWith("\\\\");
-  if (isFile) rmSync(socket, { force: true });
+  if (isFile) await removeStaleSocket(socket);
   await once(server.listen(socket), "listening");
   // Write access to the socket is full control of the master. With a permissive umask, a socket in the temporary directory would be open to all users.
   if (isFile) chmodSync(socket, FILE_MODE);
+}
+
+/** A living owner may be in another container, where its pid says nothing. One that was just killed listens until its last thread has ended. */
+async function removeStaleSocket(socket: string): Promise<void> {
+  for (const deadlineMs = performance.now() + CONTROL_TIMEOUT_MS; await isListening(socket); await sleep(EXIT_POLL_MS))
+    if (performance.now() > deadlineMs) throw new Error(`another process listens on ${socket}, perhaps in another container`);
+  rmSync(socket, { force: true });
+}
+
+function isListening(socket: string): Promise<boolean> {
+  const connection = connect(socket);
+  return new Promise<boolean>((resolve) => {
+    connection.once("connect", () => resolve(true));
+    // A paused process accepts no connections, so its backlog may be full.
+    connection.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code === "EAGAIN"));
+  }).finally(() => connection.destroy());
 }
 
 async function answer(routes: ControlRoutes, request: IncomingMessage, response: ServerResponse): Promise<void> {

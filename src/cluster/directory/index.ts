@@ -71,6 +71,7 @@ export { formatNodeRange, lowestFree, type NodeGroup, type NodeRange, nextFirst,
 export {
   BACKUP_FILE,
   clusterFolder,
+  isFolder,
   isIgnoredFile,
   isLogFile,
   isMemberData,
@@ -101,7 +102,7 @@ export {
 } from "./paths.js";
 export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
-export { readRestoreMarker, throwIfRestoreUnfinished } from "./restore-marker.js";
+export { readRestoreMarker, throwIfRestoreRuns, throwIfRestoreUnfinished } from "./restore-marker.js";
 export { RestoreTransaction } from "./restore-transaction.js";
 export { DirectoryNotEmpty } from "./restored-files.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";

@@ -124,7 +124,8 @@ export function listUnrelatedFiles(directory: string, folder: OwnedFolder, named
  *  interrupted can be repeated. Answers what is left. */
 export function removeTrimastFiles(directory: string, folder: OwnedFolder, last: string): readonly string[] {
   const clear = (at: string, table: OwnedFolder): void => {
-    for (const entry of entriesOf(join(directory, at))) {
+    // A new lock file would admit another process, so the old one stays until the data beside it is gone.
+    for (const entry of entriesOf(join(directory, at)).toSorted((a, b) => Number(a.name === "LOCK") - Number(b.name === "LOCK"))) {
       const path = join(at, entry.name);
       const inner = folderOf(directory, path, entry, table);
       if (inner !== undefined) {

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import type { ProcessRef } from "../../lib/host/process/index.js";
+import { isFlocked, type ProcessRef } from "../../lib/host/process/index.js";
 import { FILE_MODE } from "../limits/index.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
 import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.js";
@@ -73,7 +73,18 @@ export function createMarker(directory: string, marker: RestoreMarker): void {
 
 export const replaceMarker = (directory: string, marker: RestoreMarker): void => replaceFile(markerPath(directory), JSON.stringify(marker));
 
-export const isInProgress = ({ owner }: RestoreMarker): boolean => owner !== undefined && isAlive(owner);
+/** Describes the restore that is running in the marker's directory. One in another container is known by its lock on that directory. */
+export function describeRunningRestore(directory: string, { owner }: RestoreMarker): string | undefined {
+  if (owner !== undefined && isAlive(owner)) return `process ${owner.pid} is restoring ${directory}`;
+  return owner !== undefined && isFlocked(directory) ? `a process in another container is restoring ${directory}` : undefined;
+}
+
+/** Throws StartRefused if a restore into this directory is running. */
+export function throwIfRestoreRuns(directory: string): void {
+  const marker = readRestoreMarker(directory);
+  if (typeof marker === "object" && describeRunningRestore(directory, marker) !== undefined)
+    throw unfinishedRestoreError(directory, marker);
+}
 
 /**
  * Throws StartRefused if a restore into this directory has not finished. It may be a cluster's data directory, such as data/, or one
@@ -103,11 +114,7 @@ function readParentMarker(memberDirectory: string): RestoreMarker | undefined {
 
 function unfinishedRestoreError(directory: string, marker: RestoreMarker): StartRefused {
   const retryAdvice = marker.command ?? "repeat the restore, import or replay that wrote this directory";
-  if (isInProgress(marker))
-    return new StartRefused({
-      reason: "restoring",
-      what: `process ${marker.owner?.pid} is restoring ${directory}`,
-      fix: "wait until it has finished",
-    });
+  const running = describeRunningRestore(directory, marker);
+  if (running !== undefined) return new StartRefused({ reason: "restoring", what: running, fix: "wait until it has finished" });
   return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: retryAdvice });
 }

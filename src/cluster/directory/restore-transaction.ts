@@ -1,19 +1,23 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { getProcessRef } from "../../lib/host/process/index.js";
+import { isDeepStrictEqual } from "node:util";
+import { flockDirectory, getProcessRef } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import { syncDirectory, syncTree } from "./durable-file.js";
 import { STAGING_FOLDER } from "./paths.js";
 import {
   createMarker,
+  describeRunningRestore,
   EMPTY_MARKER,
-  isInProgress,
   markerPath,
   type RestoreMarker,
   readRestoreMarker,
   replaceMarker,
 } from "./restore-marker.js";
 import { DirectoryNotEmpty, fingerprintWal, moveBackToStaging, moveOutOfStaging, throwIfHoldsData } from "./restored-files.js";
+
+/** The files in the directory belong to another restore, so nothing may be rolled back. */
+class ConcurrentRestore extends DirectoryNotEmpty {}
 
 /**
  * Makes it crash-safe to fill a data directory, for example from a backup. A marker file exists until all data is in place, and
@@ -37,6 +41,7 @@ export class RestoreTransaction {
   readonly #isRetry: boolean;
   /** Directories that this attempt created, outermost first. */
   readonly #createdDirectories: string[] = [];
+  #unlock: () => void = () => {};
 
   private constructor(root: string, previousMarker: RestoreMarker | undefined) {
     this.#root = root;
@@ -59,13 +64,27 @@ export class RestoreTransaction {
 
     const transaction = new RestoreTransaction(root, previousMarker);
     try {
+      transaction.#lockRoot();
       transaction.#markAsRestoring({ ...(command === undefined ? {} : { command }), members });
     } catch (error) {
-      const isMarkedByConcurrentRestore = (error as NodeJS.ErrnoException).code === "EEXIST";
-      if (!isMarkedByConcurrentRestore) transaction.rollBack();
+      const isConcurrentRestore = error instanceof ConcurrentRestore || (error as NodeJS.ErrnoException).code === "EEXIST";
+      if (isConcurrentRestore) transaction.#unlock();
+      else transaction.rollBack();
       throw error;
     }
     return transaction;
+  }
+
+  /** The marker's pid means nothing in another container, so this lock shows there that the restore is running. */
+  #lockRoot(): void {
+    this.#createDirectory(this.#root);
+    const unlock = flockDirectory(this.#root);
+    if (unlock !== "busy") this.#unlock = unlock;
+    // A first attempt is protected by the marker's exclusive creation, so it may run under the user's own `flock DIR`.
+    else if (this.#isRetry) throw new ConcurrentRestore(`another process is restoring ${this.#root}, or has locked it`);
+    // Another retry may have finished since the marker was read, and its data must not be discarded.
+    if (this.#isRetry && !isDeepStrictEqual(readRestoreMarker(this.#root), this.#marker))
+      throw new ConcurrentRestore(`another process has restored ${this.#root} meanwhile`);
   }
 
   #markAsRestoring(attempt: Pick<RestoreMarker, "command" | "members">): void {
@@ -77,7 +96,6 @@ export class RestoreTransaction {
       this.#discardMembers();
       this.#saveMarker({ ...attempt, owner, logs: {}, volumes: this.#marker.volumes });
     } else {
-      this.#createDirectory(this.#root);
       this.#marker = { ...EMPTY_MARKER, ...attempt, owner };
       createMarker(this.#root, this.#marker);
     }
@@ -111,6 +129,7 @@ export class RestoreTransaction {
     syncDirectory(this.#root);
     rmSync(markerPath(this.#root));
     syncDirectory(this.#root);
+    this.#unlock();
   }
 
   /** Removes what this attempt wrote, after an error. If the cleanup fails too, the marker stays and prevents startup. */
@@ -129,6 +148,8 @@ export class RestoreTransaction {
       for (const directory of this.#createdDirectories.toReversed()) removeIfUnused(directory);
     } catch {
       // The caller reports the first error.
+    } finally {
+      this.#unlock();
     }
   }
 
@@ -167,7 +188,8 @@ function readInterruptedMarker(root: string): RestoreMarker | undefined {
   const marker = readRestoreMarker(root);
   if (marker === "absent") return undefined;
   if (marker === "unreadable") throw new DirectoryNotEmpty(`${markerPath(root)} exists, but is not a valid restore marker`);
-  if (isInProgress(marker)) throw new DirectoryNotEmpty(`process ${marker.owner?.pid} is restoring ${root}`);
+  const running = describeRunningRestore(root, marker);
+  if (running !== undefined) throw new DirectoryNotEmpty(running);
   return marker;
 }
 

@@ -16,6 +16,7 @@ import {
   withCommandLock,
 } from "../directory/index.js";
 import * as CLUSTER_LIMITS from "../limits/index.js";
+import { throwIfInOtherContainer } from "../lock/index.js";
 import { ownProgram } from "../processes/index.js";
 import type { ClusterSpec } from "../settings/index.js";
 import { createDeadlockCheck } from "./deadlock.js";
@@ -73,6 +74,7 @@ export async function startMasters(
   throwIfDataLost(dataDir, spec, names);
   const read = (): ClusterFile => readClusterFile(dataDir) ?? file;
   const supervision = await withCommandLock(dataDir, async () => {
+    await throwIfInOtherContainer(dataDir, read());
     await prepare?.(read());
     return requestStart(dataDir, read(), { names, spec, program });
   });

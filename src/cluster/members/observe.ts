@@ -14,6 +14,7 @@ import {
   listLiveProcesses,
   processState,
 } from "../directory/index.js";
+import { listMastersInOtherContainers } from "../lock/index.js";
 import { containerNodes, getNodeView, processPlans } from "../processes/index.js";
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
 import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
@@ -33,6 +34,9 @@ export async function observeMembers(dataDir: string, file: ClusterFile): Promis
   const views = await Promise.all(file.spec.masters.map((m) => memberView(dataDir, file, m)));
   const reported = clusterMembers(views);
   const elsewhere = new Set(file.spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
+  // Masters that were started by hand may share the directory from several containers. Only one that its peers hear is worth a probe.
+  const heard = views.filter((m) => m.state === "down" && !elsewhere.has(m.name) && isSeenBy(views, m.name)).map((m) => m.name);
+  for (const name of await listMastersInOtherContainers(dataDir, heard)) elsewhere.add(name);
   const members = views.map((m): MemberView => {
     const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSameMember(m, member));
     if (isRemoved) return { ...m, state: "removed" };

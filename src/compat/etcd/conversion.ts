@@ -20,10 +20,11 @@ import {
   syncTree,
   writePlaceholder,
 } from "../../cluster/directory/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { OperationError } from "../../operations/base/index.js";
-import { importEtcd, readRestoredMembers, whileLocked } from "../../operations/member-data/index.js";
+import { importEtcd, isEtcdRunning, readRestoredMembers } from "../../operations/member-data/index.js";
 import { ETCD_LOG_FILE, listEtcdFiles, listEtcdLog, listEtcdState } from "./etcd-files.js";
 import type { EtcdMemberConfig } from "./member-config.js";
 import { linkWalDirectory } from "./wal-directory.js";
@@ -71,6 +72,7 @@ function checkSource(conversion: Conversion) {
   if (walDir !== undefined) throwIfLogFolderInUse(walDir, dataDir);
   const hasSeparateLog = walDir !== undefined && listEtcdLog(walDir).length > 0;
   const source = { etcdDirectory: dataDir, etcdWalDirectory: hasSeparateLog ? walDir : undefined };
+  if (isEtcdRunning(source)) throw new OperationError("locked", `an etcd runs in ${dataDir}`, { fix: "stop it first" });
   const restored = readRestoredMembers(source);
   if (restored === undefined)
     throw new OperationError(

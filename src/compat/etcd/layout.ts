@@ -9,16 +9,23 @@ import {
   syncDirectory,
   writePlaceholder,
 } from "../../cluster/directory/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import type { Log } from "../../lib/host/index.js";
-import { linkWalDirectory } from "./wal-directory.js";
+import { linkWalDirectory, needsWalLink } from "./wal-directory.js";
 
 /** Creates the paths for which start scripts test, unless the directory already has the flat layout. */
-export function prepareLayout(dataDir: string, walDir: string | undefined, log: Log): void {
+export async function prepareLayout(dataDir: string, walDir: string | undefined, log: Log): Promise<void> {
   // The commands that restore and reset a cluster manage the directories of its masters, which etcd's scripts do not use.
   const isClusterMaster = readStartRecord(dataDir)?.clusterId !== undefined;
   const isFlat = isClusterMaster ? findStoreFolder(dataDir) === dataDir : listFlatData(dataDir).length > 0;
-  if (walDir !== undefined) linkWalDirectory(isFlat ? dataDir : nestedStoreFolder(dataDir), walDir);
-  if (!isFlat && !statSync(etcdDatabasePath(dataDir), { throwIfNoEntry: false })?.size) createNestedLayout(dataDir);
+  const storeFolder = isFlat ? dataDir : nestedStoreFolder(dataDir);
+  const lacksPlaceholder = (): boolean => !isFlat && !statSync(etcdDatabasePath(dataDir), { throwIfNoEntry: false })?.size;
+  if ((walDir !== undefined && needsWalLink(storeFolder, walDir)) || lacksPlaceholder())
+    await whileLocked(storeFolder, () => {
+      // Another process may have done the same before this one got the lock.
+      if (walDir !== undefined) linkWalDirectory(storeFolder, walDir);
+      if (lacksPlaceholder()) createNestedLayout(dataDir);
+    });
   if (isFlat && !isClusterMaster)
     log.warn("the data is not below member, so etcd and its start scripts take this directory for empty", {
       "data-dir": dataDir,

@@ -45,7 +45,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   if (!hasData) checkNewDirectory(memberConfig, log);
 
   if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
-  prepareLayout(dataDir, walDir, log);
+  await prepareLayout(dataDir, walDir, log);
   const { cluster, name } = memberConfig;
   const masters = await Promise.all(cluster.masters.map((master) => (master.name === name ? widenMemberWildcards(master, log) : master)));
   return { ...memberConfig, cluster: { ...cluster, masters }, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };

@@ -1,32 +1,30 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, rmdirSync, symlinkSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, rmdirSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { hasMemberData, syncDirectory } from "../../cluster/directory/index.js";
+import { hasMemberData, listFolder, syncDirectory } from "../../cluster/directory/index.js";
 import { shellQuote } from "../../cluster/settings/index.js";
 import { OperationError } from "../../operations/base/index.js";
 
 const SIBLING_LOG = join("..", "wal");
 
-/** With `--wal-dir`, the log is on another disk, and the store folder has a link to it. */
-export function linkWalDirectory(storeFolder: string, walDir: string): void {
+/** Returns false if the log is in place already, and throws if it cannot be put there. It writes nothing. */
+export function needsWalLink(storeFolder: string, walDir: string): boolean {
   const log = resolve(storeFolder, "wal");
   const place = resolve(walDir);
-  if (resolveParents(place) === resolveParents(log)) return;
+  if (resolveParents(place) === resolveParents(log)) return false;
   const present = lstatSync(log, { throwIfNoEntry: false });
   if (present?.isSymbolicLink()) {
     const known = resolve(storeFolder, readlinkSync(log));
-    if (known === place) return;
+    if (known === place) return false;
     throw new OperationError("wrongDirectory", `the log of ${storeFolder} is in ${known}, not in ${place}`, {
       fix: `--wal-dir ${shellQuote(known)}`,
     });
   }
-  if (present?.isDirectory() && !hasMemberData(storeFolder)) rmdirSync(log);
-  else if (present !== undefined) {
+  if (present !== undefined && (!present.isDirectory() || hasMemberData(storeFolder))) {
     throw new OperationError("wrongDirectory", `${storeFolder} has its log in ${log}, not in ${place}`, {
       fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${shellQuote(log)} ${shellQuote(place)} && ln -s ${shellQuote(place)} ${shellQuote(log)}`,
     });
   }
-  mkdirSync(place, { recursive: true, mode: 0o700 });
-  const foreign = readdirSync(place).filter((name) => name !== "lost+found");
+  const foreign = listFolder(place).filter((name) => name !== "lost+found");
   if (foreign.length > 0)
     throw new OperationError(
       "foreignFiles",
@@ -35,7 +33,16 @@ export function linkWalDirectory(storeFolder: string, walDir: string): void {
         fix: `move those files away, or use --wal-dir ${shellQuote(join(place, "trimast"))}`,
       },
     );
-  mkdirSync(storeFolder, { recursive: true, mode: 0o700 });
+  return true;
+}
+
+/** With `--wal-dir`, the log is on another disk, and the store folder has a link to it. The caller holds the store folder's lock. */
+export function linkWalDirectory(storeFolder: string, walDir: string): void {
+  if (!needsWalLink(storeFolder, walDir)) return;
+  const log = resolve(storeFolder, "wal");
+  const place = resolve(walDir);
+  if (existsSync(log)) rmdirSync(log);
+  for (const folder of [place, storeFolder]) mkdirSync(folder, { recursive: true, mode: 0o700 });
   // A log beside `member` moves with the data directory, so a copy of that directory must not link to the original's log.
   const isNested = basename(storeFolder) === "member" && !lstatSync(storeFolder).isSymbolicLink();
   symlinkSync(isNested && place === resolve(storeFolder, SIBLING_LOG) ? SIBLING_LOG : place, log, "junction");

@@ -28,6 +28,8 @@ export interface DiskFile {
 }
 
 export interface DiskLock {
+  /** @internal If set, a process in another container does not see the lock, for this reason. */
+  readonly weakness?: string;
   release(): Promise<void>;
 }
 
@@ -57,6 +59,6 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
   /** Free bytes for this process on the file system of the directory. */
   freeBytes(): Promise<number>;
-  /** Takes an exclusive lock on the directory, which ends with its process. */
-  lock(path: string): Promise<DiskLock | DiskLockHeld>;
+  /** Takes an exclusive lock on the directory, which ends with its process. `hasOtherOwner` finds an owner that holds no such lock. */
+  lock(path: string, hasOtherOwner?: () => Promise<boolean>): Promise<DiskLock | DiskLockHeld>;
 }

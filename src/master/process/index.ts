@@ -4,7 +4,7 @@ export { openClientPorts, toServerOptions } from "./client-ports/ports.js";
 export type { WatchedMember } from "./control.js";
 export { type HandleHttp, type HttpResponse, notFound } from "./http.js";
 export { failureOf, runMaster, startFailureOf } from "./main.js";
-export { directoryLockedError, type MasterOptions, memberConfig, openMember, type RunningMaster, startMaster } from "./master.js";
+export { type MasterOptions, memberConfig, openMember, type RunningMaster, startMaster } from "./master.js";
 export { Metrics } from "./metrics.js";
 export { loadTlsConfig } from "./security.js";
 export { checkSettingFiles } from "./settings-check.js";

@@ -1,14 +1,15 @@
 import { createHash } from "node:crypto";
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import { DirectoryLocked, findStoreFolder, requireStoreFolder, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import { findStoreFolder, requireStoreFolder, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { lockStoreFolder } from "../../cluster/lock/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/processes/index.js";
 import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
 import { noteRefusedUser, withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
-import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
+import { type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
   createLocalUserFilter,
   createNodeClock,
@@ -64,16 +65,6 @@ import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start
 //
 // `MasterFaults` holds the faults that can be injected into a master for testing: `brake` slows down or hangs its storage,
 // `clockOffsetMs` shifts its clock, and `clients` has the injectors that disturb requests to the Kubernetes API and to the store.
-
-/**
- * Builds the error for a locked data directory. `heldBy` is the pid of the process that holds the lock, or 0 if it is unknown.
- * `doubtful` is set if that process may have exited, and an unrelated process may now have its pid.
- */
-export function directoryLockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
-  if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
-  if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
-  return new DirectoryLocked(`${directory} may be in use by process ${heldBy}: if that is not Trimast, delete ${join(directory, "LOCK")}`);
-}
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;
@@ -141,10 +132,13 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
   const vip = options.cluster.holdFront ? checkVip(options.cluster) : undefined;
   const storeFolder = requireStoreFolder(options.dataDir);
   const disk = options.faults.brake.disk(await createNodeDisk(storeFolder));
-  const lock = await disk.lock(".");
-  if ("heldBy" in lock) throw directoryLockedError(storeFolder, lock);
+  const lock = await lockStoreFolder(storeFolder);
   return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
+    // A restore may have begun between the first check and the lock.
+    throwIfRestoreUnfinished(options.dataDir);
+    if (lock.weakness !== undefined)
+      options.log.warn("the directory's lock does not reach other containers until the backend is open", { why: lock.weakness });
     disposers.use(logExceededLimits(options.log));
     options.locked?.();
     await waitForEphemeralPorts([spec]);

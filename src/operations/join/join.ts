@@ -20,7 +20,7 @@ import {
   throwIfUninstalling,
   waitForVoters,
 } from "../machine/index.js";
-import { joinKubeconfigPath, nodeRoot, readServiceProcesses } from "../service/index.js";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses, throwIfServiceInOtherContainer } from "../service/index.js";
 import { deleteToken } from "../tokens/index.js";
 import { enrollWorker, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
 import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.js";
@@ -50,6 +50,7 @@ export type JoinEvent =
  */
 export async function joinMachine(options: JoinOptions, report: Report<JoinEvent>): Promise<void> {
   const { dataDir, systemdUnit } = options;
+  await throwIfServiceInOtherContainer(dataDir);
   const machine = await ensureJoined(options, report);
   if (machine.role === "worker") {
     // So far a worker has only its token, which it now exchanges for the node's client certificate.

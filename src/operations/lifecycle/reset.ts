@@ -5,14 +5,18 @@ import {
   clusterFolder,
   controlSocketPath,
   findMasters,
+  isFolder,
   type LocalVolume,
   listUnrelatedFiles,
   localVolumes,
+  masterDirectory,
   readClusterFile,
   readRestoreMarker,
   removeTrimastFiles,
+  throwIfRestoreRuns,
   unregisterClusterName,
 } from "../../cluster/directory/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import { pause } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
 import { discardVolumes } from "../restore/index.js";
@@ -64,15 +68,16 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
 }
 
 /**
- * Deletes a cluster's files. Call this after all of its processes have exited. Resolves with the files that were kept
- * because Trimast did not create them.
+ * Deletes a cluster's files. Resolves with the files that were kept because Trimast did not create them. If a master's directory is
+ * still in use, this rejects with DirectoryLocked and deletes nothing.
  */
-export async function deleteClusterFiles({
-  dataDir,
-  masterNames,
-  fileToDeleteLast,
-  removeContext,
-}: DeleteOptions): Promise<readonly string[]> {
+export async function deleteClusterFiles(options: DeleteOptions): Promise<readonly string[]> {
+  const directories = options.masterNames.map((name) => masterDirectory(options.dataDir, name)).filter(isFolder);
+  throwIfRestoreRuns(options.dataDir);
+  return whileLocked(directories, () => deleteLockedFiles(options));
+}
+
+async function deleteLockedFiles({ dataDir, masterNames, fileToDeleteLast, removeContext }: DeleteOptions): Promise<readonly string[]> {
   await removeLocalNodes(dataDir);
   // An interrupted restore may have left volumes in its staging folder. All other volumes were removed with the nodes.
   await discardVolumes(dataDir, /* volumes outside the staging folder */ {});

@@ -12,6 +12,7 @@ import {
   updateClusterFileUnlessDiskFull,
   withoutSupervisor,
 } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { EXIT_TIMEOUT_MS, pollUntil, stopMasterProcesses } from "../../cluster/members/index.js";
 import { killDetachedSupervisor } from "../../cluster/processes/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
@@ -52,6 +53,7 @@ export async function stopAll(dataDir: string, report?: Report<Warning>): Promis
 }
 
 async function stopRecordedProcesses(dataDir: string): Promise<number> {
+  await throwIfInOtherContainer(dataDir, readClusterFile(dataDir));
   // The supervisor goes first, because it may still be starting masters for a command that was interrupted.
   await killDetachedSupervisor(readClusterFile(dataDir));
   const file = readClusterFile(dataDir);

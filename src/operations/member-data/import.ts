@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { hasPlaceholder } from "../../cluster/directory/index.js";
+import { hasPlaceholder, listFolder } from "../../cluster/directory/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
 import { readAlarms, readDatabase } from "../../master/backups/read/index.js";
@@ -35,7 +35,7 @@ export function readRestoredMembers(source: EtcdDirectories): RestoredMembers | 
   const { database, directory } = locateFiles(source);
   try {
     const [first, ...later] = segmentsOf(directory);
-    if (first === undefined || later.length > 0 || !existsSync(database) || isLocked(database)) return undefined;
+    if (first === undefined || later.length > 0 || !existsSync(database) || isEtcdRunning(source)) return undefined;
     const restored = readRestoredLog(readBeginning(first.file));
     // The restore sets the database's index to that of the log's last entry.
     return restored !== undefined && lastIndexOf(database) === restored.members.length ? restored : undefined;
@@ -63,7 +63,7 @@ async function stageEtcd(options: ImportOptions): Promise<Imported> {
   if (hasPlaceholder(options.etcdDirectory))
     throw new BackupUnreadable(`${options.etcdDirectory} holds the data of trimast etcd, which only a snapshot can move`);
   const before = stampOf(database, directory);
-  if (isLocked(database)) throw new BackupUnreadable(`an etcd runs in ${options.etcdDirectory}: stop it first`);
+  if (isEtcdRunning(options)) throw new BackupUnreadable(`an etcd runs in ${options.etcdDirectory}: stop it first`);
   const entries = readTail(database, directory);
   const checkStopped = (): void => {
     if (stampOf(database, directory) !== before)
@@ -130,16 +130,18 @@ function stampOf(database: string, directory: string): string {
 }
 
 /**
- * etcd locks its database while it runs. Linux lists the locks by inode; elsewhere only a change of the files tells. Devices are not
- * compared, because on btrfs and overlayfs that list has another device than `stat`, and a running etcd would be missed.
+ * A running etcd locks its database and its log, and Linux lists locks by inode. Elsewhere only a change of the files tells. The list omits
+ * the database's lock if etcd runs in another PID namespace, but has those of the log, which belong to no process (OFDLCK). Devices are
+ * not compared, because on btrfs and overlayfs that list has another device than `stat`, and a running etcd would be missed.
  */
-function isLocked(file: string): boolean {
-  try {
-    const { ino } = statSync(file);
-    return readFileSync("/proc/locks", "latin1")
-      .split("\n")
-      .some((line) => line.includes("FLOCK") && line.includes(`:${ino} `));
-  } catch {
-    return false;
-  }
+export function isEtcdRunning(source: EtcdDirectories): boolean {
+  const { database, directory } = locateFiles(source);
+  if (!existsSync("/proc/locks")) return false;
+  const locks = readFileSync("/proc/locks", "latin1").split("\n");
+  const isLocked = (file: string, kind: string): boolean => {
+    const ino = statSync(file, { bigint: true, throwIfNoEntry: false })?.ino;
+    return ino !== undefined && locks.some((line) => line.includes(kind) && line.includes(`:${ino} `));
+  };
+  const segments = listFolder(directory).filter((name) => name.endsWith(".wal"));
+  return isLocked(database, "FLOCK") || segments.some((name) => isLocked(join(directory, name), "OFDLCK"));
 }

@@ -17,6 +17,5 @@ export {
 // The public types reach this module, and must not reach the following.
 
 /** @internal */
-export { readRestoredMembers } from "./import.js";
+export { isEtcdRunning, readRestoredMembers } from "./import.js";
 /** @internal */
-export { whileLocked } from "./new-member.js";

@@ -1,20 +1,13 @@
 import { join } from "node:path";
-import { findStoreFolder, RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
 import type { BackupRecord } from "../../master/backups/read/index.js";
-import {
-  COST,
-  clusterIdOf,
-  createPasswords,
-  directoryLockedError,
-  listBootstrapMembers,
-  memberIdOf,
-  restoredClusterId,
-} from "../../master/process/index.js";
+import { COST, clusterIdOf, createPasswords, listBootstrapMembers, memberIdOf, restoredClusterId } from "../../master/process/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
@@ -90,13 +83,6 @@ export async function whileMarked<T>(
     restoration.rollBack();
     throw error;
   }
-}
-
-export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
-  const storeFolder = findStoreFolder(directory);
-  const lock = await (await createNodeDisk(storeFolder)).lock(".");
-  if ("heldBy" in lock) throw directoryLockedError(storeFolder, lock);
-  return work().finally(() => lock.release());
 }
 
 /**

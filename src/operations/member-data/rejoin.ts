@@ -1,4 +1,5 @@
 import { findStoreFolder, hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
@@ -7,7 +8,6 @@ import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
 import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
 import { readMemberIdentity } from "../../store/etcd/member/index.js";
-import { whileLocked } from "./new-member.js";
 import { moveDataAside } from "./replacement.js";
 
 // The core of `trimast rejoin`, which repairs a master (a control-plane process) whose store member has lost its data. That member must

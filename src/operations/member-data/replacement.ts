@@ -13,6 +13,7 @@ import {
   writeStartRecord,
 } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { whileLocked } from "../../cluster/lock/index.js";
 import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
 import { clusterId, hexId, memberId } from "../../lib/base/index.js";
 import { type Log, NO_NET } from "../../lib/host/index.js";
@@ -23,7 +24,7 @@ import type { SnapshotChunk } from "../../store/etcd/api/index.js";
 import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { readIdentityFile, writeIdentity } from "../../store/etcd/guard/index.js";
 import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js";
-import { type Restored, whileLocked } from "./new-member.js";
+import type { Restored } from "./new-member.js";
 import { restoreBackup } from "./restore.js";
 
 // `trimast join` and `trimast recover` replace the data of a stopped master. A master is a control-plane process, which runs one member

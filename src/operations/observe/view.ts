@@ -9,6 +9,7 @@ import {
   readClusterFile,
   readMachineFile,
 } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { addRemoteStatuses, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { fixFor, shellQuote } from "../../cluster/settings/index.js";
@@ -78,8 +79,12 @@ const noMasterError = (dataDir: string): OperationError =>
         fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("needsStart"),
       });
 
-/** Returns the cluster's state as the processes on this machine report it. */
-export const observeLocalCluster = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, requireClusterFile(dataDir));
+/** Returns the cluster's state as the processes on this machine report it. Throws if all of them are in another container. */
+export async function observeLocalCluster(dataDir: string): Promise<ClusterView> {
+  const file = requireClusterFile(dataDir);
+  if (listLiveMasters(file).length === 0) await throwIfInOtherContainer(dataDir, file);
+  return observeMembers(dataDir, file);
+}
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, localView: ClusterView): Promise<ClusterView> {

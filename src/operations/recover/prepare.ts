@@ -19,7 +19,7 @@ import {
   withCurrentAddress,
 } from "../machine/index.js";
 import { readBackupInfo } from "../member-data/index.js";
-import { unitOwnership } from "../service/index.js";
+import { throwIfServiceInOtherContainer, unitOwnership } from "../service/index.js";
 
 // After a cluster has permanently lost its quorum, `trimast recover` makes this machine the only master of a new cluster, using the
 // machine's own data or a backup. This module is the read-only first step, which gathers and validates the inputs.
@@ -70,6 +70,7 @@ export async function prepareRecovery(options: RecoverOptions, report: Report<Wa
   const { dataDir, revisionBump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
   const existing = readMachineFile(dataDir);
   const isNewMachine = existing === undefined;
+  await throwIfServiceInOtherContainer(dataDir);
 
   const backupOfInterruptedRun = existing?.phase.kind === "recovering" ? existing.phase.backup : undefined;
   const backupPath = options.from ?? backupOfInterruptedRun;

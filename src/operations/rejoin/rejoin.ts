@@ -8,6 +8,7 @@ import {
   readClusterFile,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
 import { acceptsConnections, isOwnAddress } from "../../cluster/processes/index.js";
 import { type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.js";
@@ -109,6 +110,7 @@ async function resolveTarget({ dataDir, name, configuredSpec, timeoutMs }: Rejoi
     throw new OperationError("wrongMasterState", `${name} is running`, {
       fix: isLocalCluster ? `trimast kill ${name}, then repeat the command` : "stop its service, then repeat the command",
     });
+  if (isLocalCluster) await throwIfInOtherContainer(dataDir, file);
   await throwIfRunningElsewhere(master);
 
   // Make sure that the master will be able to start, before its old membership is removed.

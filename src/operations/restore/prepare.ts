@@ -9,6 +9,7 @@ import {
   readClusterFile,
   readRestoreMarker,
 } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { withFreePorts } from "../../cluster/processes/index.js";
 import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
@@ -79,6 +80,7 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
   const existingCluster = readClusterFile(dataDir);
   if (existingCluster && listLiveMasters(existingCluster).length > 0)
     throw new OperationError("clusterRunning", `the cluster in ${dataDir} is still running`);
+  await throwIfInOtherContainer(dataDir, existingCluster);
 
   // Merge the settings of the directory's existing cluster, of the backup and of the user's request.
   const isOneMember = member !== undefined;

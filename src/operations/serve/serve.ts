@@ -29,7 +29,7 @@ import {
   withCurrentAddress,
 } from "../machine/index.js";
 import { requireClusterFile } from "../observe/index.js";
-import { buildNodeArguments, isDiskFull, readServiceProcesses, recordProcess, superviseNode } from "../service/index.js";
+import { buildNodeArguments, claimService, isDiskFull, readServiceProcesses, superviseNode } from "../service/index.js";
 import { isMasterNeeded, runNodeUntilDiskHasSpace } from "./full-disk.js";
 
 /** Returns the instructions for adding a master back to a cluster that was created with `trimast init`. */
@@ -45,7 +45,7 @@ export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   if (service !== undefined)
     throw new OperationError("locked", `process ${service.pid} already serves ${dataDir}`, { fix: "systemctl status trimast" });
   const machine = readReadyMachine(dataDir);
-  recordProcess(dataDir, "service", process.pid);
+  claimService(dataDir);
 
   // On a full disk, run only the node, so that it can free space by evicting pods. The process then exits, and is restarted.
   // Evictions need a working store, so this is skipped if this master is needed for a quorum.

@@ -1,10 +1,11 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isAlive, replaceFile, signal } from "../../cluster/directory/index.js";
+import { isAlive, readMachineFile, replaceFile, signal } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { listMastersInOtherContainers, RunsInOtherContainer } from "../../cluster/lock/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import { getProcessRef, type ProcessRef } from "../../lib/host/process/index.js";
+import { flockDirectory, getProcessRef, isFlocked, type ProcessRef } from "../../lib/host/process/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 import { stopUnit } from "./systemd.js";
 
@@ -16,6 +17,7 @@ type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
 
 const pidFilePath = (dataDir: string): string => join(dataDir, "run", "service.pids");
 const POLL_MS = 50;
+const SETTLE_MS = 250;
 
 /** Returns the recorded processes that are still alive. */
 export function readServiceProcesses(dataDir: string): ServiceProcesses {
@@ -26,6 +28,25 @@ export function readServiceProcesses(dataDir: string): ServiceProcesses {
     // The service has not run yet, or a power failure left the file empty.
     return {};
   }
+}
+
+/** Records this process as the service, and locks the PID file's folder until it ends, so that other containers can tell that it runs. */
+export function claimService(dataDir: string): void {
+  const folder = dirname(pidFilePath(dataDir));
+  mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  if (flockDirectory(folder) === "busy") throw new RunsInOtherContainer(dataDir, ["the service"]);
+  recordProcess(dataDir, "service", process.pid);
+}
+
+/** Throws RunsInOtherContainer if the service runs where `stopService` cannot reach it. */
+export async function throwIfServiceInOtherContainer(dataDir: string): Promise<void> {
+  const isInvisible = (): boolean => readServiceProcesses(dataDir).service === undefined && isFlocked(dirname(pidFilePath(dataDir)));
+  // A service that is starting or exiting holds the lock for a moment without a record.
+  if (isInvisible() && (await sleep(SETTLE_MS).then(isInvisible))) throw new RunsInOtherContainer(dataDir, ["the service"]);
+  // The service of an earlier release has no such lock, and is known only by its master.
+  const name = readMachineFile(dataDir)?.name;
+  const masters = await listMastersInOtherContainers(dataDir, name === undefined ? [] : [name]);
+  if (masters.length > 0) throw new RunsInOtherContainer(dataDir, masters);
 }
 
 /** Adds a process to the PID file. `getProcessRef` adds its start time, where available, to detect that a PID has been reused. */

@@ -14,7 +14,7 @@ import {
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { observeWholeCluster } from "../observe/index.js";
-import { nodeRoot, removeUnit, stopService } from "../service/index.js";
+import { nodeRoot, removeUnit, stopService, throwIfServiceInOtherContainer } from "../service/index.js";
 
 export interface UninstallOptions {
   readonly dataDir: string;
@@ -54,6 +54,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
   const { dataDir, keepData } = options;
   const machine = readMachineFile(dataDir);
   if (machine === undefined) return { kind: "notSetUp", hadUnit: await removeUnit(dataDir) };
+  await throwIfServiceInOtherContainer(dataDir);
   const { name } = machine;
   const view = readClusterFile(dataDir) && (await observeWholeCluster(dataDir));
   if (view !== undefined) throwIfQuorumWouldBeLost(view, machine);

@@ -11,6 +11,7 @@ import {
   type Unlock,
   withCommandLock,
 } from "../../cluster/directory/index.js";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.js";
 import {
   prepareUndo,
@@ -29,9 +30,10 @@ import { completeRunningCluster } from "./running.js";
 /** Implements `trimast up`: it creates or starts the directory's cluster, or starts what is down if the cluster is already running. */
 export async function upCluster(options: UpOptions): Promise<UpOutcome> {
   const { dataDir, settings } = options;
-  const startOrComplete = (unlock: Unlock): Promise<UpOutcome> => {
+  const startOrComplete = async (unlock: Unlock): Promise<UpOutcome> => {
     throwIfRestoreUnfinished(dataDir);
     const before = readStoredCluster(dataDir, settings.specifiesMasters);
+    await throwIfInOtherContainer(dataDir, before);
     const isRunning = before !== undefined && (findLiveSupervisor(before) !== undefined || listLiveMasters(before).length > 0);
     if (!isRunning) return startStoppedCluster(before, options, unlock);
     unlock();

@@ -1,6 +1,5 @@
-import { findStoreFolder } from "../../cluster/directory/index.js";
+import { isMemberInUse } from "../../cluster/lock/index.js";
 import { hexId } from "../../lib/base/index.js";
-import { isDirectoryLocked } from "../../lib/host/node/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import {
   type Check,
@@ -92,7 +91,7 @@ async function inspectDirectories(directories: readonly MemberDirectory[], copie
   const inUse: MemberDirectory[] = [];
   for (const memberDir of directories) {
     try {
-      if (await isDirectoryLocked(findStoreFolder(memberDir.directory))) inUse.push(memberDir);
+      if (await isMemberInUse(memberDir.directory)) inUse.push(memberDir);
       else stopped.push(await inspectStopped(memberDir, copies));
     } catch (error) {
       stopped.push({ name: memberDir.name, findings: [unreadableFinding("directory", error)] });

@@ -89,8 +89,8 @@ class NodeDisk implements Disk {
     return stats.bavail * stats.bsize;
   }
 
-  lock(path: string): Promise<DiskLock | DiskLockHeld> {
-    return lockDirectory(this.#full(path));
+  lock(path: string, hasOtherOwner?: () => Promise<boolean>): Promise<DiskLock | DiskLockHeld> {
+    return lockDirectory(this.#full(path), process.platform, hasOtherOwner);
   }
 
   #full(path: string): string {

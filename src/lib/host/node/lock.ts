@@ -1,39 +1,73 @@
 import * as fs from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { omitUndefined } from "../../base/index.js";
 import type { DiskLock, DiskLockHeld } from "../index.js";
-import { formatRef, getProcessRef, type ProcessRef, parseRef, stateOf } from "../process/index.js";
+import { FLOCK_RETRY_MS, formatRef, getProcessRef, isFlocked, type ProcessRef, parseRef, stateOf } from "../process/index.js";
 import { call, callIfPresent, diskError } from "./errno.js";
+import { lockFile } from "./lock-file.js";
 
-/** Names the owner, for the error message when the lock is taken; on Linux and Windows it is not the lock itself. */
+/** This file names the owner, for messages. On Linux it also carries the lock. */
 const OWNER_FILE = "LOCK";
 
 /** Names of sockets that are no files. */
 const NAMELESS: Readonly<Record<string, string>> = { linux: "\0", win32: "\\\\.\\pipe\\" };
 
+/** Finds an owner that holds no lock on the file. It is called on Linux alone, and never while this process owns the directory. */
+type FindOtherOwner = () => Promise<boolean>;
+const NO_OTHER_OWNER: FindOtherOwner = async () => false;
+
 /**
- * Linux and Windows: an abstract socket, or a named pipe, named after the directory's device and inode. The system gives the name to one
- * process and releases it when that process ends in any way. So no lock is ever stale, and no two processes race to repair one. On Linux it is
- * per network namespace; LevelDB's own file lock is a second protection. Elsewhere: a file that names its owner, replaced when that ended.
+ * Linux and Windows first take an abstract socket, or a named pipe, that is named after the directory's device and inode. Such a name is
+ * per network namespace, so Linux then locks the file with flock(2). The system releases both when the process ends in any way, so no lock
+ * is ever stale. Other systems create a file that names its owner, and replace it when that process has ended.
  */
-export async function lockDirectory(directory: string, platform: string = process.platform): Promise<DiskLock | DiskLockHeld> {
+export async function lockDirectory(
+  directory: string,
+  platform: string = process.platform,
+  hasOtherOwner = NO_OTHER_OWNER,
+): Promise<DiskLock | DiskLockHeld> {
   const prefix = NAMELESS[platform];
-  return prefix === undefined ? lockByFile(directory, platform) : lockBySocket(directory, prefix);
+  if (prefix === undefined) return lockByFile(directory, platform);
+  const server = await listen(await socketName(directory, prefix), directory);
+  if (server === "taken") return describeOwner(directory);
+  const closeSocket = (): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
+  try {
+    const lock = platform === "linux" ? await lockAcrossNamespaces(directory, hasOtherOwner) : await writeOwner(directory);
+    if (lock !== "busy") return { ...lock, release: () => lock.release().finally(closeSocket) };
+  } catch (error) {
+    await closeSocket();
+    throw error;
+  }
+  await closeSocket();
+  return describeOwner(directory);
 }
 
-/** Whether any process holds the lock. The check writes nothing, and does not keep a process from taking the lock. */
-export async function isDirectoryLocked(directory: string, platform: string = process.platform): Promise<boolean> {
+/** Returns true if any process holds the lock. The check writes nothing, and does not keep a process from taking the lock. */
+export async function isDirectoryLocked(
+  directory: string,
+  platform: string = process.platform,
+  hasOtherOwner = NO_OTHER_OWNER,
+): Promise<boolean> {
   const prefix = NAMELESS[platform];
   if (prefix === undefined) {
     const owner = await readOwner(directory);
     return owner !== undefined && stateOf(owner, platform) !== "gone";
   }
   if (!fs.existsSync(directory)) return false;
+  if (await isSocketTaken(directory, prefix)) return true;
+  return platform === "linux" && (isFlocked(join(directory, OWNER_FILE)) || hasOtherOwner());
+}
+
+async function isSocketTaken(directory: string, prefix: string): Promise<boolean> {
   const socket = connect({ path: await socketName(directory, prefix) });
   return new Promise<boolean>((resolve, reject) => {
     socket.once("connect", () => resolve(true));
     socket.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      // A paused owner accepts no connections, so its backlog fills up.
+      else if (error.code === "EAGAIN") resolve(true);
       else reject(diskError(error, directory, "look at the lock of"));
     });
   }).finally(() => socket.destroy());
@@ -45,15 +79,34 @@ async function socketName(directory: string, prefix: string): Promise<string> {
   return `${prefix}trimast-lock-${stats.dev}-${stats.ino}`;
 }
 
-async function lockBySocket(directory: string, prefix: string): Promise<DiskLock | DiskLockHeld> {
-  const server = await listen(await socketName(directory, prefix), directory);
-  if (server === "taken") {
-    const owner = await readOwner(directory);
-    // A process that has just taken the lock has not written its name yet.
-    return { heldBy: owner === undefined || stateOf(owner) === "gone" ? 0 : owner.pid };
+async function lockAcrossNamespaces(directory: string, hasOtherOwner: FindOtherOwner): Promise<DiskLock | "busy"> {
+  const file = await lockFile(join(directory, OWNER_FILE));
+  if (file === "busy") return file;
+  let isOwner = false;
+  try {
+    // Another process's probe looks like an owner for a moment, so only a second result counts.
+    if ((await hasOtherOwner()) && (await sleep(FLOCK_RETRY_MS).then(hasOtherOwner))) return "busy";
+    file.write(ownerText());
+    isOwner = true;
+  } finally {
+    if (!isOwner) file.close();
   }
-  await writeOwner(directory);
-  return { release: () => new Promise((resolve) => server.close(() => resolve())) };
+  const release = async (): Promise<void> => {
+    if (!isOwner) return;
+    isOwner = false;
+    try {
+      file.write("\n");
+    } finally {
+      file.close();
+    }
+  };
+  return { ...omitUndefined({ weakness: file.weakness }), release };
+}
+
+async function describeOwner(directory: string): Promise<DiskLockHeld> {
+  const owner = await readOwner(directory);
+  // The owner may be in another PID namespace, or may not have written its name yet.
+  return { heldBy: owner === undefined || stateOf(owner) === "gone" ? 0 : owner.pid };
 }
 
 function listen(name: string, directory: string): Promise<Server | "taken"> {
@@ -92,9 +145,10 @@ async function lockByFile(directory: string, platform: string): Promise<DiskLock
 
 const ownerText = (platform?: string): string => `${formatRef(getProcessRef(process.pid, platform))}\n`;
 
-async function writeOwner(directory: string): Promise<void> {
+async function writeOwner(directory: string): Promise<DiskLock> {
   const path = join(directory, OWNER_FILE);
   await call<void>(path, "write", (end) => fs.writeFile(path, ownerText(), end));
+  return { release: async () => {} };
 }
 
 async function readOwner(directory: string): Promise<ProcessRef | undefined> {

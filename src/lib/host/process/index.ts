@@ -1,3 +1,4 @@
+export { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock, flockDirectory, isFlocked } from "./flock.js";
 export { usableMemoryBytes } from "./memory.js";
 export { activeResources, processFamilies } from "./process.js";
 export {

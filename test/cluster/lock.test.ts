@@ -1,0 +1,75 @@
+// Needs Linux: it uses flock.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { controlGet, serveControl } from "../../src/cluster/control/index.js";
+import { DirectoryLocked } from "../../src/cluster/directory/index.js";
+import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.js";
+import { folderFor } from "../kit/folder.js";
+import { missingProgram } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
+
+const needsFlock = test.skipIf(lacks(missingProgram("flock")));
+
+/** Holds the file's lock but not the abstract socket, under a pid that does not exist here, as an owner in another container does. */
+async function holdElsewhere(directory: string): Promise<() => Promise<unknown>> {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "LOCK"), "999999999 1\n");
+  const holder = spawn("flock", [join(directory, "LOCK"), "sh", "-c", "echo held; cat"]);
+  onTestFinished(() => void holder.stdin.end());
+  await once(holder.stdout, "data");
+  return () => holder.stdin.end() && once(holder, "exit");
+}
+
+needsFlock("the lock decides whether an owner lives, not its pid", async () => {
+  const root = folderFor("trimast-lock-");
+  const release = await holdElsewhere(join(root, "m1"));
+  await expect(lockStoreFolder(join(root, "m1"))).rejects.toThrow(DirectoryLocked);
+  expect(readFileSync(join(root, "m1/LOCK"), "latin1")).toBe("999999999 1\n");
+  expect(await listMastersInOtherContainers(root, ["m1", "m2"])).toEqual(["m1"]);
+  await release();
+  expect(await listMastersInOtherContainers(root, ["m1", "m2"])).toEqual([]);
+  await (await lockStoreFolder(join(root, "m1"))).release();
+  expect(existsSync(join(root, "m2"))).toBe(false);
+});
+
+needsFlock("work on several directories does not begin if one is in use, and leaves the others free", async () => {
+  const [free = "", held = ""] = ["m1", "m2"].map((name) => join(folderFor("trimast-lock-"), name));
+  await holdElsewhere(held);
+  await expect(whileLocked([free, held], () => expect.unreachable())).rejects.toThrow(/m2 is in use/);
+  expect([await isMemberInUse(free), await isMemberInUse(held)]).toEqual([false, true]);
+});
+
+needsFlock("the owner keeps its lock when it reads the file or fails to lock again", async () => {
+  const directory = folderFor("trimast-lock-");
+  const tryFlock = async () => (await once(spawn("flock", ["-n", join(directory, "LOCK"), "true"]), "exit"))[0];
+  await whileLocked(directory, async () => {
+    readFileSync(join(directory, "LOCK"));
+    await expect(lockStoreFolder(directory)).rejects.toThrow(`in use by process ${process.pid}`);
+    expect(await isMemberInUse(directory)).toBe(true);
+    expect(await tryFlock()).toBe(1);
+  });
+  expect(await tryFlock()).toBe(0);
+  expect(readdirSync(directory)).toEqual(["LOCK"]);
+});
+
+const disk = mountSmallDisk(1);
+disk?.remove();
+test.skipIf(lacks(disk ? undefined : NO_SMALL_DISK))("a full disk does not prevent the lock", async () => {
+  const small = mountSmallDisk(1) ?? expect.unreachable();
+  onTestFinished(small.remove);
+  const filler = small.fill();
+  expect(await whileLocked(small.directory, () => isMemberInUse(small.directory))).toBe(true);
+  rmSync(filler);
+});
+
+test("a control socket is not taken from a process that listens on it", async () => {
+  const socket = join(folderFor("trimast-lock-"), "control.sock");
+  const first = await serveControl(socket, { "GET /who": () => "first" });
+  onTestFinished(first.close);
+  await expect(serveControl(socket, {})).rejects.toThrow(/another process listens/);
+  expect(await controlGet(socket, "/who")).toBe("first");
+});
