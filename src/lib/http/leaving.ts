@@ -37,7 +37,7 @@ export class ConnectionDrainer {
    * connect, so that GOAWAY never rejects a connection's first request.
    */
   trackHttp2(session: HttpServerSession): void {
-    if (this.isLasting) session.connection.drain();
+    if (this.isLasting) session.connection.sendAway();
     else this.#http2.add(session);
   }
 
@@ -47,7 +47,7 @@ export class ConnectionDrainer {
 
   /** Sends GOAWAY on the tracked HTTP/2 connections, and closes each HTTP/1.1 connection after its current response. */
   sendAway(): void {
-    for (const session of this.#http2) session.connection.drain();
+    for (const session of this.#http2) session.connection.sendAway();
     for (const [socket, response] of this.#http1) {
       if (response === undefined || response.writableFinished) socket.destroySoon();
       else if (!response.headersSent) response.shouldKeepAlive = false;

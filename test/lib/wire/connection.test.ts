@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ExpiryBudget } from "../../../src/lib/wire/grpc/expiries.js";
-import { FloodGuard } from "../../../src/lib/wire/http2/flood.js";
+import { COST, FloodGuard } from "../../../src/lib/wire/http2/flood.js";
 import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
 import {
   ACK,
@@ -57,6 +57,13 @@ describe("a connection error ends the connection with its code (RFC 9113)", () =
     { name: "6.10 CONTINUATION without HEADERS", say: frame(TYPE.continuation, END_HEADERS, 1), code: ERROR.protocol },
     { name: "6.3 PRIORITY on stream 0", say: frame(TYPE.priority, 0, 0, Buffer.alloc(5)), code: ERROR.protocol },
     { name: "6.3 PRIORITY of four bytes", say: frame(TYPE.priority, 0, 1, Buffer.alloc(4)), code: ERROR.frameSize },
+    { name: "5.1.1 a stream below an earlier one", say: Buffer.concat([open(5), open(3)]), code: ERROR.protocol },
+    { name: "5.3 a PRIORITY that depends on itself", say: frame(TYPE.priority, 0, 1, Buffer.from([0, 0, 0, 1, 0])), code: ERROR.protocol },
+    {
+      name: "5.3 HEADERS that depend on themselves",
+      say: frame(TYPE.headers, PRIORITY | END_HEADERS, 1, Buffer.from([0, 0, 0, 1, 0])),
+      code: ERROR.protocol,
+    },
     { name: "6.4 RST_STREAM on stream 0", say: frame(TYPE.rst, 0, 0, uint32(8)), code: ERROR.protocol },
     { name: "6.4 RST_STREAM on an idle stream", say: frame(TYPE.rst, 0, 1, uint32(8)), code: ERROR.protocol },
     { name: "6.4 RST_STREAM of three bytes", say: Buffer.concat([open(1), frame(TYPE.rst, 0, 1, Buffer.alloc(3))]), code: ERROR.frameSize },
@@ -113,6 +120,7 @@ describe("a stream error resets one stream, and the connection goes on", () => {
       code: ERROR.streamClosed,
     },
     { name: "8.1 trailers that do not end their stream", say: Buffer.concat([open(1), head(1)]), code: ERROR.protocol },
+    { name: "8.1 trailers with pseudo-headers", say: Buffer.concat([open(1), head(1, END_HEADERS | END_STREAM)]), code: ERROR.protocol },
     { name: "6.9 WINDOW_UPDATE by 0", say: Buffer.concat([open(1), frame(TYPE.window, 0, 1, uint32(0))]), code: ERROR.protocol },
     {
       name: "6.9.1 a stream's window beyond 2^31-1",
@@ -357,6 +365,7 @@ describe("flow control of what we send", () => {
 });
 
 describe("floods", () => {
+  const RESETS_PER_MS = HTTP2_LIMITS.RESETS_MAX / HTTP2_LIMITS.FLOOD_PERIOD_MS;
   const FLOODS: readonly { readonly name: string; readonly say: (i: number) => Uint8Array; readonly limit: number }[] = [
     { name: "PING", say: () => frame(TYPE.ping, 0, 0, Buffer.alloc(8)), limit: HTTP2_LIMITS.IDLE_FRAMES_MAX },
     { name: "SETTINGS", say: () => settings(), limit: HTTP2_LIMITS.IDLE_FRAMES_MAX },
@@ -467,15 +476,15 @@ describe("floods", () => {
     let count = 0;
     for (; count < 2 * HTTP2_LIMITS.RESETS_MAX && !peer.connection.isClosed; count++)
       peer.receive(open(1 + 2 * count), frame(TYPE.rst, 0, 1 + 2 * count, uint32(8)));
-    expect(count - 1).toBe(HTTP2_LIMITS.RESETS_MAX + 1_000 * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
+    expect(count - 1).toBe(HTTP2_LIMITS.RESETS_MAX + 1_000 * RESETS_PER_MS);
   });
 
   test("the credit for a stall has a limit", () => {
     const guard = new FloodGuard(() => 0);
     guard.expectBacklog(2 * HTTP2_LIMITS.BACKLOG_MS_MAX);
     let count = 0;
-    while (!guard.reset()) count++;
-    expect(count).toBe(HTTP2_LIMITS.RESETS_MAX + HTTP2_LIMITS.BACKLOG_MS_MAX * HTTP2_LIMITS.BACKLOG_RESETS_PER_MS);
+    while (guard.charge(COST.unservedStream)) count++;
+    expect(count).toBe(HTTP2_LIMITS.RESETS_MAX + HTTP2_LIMITS.BACKLOG_MS_MAX * RESETS_PER_MS);
   });
 
   test("calls that both sides cancel at once are no flood", () => {
@@ -499,7 +508,8 @@ describe("floods", () => {
     for (let i = 0; i < 100 && !peer.connection.isClosed; i++) peer.receive(frame(TYPE.continuation, 0, 1));
     expect(peer.goaway()).toBe(ERROR.enhanceYourCalm);
     const large = new Recorder().greeted().receive(head(1, 0));
-    for (let i = 0; i < 3; i++) large.receive(frame(TYPE.continuation, 0, 1, Buffer.alloc(16_000, 0x40)));
+    for (let i = 0; i < HTTP2_LIMITS.HEADER_BLOCK_FRAMES_MAX; i++)
+      large.receive(frame(TYPE.continuation, 0, 1, Buffer.alloc(16_000, 0x40)));
     expect(large.goaway()).toBe(ERROR.enhanceYourCalm);
   });
 

@@ -69,6 +69,8 @@ describe("malformed requests (RFC 9113 8.1.1, 8.2.1)", () => {
     { name: "a value with the end of a line", more: [["x", "a\r\nx-evil: 1"]] },
     { name: "a value with a line feed alone", more: [["x", "a\nb"]] },
     { name: "a value with a zero", more: [["x", "a\0b"]] },
+    { name: "a second scheme", more: [[":scheme", "http"]] },
+    { name: "a TE other than trailers", more: [["te", "gzip"]] },
     { name: "a length that is no number", more: [["content-length", "five"]] },
     { name: "a length below zero", more: [["content-length", "-1"]] },
     {
@@ -86,6 +88,15 @@ describe("malformed requests (RFC 9113 8.1.1, 8.2.1)", () => {
       const server = greeted().receive(head(1, more), head(3));
       expect([server.said, server.resets()]).toEqual([["1 POST /p"], [[1, ERROR.protocol]]]);
     });
+
+  test("an empty path or a missing scheme resets the stream", () => {
+    const lists = [
+      list().map(([name, value]) => [name, name === ":path" ? "" : value] as const),
+      list().filter(([name]) => name !== ":scheme"),
+    ];
+    const server = greeted().receive(...lists.map((fields, i) => frame(TYPE.headers, END_HEADERS, 1 + 2 * i, encodeHeaders(fields))));
+    expect([server.said, server.resets().length]).toEqual([[], 2]);
+  });
 
   test("tabs and bytes beyond ASCII are values like any other", () => {
     const server = greeted().receive(

@@ -5,6 +5,8 @@ export const MESSAGE_HEAD_BYTES = 5;
 
 export interface GrpcMessage {
   readonly compressed: boolean;
+  /** The first byte of the header. Only 0 and 1 are defined. */
+  readonly flag: number;
   readonly bytes: Bytes;
 }
 
@@ -46,7 +48,7 @@ export class MessageReader {
       if (length > this.#bytesMax) return { tooLarge: length };
       const end = at + MESSAGE_HEAD_BYTES + length;
       if (end > data.length) break;
-      messages.push({ compressed: data[at] !== 0, bytes: data.subarray(at + MESSAGE_HEAD_BYTES, end) });
+      messages.push({ compressed: data[at] !== 0, flag: data[at] as number, bytes: data.subarray(at + MESSAGE_HEAD_BYTES, end) });
       at = end;
     }
     if (at < data.length) this.#append(data.subarray(at), announcedAt(data, at));
@@ -68,7 +70,7 @@ export class MessageReader {
     this.#append(data.subarray(at, end), whole);
     if (this.#have < whole) return end;
     const message = this.#begun as Buffer;
-    messages.push({ compressed: message[0] !== 0, bytes: message.subarray(MESSAGE_HEAD_BYTES, whole) });
+    messages.push({ compressed: message[0] !== 0, flag: message[0] as number, bytes: message.subarray(MESSAGE_HEAD_BYTES, whole) });
     this.#begun = undefined;
     this.#have = 0;
     return end;

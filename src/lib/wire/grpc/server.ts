@@ -13,6 +13,7 @@ import {
 } from "../http2/index.js";
 import { ExpiryBudget } from "./expiries.js";
 import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, messageHead, timeoutMs } from "./messages.js";
+import { findRefusal, type Refusal } from "./refusals.js";
 
 export interface CallStatus {
   readonly code: number;
@@ -104,7 +105,7 @@ const OK_TRAILERS = repeatedBlock([
 const HOLDS_TOO_MUCH = { code: 8, message: "grpc: too many unfinished messages on this connection" } as const;
 /** This is the largest message that etcd sends. */
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
-const CODE = { unknown: 2, deadlineExceeded: 4, unimplemented: 12, resourceExhausted: 8, internal: 13 } as const;
+const CODE = { unknown: 2, deadlineExceeded: 4, resourceExhausted: 8, internal: 13 } as const;
 
 /** gRPC and plain HTTP on one HTTP/2 connection, without the socket. */
 export class GrpcServerSession {
@@ -162,8 +163,11 @@ export class GrpcServerSession {
     let head = this.#heads.get(list);
     if (head === undefined) {
       const parsed = headOf(list);
-      if (parsed === undefined) return this.connection.reset(stream, ERROR.protocol);
+      if (parsed === undefined) return this.connection.malformed(stream);
       head = callHead(parsed);
+      // A refused head is never cached, so the calls that arrive whole need no check.
+      const refusal = head.isGrpc ? findRefusal(head) : undefined;
+      if (refusal !== undefined) return this.#refuse(stream, refusal);
       this.#heads.set(list, head);
     }
     if (head.isGrpc) this.#call(stream, head, endStream);
@@ -173,6 +177,17 @@ export class GrpcServerSession {
       exchange.handler = this.options.handlers.http(exchange);
     }
     if (endStream) stream.app?.data(NO_BYTES, true);
+  }
+
+  #refuse(stream: Http2Stream<Part>, { httpStatus, code, message }: Refusal): void {
+    const block = encodeHeaders([
+      [":status", String(httpStatus)],
+      ["content-type", "application/grpc"],
+      ["grpc-status", String(code)],
+      ["grpc-message", encodeMessage(message)],
+    ]);
+    this.connection.sendHeaders(stream, block, true);
+    if (!stream.remoteClosed) this.connection.reset(stream, ERROR.none);
   }
 
   #call(stream: Http2Stream<Part>, head: RequestHead, _endStream: boolean): void {
@@ -279,19 +294,16 @@ class ServerCall implements GrpcCall, Part {
     const last = endStream && messages.length === 1;
     for (const m of messages) {
       if (this.#over) return;
-      if (m.compressed) this.#compressed(m.bytes, last);
+      if (m.flag > 1) this.end({ code: CODE.internal, message: `grpc: received unexpected payload format ${m.flag}` });
+      else if (m.compressed) this.#compressed(m.bytes, last);
       else this.handler?.message(m.bytes, last);
     }
   }
 
   #compressed(bytes: Bytes, last: boolean): void {
-    if (this.head.encoding !== "gzip") {
-      const message =
-        this.head.encoding === "identity"
-          ? "grpc: compressed flag set with identity or empty encoding"
-          : `grpc: Decompressor is not installed for grpc-encoding "${this.head.encoding}"`;
-      return this.end({ code: this.head.encoding === "identity" ? CODE.internal : CODE.unimplemented, message });
-    }
+    // Calls with any other encoding were refused before they began.
+    if (this.head.encoding !== "gzip")
+      return this.end({ code: CODE.internal, message: "grpc: compressed flag set with identity or empty encoding" });
     const max = this.#session.options.receiveBytesMax;
     const plain = this.#session.options.handlers.gunzip(bytes, max);
     if (plain === "tooLarge")

@@ -17,7 +17,13 @@ const NAME = /^:?[!#$%&'*+\-.^_`|~0-9a-z]+$/;
 /** 8.2.1: above all no line ends, which would start a new header when the request is forwarded over HTTP/1.1. */
 const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 const LENGTH = /^[0-9]{1,15}$/;
-const PSEUDO: ReadonlySet<string> = new Set([":path", ":method", ":scheme", ":authority"]);
+const SCHEME_BIT = 1;
+const PSEUDO_BITS: ReadonlyMap<string, number> = new Map([
+  [":scheme", SCHEME_BIT],
+  [":path", 2],
+  [":method", 4],
+  [":authority", 8],
+]);
 const CONNECTION_FIELDS: ReadonlySet<string> = new Set(["connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade"]);
 
 /** Returns undefined for malformed headers (RFC 9113 8.2 and 8.3). */
@@ -25,14 +31,17 @@ export function headOf(list: HeaderList): HttpHead | undefined {
   let path: string | undefined;
   let method: string | undefined;
   let contentLength: number | undefined;
+  let pseudoSeen = 0;
   let fields = false;
   for (const [name, value] of list) {
     if (!NAME.test(name) || CONNECTION_FIELDS.has(name) || !VALUE.test(value)) return undefined;
     if (name.startsWith(":")) {
       // RFC 9113 8.3: only known pseudo-headers, each once, before all others.
-      if (fields || !PSEUDO.has(name) || (name === ":path" ? path : name === ":method" ? method : undefined) !== undefined)
-        return undefined;
+      const bit = PSEUDO_BITS.get(name);
+      if (fields || bit === undefined || (pseudoSeen & bit) !== 0) return undefined;
+      pseudoSeen |= bit;
     } else fields = true;
+    if (name === "te" && value.toLowerCase() !== "trailers") return undefined;
     if (name === ":path") path = value;
     else if (name === ":method") method = value;
     else if (name === "content-length") {
@@ -40,6 +49,6 @@ export function headOf(list: HeaderList): HttpHead | undefined {
       contentLength = Number(value);
     }
   }
-  if (path === undefined || method === undefined) return undefined;
+  if (path === undefined || path === "" || method === undefined || (pseudoSeen & SCHEME_BIT) === 0) return undefined;
   return { path, method, headers: list, contentLength };
 }

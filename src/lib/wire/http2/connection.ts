@@ -11,7 +11,7 @@ import {
   SETTING,
   WINDOW_MAX,
 } from "./constants.js";
-import { FloodGuard } from "./flood.js";
+import { COST, FloodGuard } from "./flood.js";
 import { type HeaderList, HpackDecoder, heapBytesOf } from "./hpack.js";
 import { DEFAULT_TABLE_BYTES, HpackEncoder, type RepeatedBlock } from "./hpack-encoder.js";
 import {
@@ -19,7 +19,6 @@ import {
   CONNECTION_WINDOW_BYTES,
   FRAME_BYTES_MAX,
   FRAME_PIECES_MAX,
-  HEADER_BLOCK_BYTES_MAX,
   HEADER_BLOCK_FRAMES_MAX,
   HEADER_CACHE_BLOCK_BYTES_MAX,
   HEADER_CACHE_BYTES_MAX,
@@ -72,6 +71,8 @@ export interface Pacing {
   socketBytes(): number;
   /** Calls `update`, immediately or later, when there is memory for another window of a stream's data. */
   whenRoom(update: () => void): void;
+  /** @internal Calls `run` when a peer has had enough time to acknowledge a PING. */
+  afterRoundTrip?(run: () => void): void;
 }
 
 /** Header blocks before and after the data of an answer. */
@@ -91,6 +92,10 @@ class ConnectionError extends Error {
 }
 
 const NO_STREAM = 0;
+const STREAM_ID_MAX = 0x7fff_ffff;
+/** The acknowledgement of this PING proves that the client has read the first GOAWAY. */
+const FAREWELL_PING = Buffer.from("goodbye?");
+const TOO_MANY_FRAMES = "too many frames without work in them";
 interface WaitingHead {
   readonly streamId: number;
   readonly list: HeaderList;
@@ -117,6 +122,11 @@ const streamIdAt = (input: Buffer, at: number): number =>
   ((input[at + 7] as number) << 8) |
   (input[at + 8] as number);
 const TABLE_OF_NOTHING = Uint8Array.of(0x20);
+
+/** Priorities are ignored, but a stream that depends on itself is an error (RFC 7540 5.3.1). */
+function checkDependency(streamId: number, input: Buffer, at: number): void {
+  if ((input.readUInt32BE(at) & STREAM_ID_MAX) === streamId) throw new ConnectionError(ERROR.protocol, "a stream depends on itself");
+}
 
 /** One HTTP/2 connection without its socket: bytes go in through `receive`, frames come out of `takeOutput`. */
 export class Http2Connection<App = unknown> {
@@ -145,7 +155,12 @@ export class Http2Connection<App = unknown> {
   #settled = false;
   #closed = false;
   #draining = false;
+  #isLeaving = false;
+  /** The last stream id of our final GOAWAY. A later GOAWAY must not raise it (RFC 9113 6.8). */
+  #lastAcceptedStream: number | undefined;
   #lastPeerStream = 0;
+  /** The peer skipped the stream ids between these two when it last skipped any. */
+  #skipped: readonly [number, number] = [0, 0];
   #nextStream = 1;
   #sendWindow = DEFAULT_WINDOW;
   #receiveWindow = CONNECTION_WINDOW_BYTES;
@@ -207,7 +222,7 @@ export class Http2Connection<App = unknown> {
   }
   /** Memory that open streams take whether or not data flows: their headers, and what `keep` reported. */
   get keptBytes(): number {
-    return this.#keptBytes;
+    return this.#keptBytes + (this.#block?.bytes ?? 0);
   }
   /** Adjusts the memory that is charged for the stream until it is closed in both directions. `bytes` may be negative. */
   keep(stream: Http2Stream<App>, bytes: number): void {
@@ -327,7 +342,7 @@ export class Http2Connection<App = unknown> {
     if (this.#options.handlers.whole === undefined || !this.#settled || this.#block !== undefined || this.#draining) return false;
     if ((streamId & 1) === 0 || streamId <= this.#lastPeerStream || this.#streams.size + waiting >= this.#streamsMax) return false;
     const list = this.#decode(input, from, end);
-    this.#lastPeerStream = streamId;
+    this.#notePeerStream(streamId);
     if (list === "tooLarge") this.#open(streamId, list, false);
     else this.#heads.push({ streamId, list });
     return true;
@@ -395,19 +410,19 @@ export class Http2Connection<App = unknown> {
       case FRAME.goaway:
         return this.#onGoaway(streamId, input, from, end);
       case FRAME.priority:
-        return this.#onPriority(streamId, end - from);
+        return this.#onPriority(streamId, input, from, end);
       case FRAME.pushPromise:
         throw new ConnectionError(ERROR.protocol, "PUSH_PROMISE");
       default:
         // RFC 9113 4.1: unknown frame types are ignored, but many of them are a flood.
-        this.#countIdle();
+        this.#admitFrame();
     }
   }
 
-  #onPriority(streamId: number, length: number): void {
+  #onPriority(streamId: number, input: Buffer, from: number, end: number): void {
     if (streamId === NO_STREAM) throw new ConnectionError(ERROR.protocol, "PRIORITY on stream 0");
-    this.#countIdle();
-    if (length === 5) return;
+    this.#admitFrame();
+    if (end - from === 5) return checkDependency(streamId, input, from);
     const stream = this.#streams.get(streamId);
     if (stream === undefined) throw new ConnectionError(ERROR.frameSize, "PRIORITY");
     this.#resetStream(stream, ERROR.frameSize);
@@ -429,13 +444,13 @@ export class Http2Connection<App = unknown> {
     if (stream?.remoteClosed) return this.#resetStream(stream, ERROR.streamClosed);
     if (stream === undefined) {
       if (streamId === NO_STREAM || this.#isIdle(streamId)) throw new ConnectionError(ERROR.protocol, "DATA on an idle stream");
-      this.#countIdle();
+      if (!this.#flood.admitLateData(length)) throw new ConnectionError(ERROR.enhanceYourCalm, TOO_MANY_FRAMES);
       return;
     }
     stream.receiveWindow -= length;
     if (stream.receiveWindow < 0) return this.#resetStream(stream, ERROR.flowControl);
     const [start, stop] = this.#unpad(flags, input, from, end);
-    if (start === stop && !endStream) this.#countIdle();
+    if (start === stop && !endStream) this.#admitFrame();
     if (endStream) stream.remoteClosed = true;
     else this.#giveBack(stream, length);
     this.#options.handlers.data(stream, input.subarray(start, stop), endStream);
@@ -473,6 +488,7 @@ export class Http2Connection<App = unknown> {
     let start = unpadded;
     if ((flags & FLAG.priority) !== 0) start += 5;
     if (start > stop) throw new ConnectionError(ERROR.protocol, "HEADERS too short");
+    if (start > unpadded) checkDependency(streamId, input, unpadded);
     const endStream = (flags & FLAG.endStream) !== 0;
     if ((flags & FLAG.endHeaders) !== 0) return this.#headerBlock(streamId, endStream, this.#decode(input, start, stop));
     const block = input.subarray(start, stop);
@@ -485,8 +501,7 @@ export class Http2Connection<App = unknown> {
     block.bytes += part.length;
     block.frames++;
     // CVE-2024-27316: header blocks that never end, and endless empty CONTINUATION frames.
-    if (block.bytes > HEADER_BLOCK_BYTES_MAX || block.frames > HEADER_BLOCK_FRAMES_MAX)
-      throw new ConnectionError(ERROR.enhanceYourCalm, "header block too long");
+    if (block.frames > HEADER_BLOCK_FRAMES_MAX) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too long");
     block.parts.push(Buffer.from(part));
     if ((flags & FLAG.endHeaders) === 0) return;
     this.#block = undefined;
@@ -497,15 +512,26 @@ export class Http2Connection<App = unknown> {
     const known = this.#streams.get(streamId);
     if (known !== undefined) return this.#moreHeaders(known, list, endStream);
     if (!this.#isIdle(streamId)) {
+      if (streamId > this.#skipped[0] && streamId < this.#skipped[1])
+        throw new ConnectionError(ERROR.protocol, `stream ${streamId} is opened after a higher one`);
       // The peer sent these headers before it received our reset.
-      this.#countIdle();
+      this.#admitFrame();
       return;
     }
     if (this.#options.role === "client" || (streamId & 1) === 0)
       throw new ConnectionError(ERROR.protocol, `stream ${streamId} is not the peer's to open`);
+    this.#notePeerStream(streamId);
+    if (!this.#draining && this.#streams.size < this.#streamsMax) return this.#open(streamId, list, endStream);
+    if (!endStream) this.#flood.inviteLateData(STREAM_WINDOW_BYTES);
+    this.#reset(streamId, ERROR.refusedStream);
+    this.#charge(COST.unservedStream);
+  }
+
+  /** A request may come with frames of its own, such as a WINDOW_UPDATE, PRIORITY, or a PING beside its reset. */
+  #notePeerStream(streamId: number): void {
+    if (streamId > this.#lastPeerStream + 2) this.#skipped = [this.#lastPeerStream, streamId];
     this.#lastPeerStream = streamId;
-    if (this.#draining || this.#streams.size >= this.#streamsMax) return this.#reset(streamId, ERROR.refusedStream);
-    this.#open(streamId, list, endStream);
+    this.#flood.inviteReplies();
   }
 
   /** Opens a stream that the peer started. */
@@ -518,8 +544,9 @@ export class Http2Connection<App = unknown> {
 
   #moreHeaders(stream: Http2Stream<App>, list: HeaderList | "tooLarge", endStream: boolean): void {
     if (stream.remoteClosed) return this.#resetStream(stream, ERROR.streamClosed);
-    if (list === "tooLarge") return this.#resetStream(stream, ERROR.enhanceYourCalm);
-    if (this.#options.role === "server" && stream.headersSeen && !endStream) return this.#resetStream(stream, ERROR.protocol);
+    if (list === "tooLarge") return this.#resetStream(stream, ERROR.enhanceYourCalm, COST.unservedStream);
+    if (this.#options.role === "server" && stream.headersSeen && (!endStream || list.some(([name]) => name.startsWith(":"))))
+      return this.#resetStream(stream, ERROR.protocol);
     stream.headersSeen = true;
     if (endStream) stream.remoteClosed = true;
     this.#options.handlers.headers(stream, list, endStream);
@@ -561,7 +588,7 @@ export class Http2Connection<App = unknown> {
     const by = input.readUInt32BE(from) & 0x7fff_ffff;
     if (streamId === NO_STREAM) {
       if (by === 0) throw new ConnectionError(ERROR.protocol, "WINDOW_UPDATE by 0");
-      this.#countEcho();
+      this.#admitFrame();
       const wasOpen = this.#sendWindow > 0;
       this.#sendWindow += by;
       if (this.#sendWindow > WINDOW_MAX) throw new ConnectionError(ERROR.flowControl, "window beyond 2^31-1");
@@ -573,11 +600,11 @@ export class Http2Connection<App = unknown> {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) {
       if (this.#isIdle(streamId)) throw new ConnectionError(ERROR.protocol, "WINDOW_UPDATE on an idle stream");
-      this.#countIdle();
+      this.#admitFrame();
       return;
     }
     if (by === 0) return this.#resetStream(stream, ERROR.protocol);
-    this.#countEcho();
+    this.#admitFrame();
     stream.sendWindow += by;
     if (stream.sendWindow > WINDOW_MAX) return this.#resetStream(stream, ERROR.flowControl);
     if (stream.pending !== undefined) this.#pump(stream);
@@ -588,9 +615,10 @@ export class Http2Connection<App = unknown> {
     if (streamId === NO_STREAM || this.#isIdle(streamId)) throw new ConnectionError(ERROR.protocol, "RST_STREAM on an idle stream");
     const stream = this.#streams.get(streamId);
     // The reset was sent before the end of the response reached the peer.
-    if (stream === undefined) return this.#countEcho();
+    if (stream === undefined) return this.#admitFrame();
     // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
-    if (!stream.headersSent && this.#flood.reset()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
+    if (!stream.headersSent) this.#charge(COST.unservedStream);
+    this.#pings?.spoke();
     this.#drop(stream, input.readUInt32BE(from));
   }
 
@@ -599,11 +627,11 @@ export class Http2Connection<App = unknown> {
     if ((flags & FLAG.ack) !== 0) {
       if (end !== from) throw new ConnectionError(ERROR.frameSize, "SETTINGS ack with a payload");
       if (!this.#settled) throw new ConnectionError(ERROR.protocol, "the first frame is an ack");
-      this.#countIdle();
+      this.#admitFrame();
       return;
     }
     if ((end - from) % 6 !== 0) throw new ConnectionError(ERROR.frameSize, "SETTINGS");
-    this.#countIdle();
+    this.#admitFrame();
     this.#settled = true;
     let window = this.#peerInitialWindow;
     for (let at = from; at < end; at += 6) {
@@ -663,10 +691,13 @@ export class Http2Connection<App = unknown> {
   #onPing(flags: number, streamId: number, input: Buffer, from: number, end: number): void {
     if (streamId !== NO_STREAM) throw new ConnectionError(ERROR.protocol, "PING on a stream");
     if (end - from !== 8) throw new ConnectionError(ERROR.frameSize, "PING");
-    this.#countEcho();
-    if ((flags & FLAG.ack) !== 0) return;
+    this.#admitFrame();
+    if ((flags & FLAG.ack) !== 0) {
+      if (this.#isLeaving && sameBytes(FAREWELL_PING, input, from, end)) this.drain();
+      return;
+    }
     // grpc-go's exact text: its clients slow down when they receive it.
-    if (this.#pings?.ping(this.#streams.size)) throw new ConnectionError(ERROR.enhanceYourCalm, "too_many_pings");
+    if (this.#pings?.ping()) throw new ConnectionError(ERROR.enhanceYourCalm, "too_many_pings");
     this.#out.frame(8, FRAME.ping, FLAG.ack, NO_STREAM);
     this.#out.bytes(input.subarray(from, end));
     this.#options.handlers.dirty();
@@ -674,7 +705,7 @@ export class Http2Connection<App = unknown> {
 
   #onGoaway(streamId: number, input: Buffer, from: number, end: number): void {
     if (streamId !== NO_STREAM || end - from < 8) throw new ConnectionError(ERROR.protocol, "GOAWAY");
-    this.#countIdle();
+    this.#admitFrame();
     this.#draining = true;
     const last = input.readUInt32BE(from) & 0x7fff_ffff;
     const debug = utf8Text(input.subarray(from + 8, Math.min(end, from + 8 + 200)));
@@ -690,11 +721,12 @@ export class Http2Connection<App = unknown> {
     return peers ? streamId > this.#lastPeerStream : streamId >= this.#nextStream;
   }
 
-  #countIdle(): void {
-    if (this.#flood.idle()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many frames without work in them");
+  #admitFrame(): void {
+    if (!this.#flood.admitFrame()) throw new ConnectionError(ERROR.enhanceYourCalm, TOO_MANY_FRAMES);
   }
-  #countEcho(): void {
-    if (this.#flood.echo()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many frames without work in them");
+  /** Charges the peer for a stream that ended without being served. */
+  #charge(cost: number): void {
+    if (!this.#flood.charge(cost)) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
   }
 
   // ---------------------------------------------------------------- out
@@ -769,7 +801,7 @@ export class Http2Connection<App = unknown> {
 
   #writeFrame(streamId: number, prefix: Bytes, bytes: Bytes, endStream: boolean): void {
     const length = prefix.length + bytes.length;
-    this.#noteDataFrame();
+    this.#noteDataFrame(length);
     if (endStream) this.#out.frame(length, FRAME.data, FLAG.endStream, streamId);
     else this.#out.data(length, streamId, this.#peerMaxFrame);
     this.#out.bytes(prefix);
@@ -821,8 +853,8 @@ export class Http2Connection<App = unknown> {
 
   reset(stream: Http2Stream<App>, code: ErrorCode): void {
     if (this.#closed || !this.#streams.has(stream.id)) return;
-    // Both sides may cancel an expired call at once, so a reset from the peer is to be expected.
-    if (code === ERROR.cancel) this.#flood.dataFramesSent++;
+    this.#flood.inviteReplies();
+    if (!stream.remoteClosed) this.#flood.inviteLateData(stream.receiveWindow);
     this.#reset(stream.id, code);
     this.#remove(stream);
   }
@@ -835,16 +867,32 @@ export class Http2Connection<App = unknown> {
     if (!this.#closed && this.#streams.has(stream.id)) this.#resetStream(stream, ERROR.protocol);
   }
 
+  /**
+   * Closes a server's connection without refusing any call (RFC 9113 6.8). A first GOAWAY tells the client to open no more streams, and
+   * those that are already on their way are accepted. A round trip later, the connection drains.
+   * @internal
+   */
+  sendAway(): void {
+    if (this.#options.role === "client") return this.drain();
+    if (this.#closed || this.#isLeaving || this.#lastAcceptedStream !== undefined) return;
+    this.#isLeaving = true;
+    this.#goaway(ERROR.none, "", STREAM_ID_MAX);
+    this.ping(FAREWELL_PING);
+    this.#pacing?.afterRoundTrip?.(() => this.drain());
+  }
+
   /** Accepts no new streams; running ones may finish. */
   drain(): void {
-    if (this.#closed || this.#draining) return;
+    if (this.#closed || this.#lastAcceptedStream !== undefined) return;
     this.#draining = true;
+    this.#lastAcceptedStream = this.#lastPeerStream;
     this.#goaway(ERROR.none, "");
     if (this.#streams.size === 0) this.#end("drained");
   }
 
   ping(payload: Bytes): void {
     if (this.#closed) return;
+    this.#flood.inviteReplies();
     this.#out.frame(8, FRAME.ping, 0, NO_STREAM);
     this.#out.bytes(payload);
     this.#options.handlers.dirty();
@@ -869,15 +917,15 @@ export class Http2Connection<App = unknown> {
    * Called when a DATA frame is written, not when its data is queued: a client sends a PING to measure bandwidth for about every frame that
    * it reads, even long after the answer was queued.
    */
-  #noteDataFrame(): void {
-    this.#flood.dataFramesSent++;
+  #noteDataFrame(bytes: number): void {
+    this.#flood.inviteReplies(bytes);
     this.#pings?.spoke();
   }
 
   #writeHeaders(stream: Http2Stream<App>, headers: HeaderBlock, endStream: boolean): void {
     this.#pings?.spoke();
-    // An error for an expired deadline often crosses the client's reset.
-    if (endStream && !stream.headersSent) this.#flood.dataFramesSent++;
+    this.#flood.inviteReplies();
+    if (!stream.headersSent) this.#flood.noteResponse();
     stream.headersSent = true;
     const fields = headers instanceof Uint8Array ? headers : this.#encoder.encode(headers);
     // After this we do not use the table, so any smaller size is confirmed as 0.
@@ -929,7 +977,7 @@ export class Http2Connection<App = unknown> {
     const all = take === item.bytes.length;
     this.#out.frame(take, FRAME.data, all && item.endStream ? FLAG.endStream : 0, stream.id);
     this.#out.bytes(item.bytes.subarray(0, take));
-    this.#noteDataFrame();
+    this.#noteDataFrame(take);
     stream.sendWindow -= take;
     this.#sendWindow -= take;
     stream.pendingBytes -= take;
@@ -958,6 +1006,7 @@ export class Http2Connection<App = unknown> {
         ? ([[SETTING.maxConcurrentStreams, this.#streamsMax]] as [number, number][])
         : ([[SETTING.enablePush, 0]] as [number, number][])),
     ];
+    this.#flood.inviteReplies();
     this.#out.frame(settings.length * 6, FRAME.settings, 0, NO_STREAM);
     for (const [id, value] of settings) {
       this.#out.uint16(id);
@@ -978,16 +1027,17 @@ export class Http2Connection<App = unknown> {
     this.#options.handlers.dirty();
   }
   /** Resets a stream after a protocol error of the peer. A peer can cause any number of these, so they are counted (CVE-2025-8671). */
-  #resetStream(stream: Http2Stream<App>, code: ErrorCode): void {
+  #resetStream(stream: Http2Stream<App>, code: ErrorCode, cost: number = COST.streamError): void {
+    if (!stream.remoteClosed) this.#flood.inviteLateData(stream.receiveWindow);
     this.#reset(stream.id, code);
     this.#drop(stream, code);
-    if (this.#flood.streamError()) throw new ConnectionError(ERROR.enhanceYourCalm, "too many streams reset");
+    this.#charge(cost);
   }
 
-  #goaway(code: ErrorCode, debug: string): void {
+  #goaway(code: ErrorCode, debug: string, lastStream = this.#lastAcceptedStream ?? this.#lastPeerStream): void {
     const text = Buffer.from(debug, "utf8");
     this.#out.frame(8 + text.length, FRAME.goaway, 0, NO_STREAM);
-    this.#out.uint32(this.#lastPeerStream);
+    this.#out.uint32(lastStream);
     this.#out.uint32(code);
     this.#out.bytes(text);
     this.#options.handlers.dirty();
@@ -1029,6 +1079,7 @@ export class Http2Connection<App = unknown> {
     if (this.#closed) return;
     this.#closed = true;
     this.#rest = [];
+    this.#block = undefined;
     this.#cache.clear();
     for (const stream of this.#streams.values()) this.#drop(stream, ERROR.cancel);
     this.#options.handlers.closed(reason);

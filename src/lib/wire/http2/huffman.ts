@@ -3,6 +3,8 @@ import { HUFFMAN_LENGTHS } from "./hpack-tables.js";
 
 const EOS = 256;
 const LEAF = 0x1_0000;
+const SHORTEST_CODE_BITS = 5;
+const SCRATCH = Buffer.alloc(4_096);
 
 /** A binary tree in one array: two cells per node, each with the next node or LEAF + symbol. */
 function buildTree(): Int32Array {
@@ -37,7 +39,10 @@ const TREE = buildTree();
 
 /** Decodes bytes [from, to) to latin1 text; undefined for an invalid code, EOS, or padding that is not a prefix of EOS. */
 export function huffmanDecode(bytes: Bytes, from: number, to: number): string | undefined {
-  let text = "";
+  // A string that grew by one character at a time would take 32 bytes for each.
+  const bytesMax = Math.ceil(((to - from) * 8) / SHORTEST_CODE_BITS);
+  const text = bytesMax <= SCRATCH.length ? SCRATCH : Buffer.allocUnsafe(bytesMax);
+  let length = 0;
   let node = 0;
   let padding = 0;
   let ones = true;
@@ -53,11 +58,11 @@ export function huffmanDecode(bytes: Bytes, from: number, to: number): string | 
         continue;
       }
       if (next - LEAF === EOS) return undefined;
-      text += String.fromCharCode(next - LEAF);
+      text[length++] = next - LEAF;
       node = 0;
       padding = 0;
       ones = true;
     }
   }
-  return padding < 8 && ones ? text : undefined;
+  return padding < 8 && ones ? text.toString("latin1", 0, length) : undefined;
 }

@@ -7,10 +7,12 @@ export const FRAME_BYTES_MAX = DEFAULT_MAX_FRAME;
 export const FRAME_PIECES_MAX = 64;
 /** From this size on, the beginning of a DATA frame is delivered without waiting for its rest, which saves joining the two chunks. */
 export const PARTIAL_DATA_BYTES_MIN = 512;
-/** A header block over all its CONTINUATIONs, and the header list it decodes to (names + values + 32 a field, RFC 9113 6.5.2). */
-export const HEADER_BLOCK_BYTES_MAX = 32 * 1024;
-/** CVE-2024-27316: header blocks that never end. */
+/**
+ * CVE-2024-27316: header blocks that never end. In full frames this is 1 MiB, the most that Go's HTTP servers accept. A block must be
+ * decoded even if its call is refused, because it changes the table that all calls share.
+ */
 export const HEADER_BLOCK_FRAMES_MAX = 64;
+/** A call whose decoded headers are larger fails alone (names + values + 32 a field, RFC 9113 6.5.2). */
 export const HEADER_LIST_BYTES_MAX = 64 * 1024;
 /** HPACK's dynamic table: what we announce, and the most we use of what the peer allows. */
 export const HEADER_TABLE_BYTES = 4_096;
@@ -32,24 +34,31 @@ export const OUT_PAUSE_BYTES = 1024 * 1024;
 export const OUT_CUT_BYTES = 256 * 1024 * 1024;
 /** Larger data is framed in bursts of this size, as the socket drains. It must be at least a socket's high-water mark, or no `drain` follows. */
 export const BURST_BYTES = 512 * 1024;
-/** Frames per period without useful work (PING, SETTINGS, PRIORITY, empty DATA, WINDOW_UPDATE, RST_STREAM); more are a flood. */
+/** A connection's budget for wasted work. The next three limits say how much of one kind uses all of it. */
+export const FLOOD_BUDGET = 50_000;
+/** Frames that nothing invited and that serve no request, such as PING, SETTINGS, PRIORITY, WINDOW_UPDATE or empty DATA. */
 export const IDLE_FRAMES_MAX = 10_000;
 /**
- * Streams that the peer may reset per period before their response has begun: CVE-2023-44487. How soon a reset follows its request is
- * no evidence: an attacker can delay it, and a slow server or link delivers an expired call together with its reset.
+ * Streams that are refused, or that the peer resets before their response has begun: CVE-2023-44487. How soon a reset follows its request
+ * is no evidence: an attacker can delay it, and a slow server or link delivers an expired call together with its reset.
  */
 export const RESETS_MAX = 50_000;
-/** Streams per period that we reset after a protocol error of the peer: CVE-2025-8671. A correct peer causes none. */
+/** Streams that we reset after a protocol error of the peer: CVE-2025-8671. A correct peer causes none. */
 export const STREAM_ERRORS_MAX = 1_000;
+/** The budget is renewed after this time. */
+export const FLOOD_PERIOD_MS = 10_000;
+/** Each response refills the budget by this much, so a busy proxy may cancel ten calls for each one that is served, at any rate. */
+export const REFUND_PER_RESPONSE = 10;
 /** A connection gets no credit for stalls beyond this time, however many of them it has sat through. */
 export const BACKLOG_MS_MAX = 60_000;
-/** For each millisecond in which the server stood still, a client may have given up on this many calls that it had not read yet. */
-export const BACKLOG_RESETS_PER_MS = 5;
-export const FLOOD_PERIOD_MS = 10_000;
+/** A client may react to one frame with a WINDOW_UPDATE for its stream and one for the connection, a PING, and SETTINGS or a reset. */
+export const REPLIES_PER_FRAME = 4;
+/** Clients return window as their application reads, so a large frame invites one more reply for each piece of this size. */
+export const BYTES_PER_REPLY = 512;
+/** No more invitations are saved up, so that a flood ends soon even on a connection that has been served for days. */
+export const INVITED_FRAMES_MAX = 100_000;
 /** Incomplete messages, and messages whose stream has not ended, over all streams of a connection. */
 export const HELD_BYTES_MAX = 128 * 1024 * 1024;
-/** Without a running call a client has no reason to send PINGs more often; grpc-go: 2 h. */
-export const IDLE_PING_MS_MIN = 2 * 3_600_000;
 /** PINGs that came too early before the connection is closed. */
 export const PING_STRIKES_MAX = 2;
 /** With a longer output queue, the connection's reads wait until the client has received earlier answers. */

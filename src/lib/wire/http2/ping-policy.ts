@@ -1,8 +1,10 @@
-import { IDLE_PING_MS_MIN, PING_STRIKES_MAX } from "./limits.js";
+import { PING_STRIKES_MAX } from "./limits.js";
 
 /**
  * How often a client may send PINGs: grpc-go's rule, which etcd's --grpc-keepalive-min-time sets. A PING is a strike only if it comes too
  * early and no DATA or HEADERS frame was sent since the last one, because clients also measure bandwidth with PINGs while they read.
+ * Unlike grpc-go, it allows the same rate without a running call: etcd enforces nothing on a TLS port that also serves HTTP, so clients
+ * and proxies that check idle connections work there.
  */
 export class PingPolicy {
   readonly #minTimeMs: number;
@@ -16,13 +18,13 @@ export class PingPolicy {
     this.#nowMs = options.nowMs;
   }
 
-  /** Called when a HEADERS or DATA frame was written. */
+  /** Called when a HEADERS or DATA frame was written, or a call was cancelled: Go's HTTP client sends a PING with the reset. */
   spoke(): void {
     this.#spoke = true;
   }
 
   /** Returns true when there were too many strikes. */
-  ping(streams: number): boolean {
+  ping(): boolean {
     const now = this.#nowMs();
     const sinceMs = now - this.#lastMs;
     this.#lastMs = now;
@@ -31,7 +33,7 @@ export class PingPolicy {
       this.#strikes = 0;
       return false;
     }
-    if (sinceMs < (streams === 0 ? IDLE_PING_MS_MIN : this.#minTimeMs)) this.#strikes++;
+    if (sinceMs < this.#minTimeMs) this.#strikes++;
     return this.#strikes > PING_STRIKES_MAX;
   }
 }

@@ -10,6 +10,8 @@ const connectionsBytesMaxFor = (memoryBytes: number): number => Math.min(512 * M
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Time for the peer to read the last frame and close. */
 export const LINGER_MS = 2_000;
+/** A client that is sent away has this long to acknowledge the first GOAWAY. Streams that arrive later are refused. */
+export const GOAWAY_ACK_TIMEOUT_MS = 1_000;
 /** Time for a WebSocket peer to read the last messages and close. */
 export const WEBSOCKET_LINGER_MS = 5_000;
 /** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */

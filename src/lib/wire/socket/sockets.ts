@@ -4,6 +4,7 @@ import { reportExceededLimit } from "./limit-log.js";
 import {
   COUNTED_BYTES_MIN,
   FLUSH_THRESHOLD_BYTES,
+  GOAWAY_ACK_TIMEOUT_MS,
   HANDSHAKE_TIMEOUT_MS,
   KEEPALIVE_CHECKS_PER_PERIOD,
   LATE_PERIODS_MAX,
@@ -37,6 +38,8 @@ export interface Session {
     readonly exceededLimit?: string | undefined;
     /** Only protocols that count a peer's frames by the second need to know of a stall. */
     expectBacklog?(stalledMs: number): void;
+    /** A protocol without this method is drained immediately. */
+    sendAway?(): void;
   };
   /** Memory used by unfinished requests. */
   readonly heldBytes: number;
@@ -102,7 +105,7 @@ export class Http2Sockets {
   take(socket: Socket, session: (events: SessionEvents, at: Http2Socket) => Session): void {
     this.#sockets.add(new Http2Socket(socket, this.#shared, session));
   }
-  /** Sends GOAWAY on all connections. Open streams continue. */
+  /** Closes all connections gracefully. Each serves its open streams and those on their way, and then ends. */
   sendAway(): void {
     for (const socket of this.#sockets) socket.sendAway();
   }
@@ -156,19 +159,25 @@ export class Http2Socket implements MemoryAccount {
   #askedMs: number | undefined;
   /** Disconnects a client that does not send its settings in time, or does not close after we have. */
   #timer: NodeJS.Timeout | undefined;
+  #roundTripTimer: NodeJS.Timeout | undefined;
 
   constructor(socket: Socket, shared: Shared, session: (events: SessionEvents, at: Http2Socket) => Session) {
     this.#socket = socket;
     this.#shared = shared;
     shared.memory.add(this);
     this.#session = session({ dirty: () => this.#markDirty(), closed: () => this.#finish() }, this);
-    this.#session.connection.pace({ socketBytes: () => socket.writableLength, whenRoom: (update) => this.#whenRoom(update) });
+    this.#session.connection.pace({
+      socketBytes: () => socket.writableLength,
+      whenRoom: (update) => this.#whenRoom(update),
+      afterRoundTrip: (run) => this.#afterRoundTrip(run),
+    });
     this.#markDirty();
     socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     socket.on("drain", () => this.#drained());
     this.#timer = setTimeout(() => setImmediate(() => this.#unsettled()), HANDSHAKE_TIMEOUT_MS);
     socket.on("close", () => {
       clearTimeout(this.#timer);
+      clearTimeout(this.#roundTripTimer);
       this.#session.connection.lost("socket closed");
       shared.memory.unregister(this);
       shared.forget(this);
@@ -182,12 +191,19 @@ export class Http2Socket implements MemoryAccount {
     else this.#shared.memory.whenMemoryAvailable(HTTP2_LIMITS.STREAM_WINDOW_BYTES, update);
   }
 
+  /** The extra turn reads the requests that arrived while this process did not run. */
+  #afterRoundTrip(run: () => void): void {
+    this.#roundTripTimer = setTimeout(() => setImmediate(run), GOAWAY_ACK_TIMEOUT_MS);
+  }
+
   /** Closes the connection, unless its settings arrived while this process did not run. */
   #unsettled(): void {
     if (this.#timer !== undefined && !this.#ending) this.destroy();
   }
   sendAway(): void {
-    this.#session.connection.drain();
+    const { connection } = this.#session;
+    if (connection.sendAway === undefined) connection.drain();
+    else connection.sendAway();
   }
   destroy(): void {
     this.#session.connection.lost("destroyed");

@@ -117,6 +117,20 @@ test("with a call in progress the least time between pings is what was set", asy
   expect(kept.has(TYPE.goaway)).toBe(false);
 });
 
+test("an idle client may ping as often as a busy one, and a ping may follow each cancelled call", async () => {
+  let nowMs = 0;
+  const field = await open({ nowMs: () => nowMs });
+  const raw = await said(field);
+  const ping = async (...before: Uint8Array[]): Promise<void> => {
+    const count = raw.frames.filter((f) => f.type === TYPE.ping).length;
+    raw.say(...before, PING);
+    await until("a reply", () => raw.has(TYPE.goaway) || raw.frames.filter((f) => f.type === TYPE.ping).length > count);
+  };
+  for (; nowMs < 60_000; nowMs += 10_000) await ping();
+  for (let id = 1; id < 12; id += 2) await ping(request(id, "/t.T/Hang", Buffer.from("x")), frame(TYPE.rst, 0, id, uint32(ERROR.cancel)));
+  expect(debugOf(raw)).toBe("");
+});
+
 test("a half-open connection is found: who does not answer our ping is cut, who does stays", async () => {
   // The living one is in this process: a shorter time would pass while neither of the two gets a processor.
   const field = await open({ keepAlive: { minTimeMs: 0, intervalMs: 80, timeoutMs: 4_000 } });
