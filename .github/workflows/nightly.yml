@@ -61,6 +61,7 @@ jobs:
           - npm run chaos -- definitions
           - npm run chaos -- watches
           - npm run chaos -- contenders
+          - npm run chaos -- planned
           - npm run chaos -- ranges --minutes 5
           - npm run chaos -- webhooks
           - npm run chaos -- writes --minutes 10

@@ -27,6 +27,7 @@ import { startMachines } from "./pairs/machines.js";
 import { runPairs } from "./pairs/run.js";
 import { startUpCluster } from "./pairs/up.js";
 import { runParity } from "./parity/run.js";
+import { runPlannedChanges } from "./planned.js";
 import { findTools, runProcedures } from "./procedures/run.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
@@ -97,6 +98,11 @@ async function contenders(): Promise<void> {
   const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program });
   process.stdout.write(`${JSON.stringify(report)}\n`);
   process.exitCode = report.wrong.length === 0 ? 0 : 1;
+}
+async function planned(): Promise<void> {
+  const repeats = values.repeats === undefined ? undefined : Number(values.repeats);
+  const options = { ...common, only: values.only?.split(","), masters: Number(values.masters ?? 3), repeats, peers: values.peers };
+  process.exitCode = (await runPlannedChanges(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1;
 }
 async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
@@ -278,6 +284,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   watches,
   webhooks,
   contenders,
+  planned,
   ranges,
   writes,
   nodes,

@@ -16,7 +16,7 @@ export interface Subject {
 }
 type NodeSubject = Subject & { readonly name: keyof typeof STORE_WAYS | keyof typeof API_WAYS };
 
-const GO = {
+export const GO = {
   build: [
     ["go", "mod", "tidy"],
     ["go", "build", "-o", "watcher", "."],

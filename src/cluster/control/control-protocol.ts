@@ -65,6 +65,8 @@ export interface MasterStatus {
   readonly rotation?: { readonly kind: string; readonly phase: string };
   /** The supervisor could not give this master the shared socket, because the address was in use. */
   readonly lacksSharedSocket?: boolean;
+  /** The master has sent its clients away, because it is about to be stopped or removed. It serves none until it is started again. */
+  readonly hasLeft?: boolean;
 }
 
 export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
@@ -148,7 +150,10 @@ export type FaultRequest =
   | { readonly clear: true }
   | { readonly peers: readonly string[] | "all"; readonly drop?: boolean; readonly delayMs?: number; readonly forMs?: number };
 
-/** POST /stop. `transfer`: leadership is handed over first; not when all stop. */
+/**
+ * POST /stop. With `transfer`, the master hands over its leadership and finishes its calls first, which is pointless when all stop.
+ * POST /leave has no body. It does only that first part, and responds when it is done, so that the member can then be removed.
+ */
 export interface StopRequest {
   readonly transfer: boolean;
 }

@@ -35,9 +35,10 @@ export const PORT_BLOCKS_HELD_MAX = 16;
  * at the next start.
  */
 export const STOP_MS_MAX = 4_000;
-/** The same limit when leadership is transferred first. Without a majority the transfer cannot succeed, as when all machines shut down
- *  together. */
-export const HAND_OVER_MS_MAX = 5_000;
+/** A master that leaves waits this long for its clients' calls. */
+export const DRAIN_MS_MAX = 3_000;
+/** This limits a whole planned stop, which hands over the leadership and drains first. Docker kills a container after 10 s. */
+export const HAND_OVER_MS_MAX = DRAIN_MS_MAX + STOP_MS_MAX;
 /** The same for processes beside the masters: containers that ignore their signal are killed before. */
 export const PROCESS_STOP_MS_MAX = 25_000;
 /** Between looks at a process that is about to end. */

@@ -167,6 +167,11 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         what: `${m.name} was removed from the cluster`,
         fix: `none needed; to bring it back: ${advise("memberLost", kind, m)}`,
       });
+    if (m.status?.hasLeft && m.state !== "removed")
+      broken.push({
+        what: `${m.name} has sent its clients away, because it was about to be removed`,
+        fix: `repeat the command that removes it; to keep it: ${advise("needsRestart", kind, m)}`,
+      });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
     if (isUnreachableRemote(m))
       broken.push({

@@ -168,6 +168,11 @@ export interface RunningApiServer extends StepAsideControl {
   requestsElsewhere(): number;
   /** One more socket: the shared front, once it is free. */
   listen(at: ListenAt): Promise<Listener>;
+  /**
+   * @internal Prepares a planned stop. The server fails /readyz, accepts no connections, tells its clients to move and ends their watches.
+   * This resolves when the other requests have finished, and has no time limit.
+   */
+  drain(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -195,6 +200,7 @@ interface Life {
   isFilled: boolean;
   isReady: boolean;
   isStopping: boolean;
+  isDraining: boolean;
   readonly startGate: StartGate;
 }
 
@@ -281,7 +287,7 @@ const healthOf = ({ isSick, isSlow }: ApiServerOptions, life: Life, encryption: 
   isSick,
   isSlow,
   isReady: () => life.isReady,
-  isStopping: () => life.isStopping,
+  isStopping: () => life.isStopping || life.isDraining,
   keysAreThere: encryption && (() => encryption.isWell()),
 });
 
@@ -474,7 +480,7 @@ async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life):
 
 /** Resolves when the server is listening. Probes are served from then on, and other requests wait at the start gate until it has loaded. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
-  const life: Life = { isFilled: false, isReady: false, isStopping: false, startGate: new StartGate(options) };
+  const life: Life = { isFilled: false, isReady: false, isStopping: false, isDraining: false, startGate: new StartGate(options) };
   const more: More = { paths: [], families: [] };
   const parts = assemble(options, life, more);
   const { addresses, aggregator, exposed, api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
@@ -509,6 +515,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       return registerListener(more as Listener, listeners, asideGate);
     },
     ...createStepAsideControl(asideGate, listeners, addresses),
+    drain: () => drain(life, { listeners, asideGate, addresses }),
     stop: async () => {
       life.isStopping = true;
       life.startGate.abandon();
@@ -521,6 +528,21 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       await tracer?.close();
     },
   };
+}
+
+interface Drained {
+  readonly listeners: readonly Listener[];
+  readonly asideGate: StepAsideGate;
+  readonly addresses: ApiAddresses;
+}
+
+async function drain(life: Life, { listeners, asideGate, addresses }: Drained): Promise<void> {
+  life.isDraining = true;
+  addresses.setSteppedAside(true);
+  // Clients must be sent away before their watches end, or they would resume them on the same connections.
+  const drained = listeners.map((listener) => listener.drain());
+  asideGate.drain();
+  await Promise.all(drained);
 }
 
 /** Where pods find the keys of tokens. Where masters listen on loopback alone, that is the service: nodes answer its name. */

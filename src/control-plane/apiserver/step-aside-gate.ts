@@ -10,9 +10,11 @@ import {
   type RequestInfo,
   type RequestWork,
   requestInfo,
+  whenEnded,
 } from "./chain/index.js";
 import { buildErrorResponse } from "./refused.js";
 import { withUnknownOutcome } from "./store-error.js";
+import { flag } from "./streams/index.js";
 
 /** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
 const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);
@@ -38,7 +40,9 @@ export class StepAsideGate {
   /** Holds the requests that have no response yet. `Slots` is an unordered collection that creates less garbage than a Set. */
   readonly #pending = new Slots<PendingRequest>();
   readonly #watchTerminators = new Set<() => void>();
+  readonly #followedLogs = new Set<ApiRequest>();
   #stepAsideReason: string | undefined;
+  #isDraining = false;
 
   get hasSteppedAside(): boolean {
     return this.#stepAsideReason !== undefined;
@@ -64,6 +68,14 @@ export class StepAsideGate {
     for (const terminateWatch of [...this.#watchTerminators]) terminateWatch();
   }
 
+  /** Ends the requests that would never end by themselves, now and from now on. All others are still served. */
+  drain(): void {
+    this.#isDraining = true;
+    this.endWatches();
+    // A regular end would tell the client that the container has finished.
+    for (const request of [...this.#followedLogs]) request.reset?.();
+  }
+
   handleRequest(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
     if (this.#stepAsideReason !== undefined) {
       const info = parseRequestInfo(request);
@@ -87,7 +99,7 @@ export class StepAsideGate {
           this.#pending.remove(slot);
           if (response.kind !== "stream") resolve(response);
           else if (pending.isRejected) discardStream(response);
-          else resolve(parseRequestInfo(request).verb === "watch" ? this.#trackWatch(request, response) : response);
+          else resolve(this.#trackStream(request, response));
         },
         (error: unknown) => {
           this.#pending.remove(slot);
@@ -95,6 +107,20 @@ export class StepAsideGate {
         },
       );
     });
+  }
+
+  #trackStream(request: ApiRequest, response: Stream): ApiResponse {
+    const info = parseRequestInfo(request);
+    const isFollowedLog = info.subresource === "log" && flag(info.query, "follow");
+    if (info.verb !== "watch" && !isFollowedLog) return response;
+    if (this.#isDraining) {
+      discardStream(response);
+      // client-go repeats the request after a 429, whereas a watch that ends at once would make its reflector relist.
+      return buildErrorResponse(request, info, tooManyRequests("this master is stopping", RETRY_SECONDS), RETRY_ELSEWHERE_HEADERS);
+    }
+    if (!isFollowedLog) return this.#trackWatch(request, response);
+    this.#followedLogs.add(request);
+    return whenEnded(response, () => this.#followedLogs.delete(request));
   }
 
   /**

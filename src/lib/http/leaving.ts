@@ -1,6 +1,6 @@
-import type { Server as Http1Server, IncomingMessage, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
+import type { Server as Http1Server } from "node:http";
 import type { HttpServerSession } from "../wire/http/index.js";
+import { Http1Drainer } from "../wire/socket/index.js";
 
 // Moves HTTP clients away from a server that keeps running, for example because it is unhealthy. `ConnectionDrainer` closes the
 // existing connections gracefully.
@@ -14,22 +14,24 @@ import type { HttpServerSession } from "../wire/http/index.js";
  */
 export class ConnectionDrainer {
   readonly #http2 = new Set<HttpServerSession>();
-  /** Maps each HTTP/1.1 connection to its response in progress, or to undefined while the connection is idle. */
-  readonly #http1 = new Map<Socket, ServerResponse | undefined>();
+  readonly #http1 = new Http1Drainer();
+
   /** While this is true, every connection, including a new one, is closed after its next request. */
-  isLasting = false;
+  get isLasting(): boolean {
+    return this.#http1.isLasting;
+  }
+  set isLasting(isLasting: boolean) {
+    this.#http1.isLasting = isLasting;
+  }
 
   /** Starts tracking the server's HTTP/1.1 connections, so that they can be drained later. Upgraded connections are not drained. */
   trackHttp1(server: Http1Server): void {
-    server.on("connection", (socket: Socket) => socket.once("close", () => this.#http1.delete(socket)));
-    server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
-      if (this.isLasting) response.shouldKeepAlive = false;
-      if (!socket.destroyed) this.#http1.set(socket, response);
-      response.on("close", () => {
-        if (this.#http1.get(socket) === response) this.#http1.set(socket, undefined);
-      });
-    });
-    server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
+    this.#http1.track(server);
+  }
+
+  /** @internal */
+  cutUpgraded(): void {
+    this.#http1.cutUpgraded();
   }
 
   /**
@@ -48,12 +50,7 @@ export class ConnectionDrainer {
   /** Sends GOAWAY on the tracked HTTP/2 connections, and closes each HTTP/1.1 connection after its current response. */
   sendAway(): void {
     for (const session of this.#http2) session.connection.sendAway();
-    for (const [socket, response] of this.#http1) {
-      if (response === undefined || response.writableFinished) socket.destroySoon();
-      else if (!response.headersSent) response.shouldKeepAlive = false;
-      else response.once("finish", () => socket.destroySoon());
-    }
     this.#http2.clear();
-    this.#http1.clear();
+    this.#http1.sendAway();
   }
 }

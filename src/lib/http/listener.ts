@@ -2,7 +2,15 @@ import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../base/index.js";
 import { type Clock, descriptorOf, openAllOrNone, setAccepting } from "../host/index.js";
-import { getMemoryBudget, Http2Sockets, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
+import {
+  FIRST_REQUEST_MS_MAX,
+  getMemoryBudget,
+  Http2Sockets,
+  NEXT_REQUEST_MS_MAX,
+  OpenSockets,
+  serveHttp1,
+  trackHttp1Memory,
+} from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { ClientCaVerifier } from "./authorities.js";
 import { http1Server } from "./http1.js";
@@ -34,6 +42,8 @@ export interface Listener {
   readonly leaving: Pick<ConnectionDrainer, "sendAway" | "isLasting">;
   /** Pauses or resumes accepting on an inherited socket. Returns false if that had no effect. */
   setAccepting(isAccepting: boolean): boolean;
+  /** @internal Accepts no more connections, and resolves when the open ones have finished their requests and closed. It has no time limit. */
+  drain(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -88,14 +98,37 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
         for (const socket of sockets) socket.destroy();
         await closed;
       };
+      const drain = (): Promise<void> => drainConnections(server, { leaving, http2, sockets });
       const setTls = (tls: ListenerTls): void => {
         server.setSecureContext(contextOf(tls));
         trustWholeBundle(server);
         authorities.setTrustedCas(tls.ca);
       };
-      resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), close });
+      resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), drain, close });
     });
   });
+}
+
+interface Connections {
+  readonly leaving: ConnectionDrainer;
+  readonly http2: Http2Sockets;
+  readonly sockets: OpenSockets;
+}
+
+async function drainConnections(server: tls.Server, { leaving, http2, sockets }: Connections): Promise<void> {
+  const closed = new Promise<void>((done) => server.close(() => done()));
+  leaving.isLasting = true;
+  leaving.sendAway();
+  // Go's client fails a request if its new connection is closed before that request, so unused connections go last.
+  const closeUnused = (): void => {
+    http2.sendAway();
+    leaving.cutUpgraded();
+    for (const socket of sockets) if (socket.bytesRead === 0) socket.destroy();
+  };
+  // A watch over a WebSocket is ended by its handler, and must be able to send its last frames.
+  const timers = [setTimeout(() => leaving.cutUpgraded(), NEXT_REQUEST_MS_MAX), setTimeout(closeUnused, FIRST_REQUEST_MS_MAX)];
+  await closed;
+  for (const timer of timers) clearTimeout(timer);
 }
 
 /** Node wants an array that it may change. */

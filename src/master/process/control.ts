@@ -37,6 +37,8 @@ export interface WatchedMember {
   readonly service?: ServiceCommand | undefined;
   readonly backups?: { readonly status: BackupStatus } | undefined;
   readonly front?: { readonly status: FrontStatus } | undefined;
+  /** @internal */
+  readonly departure?: { readonly hasBegun: boolean; leave(): Promise<void> };
 }
 
 export interface ControlOptions extends WatchedMember {
@@ -79,6 +81,10 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       return {};
     },
     "POST /probe": (body) => probe(options, (body ?? {}) as ProbeRequest),
+    "POST /leave": async () => {
+      if (options.isWaiting?.()) throw new Error(`${options.name} is still starting, and serves no clients yet`);
+      await options.departure?.leave();
+    },
     ...options.moreRoutes,
     "POST /stop": (body) => {
       // After the answer left: the process ends.
@@ -101,6 +107,7 @@ export function statusOf({
   service,
   backups,
   front,
+  departure,
 }: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
@@ -138,6 +145,7 @@ export function statusOf({
     ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
     ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
+    ...(departure?.hasBegun && { hasLeft: true }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };

@@ -24,6 +24,7 @@ interface Served {
   readonly member: StoreMember;
   readonly api: EtcdApi;
   readonly metrics: Metrics;
+  readonly departure?: { readonly hasBegun: boolean };
 }
 type Route = (at: Served, query: URLSearchParams) => HttpResponse | Promise<HttpResponse>;
 
@@ -110,12 +111,13 @@ async function health(at: Served, query: URLSearchParams): Promise<HttpResponse>
   return reason === "" ? answer(200, body) : failure(503, body);
 }
 
-async function unhealthy({ member, api }: Served, query: URLSearchParams): Promise<string> {
+async function unhealthy(at: Served, query: URLSearchParams): Promise<string> {
+  const { member, api } = at;
   const excluded = new Set(query.getAll("exclude"));
   for (const { alarm } of member.mvcc.alarms()) if (!excluded.has(alarm.toUpperCase())) return `ALARM ${alarm.toUpperCase()}`;
   const serializable = query.get("serializable") === "true";
   if (!serializable && member.status.leader === 0n) return "RAFT NO LEADER";
-  const fault = await (serializable ? readFault(api, true) : quorumFault(member, api));
+  const fault = await (serializable ? readFault(api, true) : quorumFault(at));
   return fault === undefined ? "" : `RANGE ERROR:${fault}`;
 }
 
@@ -126,7 +128,7 @@ type Check = (at: Served) => Promise<string | undefined>;
 const CHECKS = {
   data_corruption: async ({ member }) => (member.mvcc.alarms().some((a) => a.alarm === "corrupt") ? "alarm activated: CORRUPT" : undefined),
   serializable_read: ({ api }) => readFault(api, true),
-  linearizable_read: ({ member, api }) => quorumFault(member, api),
+  linearizable_read: quorumFault,
   non_learner: async ({ member }) => (member.isLearner ? "not supported for learner" : undefined),
 } as const satisfies Record<string, Check>;
 type CheckName = keyof typeof CHECKS;
@@ -158,7 +160,8 @@ async function runChecks(at: Served, type: string, names: readonly CheckName[], 
 }
 
 /** An unhealthy member reports that without waiting for a read to time out, even to a probe that is already pending. */
-function quorumFault({ health }: StoreMember, api: EtcdApi): Promise<string | undefined> {
+function quorumFault({ member: { health }, api, departure }: Served): Promise<string | undefined> {
+  if (departure?.hasBegun) return Promise.resolve("the member is stopping");
   const sick = (): string => `the member is sick: ${health.sickness}`;
   if (health.sickness !== undefined) return Promise.resolve(sick());
   return new Promise((resolve) => {

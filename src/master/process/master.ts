@@ -9,7 +9,7 @@ import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/pro
 import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
 import { noteRefusedUser, withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
-import { type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
+import { Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
   createLocalUserFilter,
   createNodeClock,
@@ -40,14 +40,15 @@ import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { createBackupScheduler } from "./backup-setup.js";
 import { type Instance, listInstances, withInstanceUrls } from "./client-ports/instances.js";
-import { openClientPorts, toServerOptions } from "./client-ports/ports.js";
+import { openClientPorts, type ServeClients, toServerOptions } from "./client-ports/ports.js";
 import { statusOf, type WatchedMember } from "./control.js";
+import { Departure, type DepartureParts } from "./departure.js";
 import { handleHttp } from "./http.js";
 import { startKeyMaintenance } from "./key-maintenance.js";
 import { MasterApi } from "./master-api.js";
 import { Metrics, sumTraffic } from "./metrics.js";
 import { PeerProber } from "./peer-prober.js";
-import { loadTlsConfig } from "./security.js";
+import { loadTlsConfig, type Security } from "./security.js";
 import { createSlowRequestLogger } from "./slow-requests.js";
 import { createEtcdPeerWarning } from "./start/etcd-peer-warning.js";
 import { buildGuardDependencies } from "./start/guard-dependencies.js";
@@ -103,7 +104,9 @@ export interface RunningMaster {
   readonly backups?: Pick<BackupScheduler, "save"> | undefined;
   /** Returns the file descriptor of the front's socket, if this master has it. */
   frontFd(): number | undefined;
-  /** By default, leadership is transferred first. Pass `transfer: false` when all members stop at once. */
+  /** @internal Moves the clients to other masters, as a planned stop does, but keeps the member running, so that it can be removed. */
+  leave(): Promise<void>;
+  /** By default, leadership is transferred and calls in progress finish first. Pass `transfer: false` when all members stop at once. */
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
@@ -248,8 +251,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
   const clientPorts: ClientPort[] = [];
-  // Disposers run in reverse order. The ports close after the member stops, so that clients are served during the
-  // leadership transfer.
+  // Disposers run in reverse order. The ports close after the member stops, so that unfinished calls get its errors.
   disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
   const member = await openMember(options, { host, config, removed: () => guard.onMemberRemoved(), metrics });
   let stopOptions = { transfer: false };
@@ -267,14 +269,13 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
   const vipManager = createVipManager(resources, oldMasterNotifier, { member, store: storeApi, host, electionMs: config.electionMs });
-  // Stop the API thread before the member, because it needs the store to release its Leases.
-  disposers.defer(() => Promise.all([thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
+  const departure = createDeparture({ member, clientPorts, thread }, { vipManager, backups }, disposers);
   disposers.use(faults.clients.store);
   // Clear any injected disk fault first, because a hung disk would block the shutdown.
   disposers.defer(() => faults.setDisk(undefined));
   const serviceCommand = getServiceCommand(launchMode);
   const peerProber = disposers.use(new PeerProber(member));
-  const components = { name: spec.name, member, metrics, backups, faults, service: serviceCommand };
+  const components = { name: spec.name, member, metrics, backups, faults, departure, service: serviceCommand };
   // `trimast status` reports on these components. The field `guard` supplies the masters of a conflicting cluster (it is not the
   // `StartGuard`), `front` supplies the state of the virtual IP, and `links` supplies the state of the connections to peers.
   const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: peerProber };
@@ -292,12 +293,10 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
   // it has caught up once it has applied that entry.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  const handle = handleHttp({ member, api: storeApi, metrics });
-  for (const instance of [undefined, ...listInstances(cluster, spec)]) {
-    const serving = buildRpcOptions(spec, { member, storeApi, metrics, faults, admin }, instance);
-    clientPorts.push(...(await openClientPorts(instance?.spec ?? spec, security, { admit: localUserFilter, serving, handle })));
-  }
-  metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
+  await serveClients(
+    { cluster, spec, security, admit: localUserFilter, clientPorts },
+    { member, storeApi, metrics, faults, admin, departure },
+  );
   const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
   const kubeApi = await thread?.startServer(storeServices, options.mayServe);
   const { clusterDir } = launchMode;
@@ -305,18 +304,53 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
     startKeyMaintenance({ thread, dataDir: clusterDir, cluster, member, api: internalStoreApi, security, backups, host }, disposers);
   backups?.start();
   if (kubeApi !== undefined) vipManager?.start(kubeApi.ready);
+  // A removed member can complete no write, so its clients must move at once. An error is reported by the stop that follows.
+  member.onRemoved(() => void departure.leave().catch(() => {}));
   return {
     member,
     api: storeApi,
     backups,
     clientPorts,
     serving: kubeApi?.ready,
-    frontFd: () => thread?.frontFd(),
+    frontFd: () => (departure.hasBegun ? undefined : thread?.frontFd()),
+    leave: () => departure.leave(),
     stop: (requestedStop = { transfer: true }) => {
       stopOptions = requestedStop;
-      return disposers.dispose();
+      // A hung disk that was injected would keep the calls from finishing.
+      faults.setDisk(undefined);
+      return requestedStop.transfer ? departure.leave().finally(disposers.dispose) : disposers.dispose();
     },
   };
+}
+
+function createDeparture(
+  parts: Omit<DepartureParts, "stopServices">,
+  { vipManager, backups }: { readonly vipManager: VipManager | undefined; readonly backups: BackupScheduler | undefined },
+  disposers: Disposers,
+): Departure {
+  // The API thread stops before the member, because it needs the store to release its Leases.
+  const services = new Disposers();
+  services.defer(() => Promise.all([parts.thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
+  disposers.defer(services.dispose);
+  return new Departure({ ...parts, stopServices: services.dispose });
+}
+
+interface PortDependencies extends Pick<ServeClients, "admit"> {
+  readonly cluster: ClusterSpec;
+  readonly spec: MasterSpec;
+  readonly security: Security;
+  /** Each port is added as soon as it is open, so that it is closed if a later one fails. */
+  readonly clientPorts: ClientPort[];
+}
+
+async function serveClients({ cluster, spec, security, admit, clientPorts }: PortDependencies, rpc: RpcDependencies): Promise<void> {
+  const { member, storeApi, metrics, departure } = rpc;
+  const handle = handleHttp({ member, api: storeApi, metrics, departure });
+  for (const instance of [undefined, ...listInstances(cluster, spec)]) {
+    const serving = buildRpcOptions(spec, rpc, instance);
+    clientPorts.push(...(await openClientPorts(instance?.spec ?? spec, security, { admit, serving, handle })));
+  }
+  metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
 }
 
 interface RpcDependencies {
@@ -325,16 +359,19 @@ interface RpcDependencies {
   readonly metrics: Metrics;
   readonly faults: MasterFaults;
   readonly admin: readonly RpcMethod[];
+  readonly departure: Departure;
 }
 
 /** Returns the RPC methods and the limits of the client ports. */
-function buildRpcOptions(spec: MasterSpec, { member, storeApi, metrics, faults, admin }: RpcDependencies, instance: Instance | undefined) {
+function buildRpcOptions(spec: MasterSpec, dependencies: RpcDependencies, instance: Instance | undefined) {
+  const { member, storeApi, metrics, faults, admin, departure } = dependencies;
   // `member.parts` exposes the dependencies and the configuration with which the member was opened.
   const { clock, log } = member.parts.host;
   // An injected fault applies to one user's requests. `member.gate` authenticates each request, and so determines its user.
   const deps = { api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store };
   const withFaults = instance ? withInstanceUrls(withClientFaults({ ...deps, instance: instance.name }), instance) : withClientFaults(deps);
-  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner)), ...admin];
+  const etcd = etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner);
+  const methods = [...metrics.counted(departure.openEndedCalls.track(etcd)), ...admin];
   return {
     ...withRequestMetrics(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,

@@ -7,6 +7,7 @@ import type { StreamParts } from "./parts.js";
 import { proxied, proxyAction } from "./proxy.js";
 import { tunnelAction } from "./upgrade.js";
 
+export { flag } from "./options.js";
 export { type NodeTls, Outgoings } from "./outgoing.js";
 export type { StreamParts } from "./parts.js";
 

@@ -1,4 +1,5 @@
 export { readThroughStream, serveHttp1 } from "./http1.js";
+export { Http1Drainer } from "./http1-drainer.js";
 export {
   chargeConnectionMemory,
   chargeUntilSent,
@@ -9,7 +10,7 @@ export {
   whenMemoryForBody,
 } from "./http1-memory.js";
 export { logExceededLimits, reportExceededLimit } from "./limit-log.js";
-export { CONNECTIONS_BYTES_MAX } from "./limits.js";
+export { CONNECTIONS_BYTES_MAX, FIRST_REQUEST_MS_MAX, NEXT_REQUEST_MS_MAX } from "./limits.js";
 export { ConnectionMemoryBudget, getMemoryBudget } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";
 export { ResponseQueue } from "./response-queue.js";

@@ -68,12 +68,14 @@ export type ApiThreadCommand =
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its private keys and certificates. `serial` is a request ID. */
   | { readonly kind: "keys"; readonly serial: number }
+  /** Makes the API server finish its requests and release its Leases. The event "drained" follows. */
+  | { readonly kind: "drain" }
   | { readonly kind: "stop" };
 
 /** A message from the API thread to the main thread. */
 export type ApiThreadEvent =
   /** Reports a stage of the thread's lifecycle. "loaded" is the first stage, and means that its modules have been imported. */
-  | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
+  | { readonly kind: "loaded" | "listening" | "ready" | "drained" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
   /** The thread has bound the front URL's socket, or has closed it if `fd` is undefined. */
   | { readonly kind: "front"; readonly fd: number | undefined }

@@ -59,6 +59,8 @@ export interface ApiThread {
    * undefined if this master has not bound it.
    */
   frontFd(): number | undefined;
+  /** Resolves when the API has finished its requests and released its Leases. It has no time limit. */
+  drain(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -78,7 +80,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
   const { port1: mainPort, port2: workerPort } = new MessageChannel();
   const worker = startWorker(args, workerPort);
   const sendCommand = (message: ApiThreadCommand): void => worker.postMessage(message);
-  const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
+  const [listening, ready, drained, stopped] = [deferred(), deferred(), deferred(), deferred()];
   let { frontFd } = args;
   let isStopping = false;
   const injector = new InjectorProxy(sendCommand);
@@ -87,6 +89,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     loaded: onLoaded,
     listening: () => listening.resolve(),
     ready: () => ready.resolve(),
+    drained: () => drained.resolve(),
     stopped: () => stopped.resolve(),
     failed: ({ message }) => listening.reject(new Error(message)),
     // The thread has bound or closed the socket of the shared API address.
@@ -125,6 +128,11 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     },
     reloadKeys: () => keyReloader.request(),
     frontFd: () => frontFd,
+    drain: () => {
+      isStopping = true;
+      sendCommand({ kind: "drain" });
+      return drained.promise;
+    },
     stop: async () => {
       isStopping = true;
       for (const subscription of subscriptions.splice(0)) subscription.stop();

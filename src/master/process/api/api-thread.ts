@@ -174,6 +174,12 @@ async function reloadKeys(requestId: number): Promise<void> {
   }
 }
 
+async function drain(): Promise<void> {
+  // An error of a part that stops here is reported by the stop that follows.
+  await apiPromise?.then((api) => api.drain()).catch(() => {});
+  postEvent({ kind: "drained" });
+}
+
 async function stop(): Promise<void> {
   // If the API server failed to start, the failure was already reported and there is nothing to stop.
   const api = await apiPromise?.catch(() => undefined);
@@ -202,6 +208,8 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return void respondToInjectorRequest(command);
     case "keys":
       return void reloadKeys(command.serial);
+    case "drain":
+      return void drain();
     case "stop":
       return void stop();
   }

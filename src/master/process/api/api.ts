@@ -9,7 +9,7 @@ import { isLoopback, VERSION } from "../../../cluster/settings/index.js";
 import type { Advertised, ApiServerIdentity, RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import type { Injector } from "../../../faults/injector/index.js";
 import { omitUndefined } from "../../../lib/base/index.js";
-import { type Disposers, endpointOf } from "../../../lib/host/index.js";
+import { Disposers, endpointOf } from "../../../lib/host/index.js";
 import { hostPort } from "../../../lib/http/index.js";
 import { detachedSignature } from "../../../lib/pki/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
@@ -113,9 +113,12 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   // The dashboard's login links and sessions depend on the service account key, so they become invalid when that key is rotated.
   const key = (): string => activeKeys.serviceAccountKey;
   disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
-  const loops = disposers.use(startControlLoops(options, api, activeKeys));
+  // These parts stop when the master begins to drain: the Leases move at once, and no listener is opened or resumed any more.
+  const whileServing = new Disposers();
+  disposers.defer(whileServing.dispose);
+  const loops = whileServing.use(startControlLoops(options, api, activeKeys));
   const sharedAddress = spec.front === undefined ? undefined : addressOf(spec.front);
-  const sharedListener = disposers.use(
+  const sharedListener = whileServing.use(
     new SharedAddressListener({
       api,
       host,
@@ -129,7 +132,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   // binding it is retried only rarely. The interval is borrowed from the retries for a shared address that is a DNS name.
   const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
   const extraListeners = extraListenAddresses(options).map((address) =>
-    disposers.use(new SharedAddressListener({ api, host, address, retryMs })),
+    whileServing.use(new SharedAddressListener({ api, host, address, retryMs })),
   );
   const ownEndpointUrl = ownEndpointUrlOf(config.advertise);
   const others = new OtherMasters({
@@ -140,10 +143,11 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
     // The client certificate for calls to kubelets also authenticates this master to the other masters.
     tls: activeKeys.kubeletClient,
   });
-  disposers.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
+  whileServing.use(stepAsideWhenUnhealthy(options, { api, sharedListeners: [sharedListener, ...extraListeners], others, loops }));
   // Without a working store, releasing the Leases takes all the time that a stop has. The watches must not be cut off meanwhile.
   disposers.defer(() => host.clock.after(LEASE_RELEASE_WAIT_MS, () => api.sendAway({ endsWatches: true })));
-  return { ...api, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
+  const drain = async (): Promise<void> => void (await Promise.all([whileServing.dispose(), api.drain()]));
+  return { ...api, drain, reloadKeys: () => activeKeys.apply(readPki(clusterDir), api) };
 }
 
 /**

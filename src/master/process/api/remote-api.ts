@@ -1,8 +1,9 @@
+import { DRAIN_MS_MAX } from "../../../cluster/limits/index.js";
 import type { Pki } from "../../../cluster/pki/index.js";
 import { SettingsRefused } from "../../../cluster/settings/index.js";
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { omitUndefined } from "../../../lib/base/index.js";
-import { startOrUnwind } from "../../../lib/host/index.js";
+import { resolvesWithin, startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
 import type { RemoteTls } from "../../../store/etcd/rpc/client/index.js";
 import { assembleApi } from "../api-assembly/index.js";
@@ -40,7 +41,7 @@ export function serveRemote({ endpoints, tls, url, pki, cluster, ...callbacks }:
     const etcd = await connectStore({ endpoints, ...omitUndefined({ tls }) }, { clock: host.clock, waits: onWaitingForStore }, disposers);
     const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
     disposers.use(readPki && reloadCertificatesPeriodically({ readPki, keys, api, host }));
-    return api;
+    return { ...api, stop: () => resolvesWithin(api.drain(), DRAIN_MS_MAX, host.clock).then(api.stop) };
   });
 }
 

@@ -103,6 +103,7 @@ export class StoreMember {
   readonly #quota = new QuotaAlarm(this);
   readonly #linkObservers = new Set<(isUp: boolean) => void>();
   #stopping: Promise<void> | undefined;
+  #handingOver: { readonly term: number; readonly done: Promise<void> } | undefined;
   #lastHeader: ResponseHeader | undefined;
   #listener: { close(): Promise<void> } | undefined;
 
@@ -409,6 +410,10 @@ export class StoreMember {
     this.#linkObservers.add(run);
     return { stop: () => this.#linkObservers.delete(run) };
   }
+  /** @internal Called when the member learns that it was removed, a moment before it asks to be stopped. */
+  onRemoved(run: () => void): void {
+    this.#removal.observe(run);
+  }
   /** Called after a link closed. */
   onLinkLost(run: () => void): { stop(): void } {
     return this.onLink((isUp) => isUp || run());
@@ -524,7 +529,7 @@ export class StoreMember {
   }
 
   async #stop({ transfer }: { readonly transfer: boolean }): Promise<void> {
-    if (transfer && !this.stopped) await this.#handOver();
+    if (transfer) await this.handOver();
     const hasFailed = this.stopped;
     this.#halt();
     this.waiters.rejectAll("stopped");
@@ -551,8 +556,15 @@ export class StoreMember {
     await this.#promise.update({ logEndAtShutdown: { index: lastIndex, term: lastTerm }, walPosition: this.#wal.position() });
   }
 
+  /** @internal Transfers the leadership, if this member has it. Resolves when it has stepped down, or after an election timeout. */
+  handOver(): Promise<void> {
+    if (this.stopped || !this.isLeader) return Promise.resolve();
+    // A second attempt in the same term would only use up the time that a stop needs for its checkpoint.
+    if (this.#handingOver?.term !== this.status.term) this.#handingOver = { term: this.status.term, done: this.#handOver() };
+    return this.#handingOver.done;
+  }
+
   async #handOver(): Promise<void> {
-    if (!this.isLeader) return;
     const heir = this.#handover.pickTransferee();
     if (heir === undefined) return;
     this.parts.host.log.info("handing over the leadership", { to: hexId(heir), why: "the member stops" });

@@ -3,7 +3,9 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.js";
 import {
   declineUpgradesWithBody,
+  FIRST_REQUEST_MS_MAX,
   getMemoryBudget,
+  Http1Drainer,
   hasUnanswered,
   OpenSockets,
   reportExceededLimit,
@@ -26,6 +28,8 @@ export interface ClientPort {
   traffic(): { readonly receivedBytes: number; readonly sentBytes: number };
   /** Prompts clients to reconnect. Calls in progress continue. */
   sendAway(): void;
+  /** @internal Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
+  drain(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -49,19 +53,9 @@ export interface ClientPortOptions {
 
 export async function openClientPort(options: ClientPortOptions): Promise<ClientPort> {
   const { endpoint, grpc, secure } = options;
-  // Go's server, as etcd sets it up, never closes an idle connection: a client that kept one would lose the request that it is just sending.
-  const http = createHttp({ keepAliveTimeout: NO_IDLE_LIMIT }, options.http);
-  // node:http watches over slow heads and bodies only once its server listens; this one is handed its sockets.
-  http.emit("listening");
-  const { upgrade } = options;
-  if (upgrade !== undefined) {
-    declineUpgradesWithBody(http);
-    http.on("upgrade", (request, socket: Socket, head) => {
-      if (hasUnanswered(request, socket)) socket.destroy();
-      else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
-    });
-  }
-  trackRequestMemory(http);
+  const drainer = new Http1Drainer();
+  const http = createHttp1Server(options);
+  drainer.track(http);
   const sockets = new OpenSockets(CONNECTIONS_MAX);
   /** Those that have not said yet what they speak, their handshake included. */
   const undecided = new Map<string, Socket>();
@@ -74,6 +68,8 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       if (speaks === "http2") grpc.take(socket, commonName, refusal);
       else if (refusal === undefined) serveCounted(http, socket);
       else socket.end(`HTTP/1.1 403 Forbidden\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}\n`);
+      // This connection was accepted just before the port began to drain.
+      if (drainer.isLasting) grpc.sendAway?.();
     };
     sniff(socket, (speaks) => {
       if (admitted === undefined) serve(speaks);
@@ -110,8 +106,9 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     traffic: () => addTraffic(past, sockets),
     sendAway: () => {
       grpc.sendAway?.();
-      http.closeIdleConnections();
+      drainer.sendAway();
     },
+    drain: () => drainConnections(server, { grpc, drainer, undecided }),
     close: async () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       secured?.close();
@@ -121,6 +118,41 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       await closed;
     },
   };
+}
+
+function createHttp1Server({ http: listener, upgrade }: ClientPortOptions): HttpServer {
+  // Go's server, as etcd sets it up, never closes an idle connection: a client that kept one would lose the request that it is just sending.
+  const http = createHttp({ keepAliveTimeout: NO_IDLE_LIMIT }, listener);
+  // node:http watches over slow heads and bodies only once its server listens; this one is handed its sockets.
+  http.emit("listening");
+  if (upgrade !== undefined) {
+    declineUpgradesWithBody(http);
+    http.on("upgrade", (request, socket: Socket, head) => {
+      if (hasUnanswered(request, socket)) socket.destroy();
+      else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
+    });
+  }
+  trackRequestMemory(http);
+  return http;
+}
+
+interface Connections {
+  readonly grpc: GrpcServer;
+  readonly drainer: Http1Drainer;
+  readonly undecided: ReadonlyMap<string, Socket>;
+}
+
+async function drainConnections(server: Server, { grpc, drainer, undecided }: Connections): Promise<void> {
+  const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+  drainer.isLasting = true;
+  drainer.sendAway();
+  grpc.sendAway?.();
+  const timer = setTimeout(() => {
+    drainer.cutUpgraded();
+    for (const socket of undecided.values()) socket.destroy();
+  }, FIRST_REQUEST_MS_MAX);
+  await closed;
+  clearTimeout(timer);
 }
 
 function addTraffic(past: ReturnType<ClientPort["traffic"]>, sockets: Iterable<Socket>): ReturnType<ClientPort["traffic"]> {

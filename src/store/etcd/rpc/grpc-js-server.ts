@@ -5,6 +5,8 @@ import type { GrpcServer, GrpcServerOptions } from "./grpc-server.js";
 import type { RpcMethod, RpcStreamHandlers } from "./method.js";
 import { statusOf } from "./status.js";
 
+/** grpc-js demands a time after which it cuts the connections that it has sent away. A stop closes them sooner. */
+const SEND_AWAY_MS_MAX = 60_000;
 const identity = (bytes: Buffer): Buffer => bytes;
 
 /** The server port over @grpc/grpc-js: connections are handed in, so that one port can serve more than gRPC. */
@@ -46,6 +48,7 @@ export function grpcJsServer(options: GrpcServerOptions): GrpcServer {
       serving.named ||= commonName !== undefined;
       injector.injectConnection(socket);
     },
+    sendAway: () => injector.drain(SEND_AWAY_MS_MAX),
     close: () => {
       injector.destroy();
       server.forceShutdown();

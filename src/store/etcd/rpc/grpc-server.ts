@@ -6,7 +6,7 @@ import type { RpcMethod } from "./method.js";
 export interface GrpcServer {
   /** `commonName`: of the client's verified certificate, if it identifies users. `refusal`: what every call is told instead of an answer. */
   take(socket: Socket, commonName?: string, refusal?: string): void;
-  /** Sends GOAWAY on all connections. The grpc-js server does not support this. */
+  /** Sends GOAWAY on all connections. Calls in progress continue. */
   sendAway?(): void;
   /** Ends what runs, at once. */
   close(): void;

@@ -7,6 +7,7 @@ export { grpcJsServer } from "./grpc-js-loader.js";
 export { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepAlive } from "./grpc-server.js";
 export { GRPC_OVERHEAD_BYTES } from "./limits.js";
 export type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "./method.js";
+export { OpenEndedCalls } from "./open-ended-calls.js";
 export { guardExchange, guardListener } from "./pages.js";
 export { unary } from "./services.js";
 export { RpcError, statusOf } from "./status.js";

@@ -45,3 +45,6 @@ export const BATCHED_BYTES_MAX = 256 * 1024;
 export const BATCHED_EVENT_OVERHEAD_BYTES = 16;
 /** All streams of a thread together may hold back this many bytes of events. */
 export const BATCHED_TOTAL_BYTES_MAX = 2 * 1024 * 1024;
+
+/** A stopping member lets a watch, a keep-alive or a lock run for this long, so that its client has read GOAWAY before the call ends. */
+export const OPEN_ENDED_GRACE_MS = 100;

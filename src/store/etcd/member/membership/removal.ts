@@ -7,6 +7,7 @@ export class Removal {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #stop: (() => void) | undefined;
+  readonly #observers: (() => void)[] = [];
   #isKnown = false;
 
   constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }, stop: (() => void) | undefined) {
@@ -15,11 +16,16 @@ export class Removal {
     this.#stop = stop;
   }
 
+  observe(run: () => void): void {
+    this.#observers.push(run);
+  }
+
   learn(): void {
     if (this.#isKnown) return;
     this.#isKnown = true;
     // The message is etcd's, without the advice to delete the directory: one peer's report does not prove that another copy exists.
     this.#log.warn("server error", { error: "the member has been permanently removed from the cluster" });
+    for (const run of this.#observers) run();
     if (this.#stop !== undefined) this.#clock.after(REMOVED_STOP_MS, this.#stop);
   }
 }

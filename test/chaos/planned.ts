@@ -1,0 +1,147 @@
+// etcd's Go client and client-go write and watch while masters are stopped and restarted on purpose. No call may fail.
+import { type ChildProcess, spawn } from "node:child_process";
+import { resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isAlive } from "../../src/cluster/directory/index.js";
+import { Workshop } from "../kit/command-line.js";
+import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
+import { freePorts } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+import { installClient } from "../libraries/install.js";
+import { GO } from "../libraries/subjects.js";
+
+/** gRPC retries a refused address after a second. Without this pause, the client would seldom be connected to the next master that stops. */
+const RECONNECT_MS = 1_500;
+
+interface ClientReport {
+  readonly calls: number;
+  readonly errors: Readonly<Record<string, number>>;
+  readonly events: number;
+  readonly storedTwice: number;
+  readonly lostEvents: number;
+}
+export interface PlannedOptions {
+  readonly only: readonly string[] | undefined;
+  readonly masters: number;
+  readonly repeats: number | undefined;
+  /** A folder with `etcd`, which then takes the place of `trimast etcd`. */
+  readonly peers: string | undefined;
+  readonly progress: (line: string) => void;
+}
+interface Subject {
+  /** The arguments of each client. */
+  readonly clients: readonly (readonly string[])[];
+  change(round: number): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+async function startClient(args: readonly string[]): Promise<() => Promise<ClientReport>> {
+  const [program = ""] = installClient({ name: "steady-go", side: "store", ...GO });
+  const child = spawn(program, args, { stdio: ["pipe", "pipe", "ignore"] });
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  if ((await lines.next()).value !== "ready") throw new Error(`the client of the ${args[0]} did not start`);
+  return async () => {
+    child.stdin.end();
+    return JSON.parse((await lines.next()).value);
+  };
+}
+
+async function isLeader({ endpoint }: EtcdMember): Promise<boolean> {
+  const response = await fetch(`${endpoint}/v3/maintenance/status`, { method: "POST", body: "{}" });
+  const status = (await response.json()) as { leader: string; header: { member_id: string } };
+  return status.leader === status.header.member_id;
+}
+
+/** Members with etcd's command line get SIGTERM, leaders and followers in turn. */
+async function startMembers({ masters, peers }: PlannedOptions): Promise<Subject> {
+  const at = new Workshop();
+  const urls = (await freePorts(2 * masters)).map((port) => `http://127.0.0.1:${port}`);
+  const members = urls.slice(masters).map((peerUrl, i) => ({ name: `e${i}`, dataDir: at.path(`e${i}`), endpoint: urls[i] ?? "", peerUrl }));
+  const command =
+    peers === undefined ? [process.execPath, resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js"), "etcd"] : [`${peers}/etcd`];
+  const children = new Map<EtcdMember, ChildProcess>();
+  const launch = async (member: EtcdMember): Promise<void> => {
+    children.set(member, launchEtcd(command, member, clusterFlag(members), { logFile: at.path(`${member.name}.log`) }));
+    await until(`${member.name} is healthy`, async () => (await fetch(`${member.endpoint}/health`)).ok);
+  };
+  process.on("exit", () => [...children.values()].map((child) => child.kill("SIGKILL")));
+  await Promise.all(members.map(launch));
+  return {
+    clients: [["store", members.map(({ endpoint }) => endpoint).join()]],
+    change: async (round) => {
+      const victim = await until("a member has the role", async () => {
+        const roles = await Promise.all(members.map(isLeader));
+        return members[roles.indexOf(round % 2 === 0)];
+      });
+      await stopEtcd(children.get(victim), "SIGTERM");
+      await launch(victim);
+    },
+    close: () => Promise.all([...children.values()].map((child) => stopEtcd(child))).then(() => at.close()),
+  };
+}
+
+type Change = (cluster: { readonly at: Workshop; readonly run: (...args: string[]) => Promise<string> }, round: number) => Promise<unknown>;
+
+const ofLocalCluster =
+  (change: Change) =>
+  async ({ masters }: PlannedOptions): Promise<Subject> => {
+    const at = new Workshop();
+    const run = (...args: string[]) => at.done(...args, "--data-dir", "data");
+    await run("up", "--detach", "--masters", `${masters}`, "--nodes", "0", "--ports", "auto", "--no-context");
+    const endpoints = at.clusterFile("data").spec.masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls);
+    return {
+      clients: [
+        ["store", endpoints.join()],
+        ["api", at.path("data/kubeconfig")],
+      ],
+      change: (round) => change({ at, run }, round),
+      close: () => at.close(),
+    };
+  };
+
+const stopOneMaster: Change = async ({ at, run }, round) => {
+  const { members } = JSON.parse(await run("status", "-o", "json")) as { members: { name: string; role: string }[] };
+  const candidates = members.filter(({ role }) => (role === "leader") === (round % 2 === 0));
+  const victim = at.clusterFile("data").masters.find(({ name }) => name === candidates[round % candidates.length]?.name);
+  if (victim === undefined) throw new Error("no master has the role");
+  process.kill(victim.pid, "SIGTERM");
+  await until(`${victim.name} has exited`, () => !isAlive(victim));
+  await run("start", victim.name);
+  await run("wait", "--for", "ready");
+};
+
+const SCENARIOS: Readonly<Record<string, { readonly repeats: number; readonly start: (options: PlannedOptions) => Promise<Subject> }>> = {
+  members: { repeats: 50, start: startMembers },
+  stops: { repeats: 50, start: ofLocalCluster(stopOneMaster) },
+  rolling: { repeats: 20, start: ofLocalCluster(({ run }) => run("restart", "--rolling")) },
+};
+
+const isClean = ({ calls, errors, events, storedTwice, lostEvents }: ClientReport): boolean =>
+  calls > 0 && events > 0 && Object.keys(errors).length + storedTwice + lostEvents === 0;
+
+/** Prints each client's report, and resolves with true if all are clean. */
+export async function runPlannedChanges(options: PlannedOptions, print: (line: string) => void): Promise<boolean> {
+  let areClean = true;
+  for (const name of options.only ?? (options.peers === undefined ? Object.keys(SCENARIOS) : ["members"])) {
+    const scenario = SCENARIOS[name];
+    if (scenario === undefined) throw new Error(`no scenario ${name}; there are: ${Object.keys(SCENARIOS).join(", ")}`);
+    const repeats = options.repeats ?? scenario.repeats;
+    const subject = await scenario.start(options);
+    try {
+      const clients = await Promise.all(subject.clients.map(startClient));
+      for (let round = 0; round < repeats; round++) {
+        await sleep(RECONNECT_MS);
+        await subject.change(round);
+        options.progress(`${name}: ${round + 1} of ${repeats}`);
+      }
+      for (const [i, report] of (await Promise.all(clients.map((finish) => finish()))).entries()) {
+        print(`${name}, ${repeats} times, ${subject.clients[i]?.[0]}: ${JSON.stringify(report)}`);
+        areClean &&= isClean(report);
+      }
+    } finally {
+      await subject.close();
+    }
+  }
+  return areClean;
+}
