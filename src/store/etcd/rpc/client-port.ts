@@ -64,7 +64,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     const isPlain = secured === undefined || sockets.has(socket);
     const admitted = isPlain ? options.admit?.(socket) : undefined;
     const serve = (speaks: "http1" | "http2", refusal?: string): void => {
-      undecided.delete(keyOf(socket));
+      if (socket.destroyed) return;
       if (speaks === "http2") grpc.take(socket, commonName, refusal);
       else if (refusal === undefined) serveCounted(http, socket);
       else socket.end(`HTTP/1.1 403 Forbidden\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}\n`);
@@ -72,6 +72,8 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       if (drainer.isLasting) grpc.sendAway?.();
     };
     sniff(socket, (speaks) => {
+      // The wait for `admit` is the server's own, and must not count against a proxy that opens many connections at once.
+      undecided.delete(keyOf(socket));
       if (admitted === undefined) serve(speaks);
       else admitted.then((refusal) => serve(speaks, refusal));
     });
