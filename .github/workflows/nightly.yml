@@ -72,6 +72,7 @@ jobs:
           - npm run chaos -- clients
           - npm run chaos -- planted
           - npm run chaos -- libraries
+          - npm run chaos -- stacks
           - npm run chaos -- bugs
           - npm run chaos -- applications
           - npm run chaos -- commands --faults 1000
@@ -121,6 +122,11 @@ jobs:
           sudo python3 -m venv /opt/applications
           sudo /opt/applications/bin/pip install 'patroni[etcd3]' psycopg2-binary tooz etcd3gw
           echo /opt/applications/bin >>"$GITHUB_PATH"
+      - name: Proxies and h2load
+        if: endsWith(matrix.command, 'stacks')
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y haproxy nginx nghttp2-client
       - name: Wine
         if: matrix.command == 'npm run windows'
         run: |

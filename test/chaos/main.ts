@@ -36,6 +36,7 @@ import { startOurs } from "./sick/ours.js";
 import { brokenPromises, runSickChaos, sickTableText } from "./sick/run.js";
 import { SICKNESSES } from "./sick/subject.js";
 import { startTheirs } from "./sick/theirs.js";
+import { runStacks } from "./stacks/run.js";
 import { isGoodLostNode, lostNodeReportText, runLostNodeChaos } from "./traffic/lost-node.js";
 import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run.js";
 import { isGoodVolumes, runVolumesChaos } from "./volumes/run.js";
@@ -45,7 +46,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -276,6 +277,11 @@ async function commands(): Promise<void> {
   process.stdout.write(failures === 0 ? "nothing is wrong\n" : `${failures} rounds have failed\n`);
   process.exitCode = failures === 0 ? 0 : 1;
 }
+async function stacks(): Promise<void> {
+  const wrong = await runStacks({ only: values.only?.split(","), program: values.program, progress: common.progress });
+  process.stdout.write(`${wrong.join("\n") || "no guard closed a connection, and no put was lost or repeated"}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -307,6 +313,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   parity,
   tools,
   commands,
+  stacks,
 };
 try {
   const [name = "store"] = positionals;

@@ -15,12 +15,15 @@ function hashFolder(folder: string): string {
 }
 
 /** Builds a client outside the project, unless that was done for the same sources. Returns its command. */
-export function installClient({ name, build = [], command }: Subject): readonly string[] {
+export function installClient(
+  { name, build = [], command }: Pick<Subject, "name"> & Partial<Subject>,
+  clients = "test/libraries/clients",
+): readonly string[] {
   if (command === undefined) return [process.execPath, bundleOf("test/libraries/clients/node/program.ts"), name];
   // Tests have a temporary home, but toolchains keep their settings and downloads in the real one.
   const { homedir } = userInfo();
   const folder = resolve(process.env["TRIMAST_LIBRARIES"] ?? join(homedir, ".cache/trimast-libraries"), name);
-  const sources = join("test/libraries/clients", name);
+  const sources = join(clients, name);
   const [stamp, hash] = [join(folder, "built-from"), hashFolder(sources)];
   if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== hash) {
     cpSync(sources, folder, { recursive: true });

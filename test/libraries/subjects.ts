@@ -23,14 +23,14 @@ export const GO = {
   ],
   command: (folder: string) => [`${folder}/watcher`],
 };
-const PYTHON = {
+export const PYTHON = {
   build: [
     ["python3", "-m", "venv", "venv"],
     ["venv/bin/pip", "install", "--quiet", "--requirement", "requirements.txt"],
   ],
   command: (folder: string) => [`${folder}/venv/bin/python`, `${folder}/main.py`],
 };
-const JAVA = {
+export const JAVA = {
   build: [
     ["mvn", "--quiet", "--batch-mode", "dependency:copy-dependencies", "-DoutputDirectory=lib"],
     ["javac", "-cp", "lib/*", "Main.java"],

@@ -1,0 +1,89 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { freePorts } from "../../kit/ports.js";
+import { until } from "../../kit/until.js";
+import { type Server, type Side, stopProcess } from "./server.js";
+
+export type ProxyName = "haproxy" | "nginx";
+
+interface Route {
+  readonly port: number;
+  readonly upstream: string;
+  readonly folder: string;
+  /** At the API, the proxy presents the server's own certificate and key from the file `pem`. */
+  readonly tls: { readonly pem: string; readonly ca: string } | undefined;
+}
+
+/** HAProxy 2.6 can lose the trailers of a response that fills its buffer, also in front of etcd. So every response fits into one. */
+const configureHaproxy = ({ port, upstream, tls }: Route): string => `
+global
+  maxconn 100
+  tune.bufsize 2097152
+defaults
+  mode http
+  timeout connect 60s
+  timeout client 60s
+  timeout server 60s
+listen proxy
+  bind 127.0.0.1:${port} ${tls ? `ssl crt ${tls.pem} alpn h2` : "proto h2"}
+  http-reuse always
+  server master ${upstream} ${tls ? `ssl ca-file ${tls.ca} alpn h2` : "proto h2"}
+`;
+
+/** Only `grpc_pass` speaks HTTP/2 to an upstream. It forwards other requests as well. */
+const configureNginx = ({ port, upstream, folder, tls }: Route): string => `
+daemon off;
+master_process off;
+pid ${folder}/nginx.pid;
+events {}
+http {
+  access_log off;
+  ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${folder}/${kind};`).join(" ")}
+  upstream master { server ${upstream}; keepalive 64; keepalive_requests 10000000; }
+  server {
+    listen 127.0.0.1:${port} http2 ${tls ? `ssl; ssl_certificate ${tls.pem}; ssl_certificate_key ${tls.pem}` : ""};
+    keepalive_requests 10000000;
+    location / { grpc_pass ${tls ? "grpcs" : "grpc"}://master; }
+  }
+}
+`;
+
+const PROXIES = {
+  haproxy: { configure: configureHaproxy, flags: ["-db", "-f"] },
+  nginx: { configure: configureNginx, flags: ["-e", "stderr", "-c"] },
+} as const;
+
+/** Starts a proxy that speaks HTTP/2 to its clients and to the server. */
+export async function startProxy(
+  name: ProxyName,
+  server: Server,
+  side: Side,
+  folder: string,
+): Promise<{ port: number; child: ChildProcess }> {
+  const [port = 0] = await freePorts(1);
+  const [pem, file] = [join(folder, "proxy.pem"), join(folder, `${name}.conf`)];
+  writeFileSync(pem, ["apiserver.crt", "apiserver.key"].map((part) => readFileSync(server.pkiFile(part), "utf8")).join("\n"));
+  const tls = side === "api" ? { pem, ca: server.pkiFile("ca.crt") } : undefined;
+  writeFileSync(file, PROXIES[name].configure({ port, upstream: `127.0.0.1:${server.port(side)}`, folder, tls }));
+  const child = spawn(name, [...PROXIES[name].flags, file], { stdio: ["ignore", "ignore", "inherit"] });
+  const kill = (): void => void child.kill();
+  process.once("exit", kill);
+  child.once("exit", () => process.off("exit", kill));
+  try {
+    await once(child, "spawn");
+    await until(`${name} listens`, () => isListening(port));
+  } catch (error) {
+    await stopProcess(child);
+    throw error;
+  }
+  return { port, child };
+}
+
+async function isListening(port: number): Promise<boolean> {
+  const socket = connect(port, "127.0.0.1");
+  await once(socket, "connect").finally(() => socket.destroy());
+  return true;
+}
