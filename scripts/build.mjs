@@ -1,13 +1,14 @@
 #!/usr/bin/env node
 // Bundles the programs, whose parts load when they are used, and the library. The `dependencies` of package.json stay outside, so that a user's
-// update of one takes effect. All other libraries are bundled, and listed with their licences.
+// update of one takes effect; the programs' archive has spare copies of them. All other libraries are bundled, and listed with their licences.
 // `--if-stale`: only when a source is newer than the bundle. `--types`: declarations too, for programs that import the package. npm runs that
 // before it packs, also for people who install from git.
 import "./check-node.mjs";
 
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { createRequire } from "node:module";
+import { basename, join, relative, resolve } from "node:path";
 import { build as esbuild, transform } from "esbuild";
 import { emitDeclarations } from "./declarations.mjs";
 import { licensesText } from "./licenses.mjs";
@@ -15,7 +16,7 @@ import { licensesText } from "./licenses.mjs";
 const ROOT = resolve(import.meta.dirname, "..");
 const OUT = join(ROOT, "dist");
 const ENTRY = join(OUT, "trimast.js");
-const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const { dependencies, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 /** Every file that has gone into a bundle. */
 const inputs = [];
@@ -102,9 +103,9 @@ async function copyLibraryAsCommonJs(out) {
   }
 }
 
+const BCRYPT_THREAD = join(ROOT, "src/master/process/auth/bcrypt-thread.ts");
 /** Shares no part with the programs: it starts late, and must not replace their cached code with its own. */
-const buildBcryptThread = (out) =>
-  build({ ...COMMON, splitting: false, entryPoints: [join(ROOT, "src/master/process/auth/bcrypt-thread.ts")], outdir: out });
+const buildBcryptThread = (out) => build({ ...COMMON, splitting: false, entryPoints: [BCRYPT_THREAD], outdir: out });
 
 /**
  * esbuild's CommonJS calls two getters for each use of another part's name, which took a twentieth of a busy master's time. What a part never assigns
@@ -129,43 +130,77 @@ function isAssignedLater(code, name) {
   return assignments.length !== (isFixed ? 0 : 1);
 }
 
-/** Parts as CommonJS, which `src/lib/host/start` loads, and a small file for each program that calls it. */
-async function buildPrograms(out) {
-  const folder = join(out, "program");
+const digestOf = (...contents) =>
+  contents
+    .reduce((hash, content) => hash.update(content), createHash("sha256"))
+    .digest("hex")
+    .slice(0, 12);
+
+/** Returns one file of CommonJS with all that the entry point imports. */
+async function bundleWhole(entryPoint, options = {}) {
+  const whole = { bundle: true, platform: "node", target: "node20", format: "cjs", write: false, logLevel: "warning" };
+  return (await build({ ...whole, entryPoints: [entryPoint], ...options })).outputFiles[0].text;
+}
+
+/** Returns the programs' parts as CommonJS, by name, and writes their source maps. */
+async function buildParts(folder) {
   const { outputFiles } = await build({
     ...COMMON,
     entryPoints: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(ROOT, file)])),
     // V8 takes kept code for a text of the same length: a name must change with the text.
     entryNames: "[name]-[hash]",
-    define: { "import.meta.dirname": "__dirname" },
+    define: { "import.meta.dirname": "__dirname", BUILT_VERSION: JSON.stringify(version) },
     outdir: folder,
     sourcemap: "inline",
     write: false,
   });
   mkdirSync(folder, { recursive: true });
-  const parts = outputFiles.map(({ path, text }) => ({ name: basename(path), text }));
-  for (const { name, text } of parts) {
+  const parts = new Map();
+  for (const { path, text } of outputFiles) {
     const { code, map } = await transform(text, { ...TO_COMMONJS, sourcemap: "external", sourcesContent: false });
     // That step keeps every line where it is, so the map still holds.
-    writeFileSync(join(folder, name), withPlainExports(code));
-    writeFileSync(join(folder, `${name}.map`), map);
+    parts.set(basename(path), withPlainExports(code));
+    writeFileSync(`${path}.map`, map);
   }
-  const digest = createHash("sha256")
-    .update(parts.map(({ name }) => name).join())
-    .digest("hex")
-    .slice(0, 12);
-  await build({
-    entryPoints: [join(ROOT, "src/lib/host/start/load.ts")],
-    bundle: true,
-    platform: "node",
-    target: "node20",
-    format: "cjs",
-    define: { "import.meta.dirname": "__dirname" },
-    outfile: join(folder, "load.cjs"),
-  });
+  return parts;
+}
+
+/** Returns a copy of each library that the parts require, for processes whose package was replaced. Native code cannot be bundled. */
+async function buildSpareCopies(parts, spareCopyPrefix) {
+  const required = [...parts.values()].flatMap((code) => [...code.matchAll(/\brequire\("([^".][^"]*)"\)/g)].map(([, id]) => id));
+  const isLibrary = (id) => id !== "level" && Object.keys(dependencies).some((name) => `${id}/`.startsWith(`${name}/`));
+  const copies = [];
+  for (const id of new Set(required.filter(isLibrary))) {
+    const code = await bundleWhole(createRequire(import.meta.url).resolve(id), { external: ["msgpackr-extract"], minifyWhitespace: true });
+    copies.push([`${spareCopyPrefix(id)}${digestOf(code)}.js`, code]);
+  }
+  return copies;
+}
+
+const readPage = (out) =>
+  readdirSync(join(out, "page"), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+    .map((path) => [relative(out, path).replaceAll("\\", "/"), readFileSync(path)]);
+
+/** Writes the archive that `src/lib/host/start` loads, and a small file for each program that calls it. The page must have been built. */
+async function buildPrograms(out) {
+  const folder = join(out, "program");
+  const parts = await buildParts(folder);
+  const loader = await bundleWhole(join(ROOT, "src/lib/host/start/load.ts"), { define: { "import.meta.dirname": "__dirname" } });
+  writeFileSync(join(folder, "load.cjs"), loader);
+  const { archiveName, packArchive, spareCopyPrefix } = createRequire(import.meta.url)(join(folder, "load.cjs"));
+  const files = new Map([...parts, ...(await buildSpareCopies(parts, spareCopyPrefix)), ...readPage(out)]);
+  files.set("bcrypt-thread.js", await bundleWhole(BCRYPT_THREAD));
+  const digest = digestOf(loader, ...[...files].flat());
+  const partOf = (program) =>
+    [...parts.keys()].find((name) => name.startsWith(`${program}-`) && name.length === program.length + "-12345678.js".length);
+  // `startThread` evaluates this script after it has defined `openArchive`.
+  const runApiThread = `module.exports.run("${partOf("api-thread")}", "${digest}", openArchive.fd);`;
+  files.set("api-thread.js", `(function (module, __dirname) {${loader}\n${runApiThread}\n})({}, openArchive.folder);`);
+  writeFileSync(join(folder, archiveName(digest)), packArchive(new Map([...files].map(([name, content]) => [name, Buffer.from(content)]))));
   for (const program of Object.keys(PROGRAMS)) {
-    const part = parts.find(({ name }) => name.startsWith(`${program}-`) && name.length === program.length + "-12345678.js".length);
-    const text = `#!/usr/bin/env node\nimport { run } from "./program/load.cjs";\n\nrun("${part.name}", "${digest}");\n`;
+    const text = `#!/usr/bin/env node\nimport { run } from "./program/load.cjs";\n\nrun("${partOf(program)}", "${digest}");\n`;
     writeFileSync(join(out, `${program}.js`), text, { mode: 0o755 });
   }
 }
@@ -173,7 +208,6 @@ async function buildPrograms(out) {
 if (!(process.argv.includes("--if-stale") && fresh())) {
   // Built beside and swapped in: a program that starts meanwhile gets the old build whole.
   const fresh = `${OUT}.${process.pid}`;
-  await buildPrograms(fresh);
   await buildLibrary(fresh);
   await copyLibraryAsCommonJs(fresh);
   await buildBcryptThread(fresh);
@@ -181,6 +215,7 @@ if (!(process.argv.includes("--if-stale") && fresh())) {
   const { build: buildPage } = await import("vite");
   const page = await buildPage({ configFile: join(ROOT, "vite.config.ts"), build: { outDir: join(fresh, "page") } });
   inputs.push(...page.output.flatMap(({ moduleIds = [] }) => moduleIds));
+  await buildPrograms(fresh);
   writeFileSync(join(fresh, "THIRD-PARTY-LICENSES.md"), licensesText(inputs));
   if (process.argv.includes("--types")) await emitDeclarations(ROOT, join(fresh, "types"));
   rmSync(OUT, { recursive: true, force: true });

@@ -1229,6 +1229,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cluster/pki": { may: ["cluster/directory", "cluster/limits", "cluster/settings", "lib/base", "lib/host", "lib/pki"], node: true },
   "cluster/processes": {
     may: [
+      "lib/host/start",
       "lib/host/lookup",
       "lib/host/folders",
       "cluster/control",
@@ -1417,6 +1418,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/start": {
     may: [
+      "cluster/processes",
       "cluster/directory",
       "cluster/limits",
       "cluster/pki",

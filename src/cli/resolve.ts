@@ -1,11 +1,12 @@
 import { defaultDataDir, isMachineDirectory } from "../cluster/directory/index.js";
 import { readFlagOrEnv } from "../cluster/settings/index.js";
+import { resolveIfOutsideCwd } from "../lib/host/folders/index.js";
 import { CliError } from "./errors.js";
 import { directoryOf } from "./which-cluster.js";
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-export const dataDirOf = (flag: string | undefined, env: Env): string => chosenDataDir(flag, env) ?? defaultDataDir();
+export const dataDirOf = (flag: string | undefined, env: Env): string => resolveIfOutsideCwd(chosenDataDir(flag, env) ?? defaultDataDir());
 
 /** Returns the data directory for a command that starts, stops or deletes a cluster itself. It refuses a directory that belongs to a service. */
 export function resolveNonServiceDataDir(flag: string | undefined, env: Env): string {

@@ -1,11 +1,23 @@
 // The package as people get it: packed, installed somewhere else, imported and started.
 import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Archive } from "../../src/lib/host/start/archive.js";
 import { open } from "../../src/library/entries/kv.js";
 import { startCluster } from "../../src/testing/cluster/index.js";
 import { CHECKS, type CheckName, runCheck, writePrograms } from "../journey/tools/checks.js";
@@ -85,19 +97,24 @@ describe("the packed package", () => {
   test("each library is either installed and loaded, or bundled and listed with its licence", ({ skip }) => {
     if (!isThere) skip("no registry can be reached");
     const dist = join(app, "node_modules/trimast/dist");
-    const files = readdirSync(dist, { recursive: true, encoding: "utf8" }).filter((name) => /^(program|lib).[^/]*\.js$/.test(name));
-    const code = files.map((name) => readFileSync(join(dist, name), "utf8")).join("\n");
+    const all = readdirSync(dist, { recursive: true, encoding: "utf8" });
+    const maps = all.filter((name) => /^(program|lib).[^/]*\.js\.map$/.test(name));
+    const archive = new Archive(join(dist, "program"), basename(all.find((name) => name.endsWith(".archive")) ?? "", ".archive"));
+    const spares = archive.names.filter((name) => name.startsWith("spare-"));
+    const code = archive.names.flatMap((name) => (spares.includes(name) ? [] : archive.read(name).toString())).join("\n");
+    closeSync(archive.fd);
     const namesIn = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
     const listed = namesIn(readFileSync(join(dist, "THIRD-PARTY-LICENSES.md"), "utf8"), /^## (\S+) [\d.]+ \(/gm);
-    const sources = files.flatMap((name) => JSON.parse(readFileSync(join(dist, `${name}.map`), "utf8")).sources).join("\n");
+    const sources = maps.flatMap((name) => JSON.parse(readFileSync(join(dist, name), "utf8")).sources).join("\n");
     expect(listed).toEqual(
       expect.arrayContaining([...namesIn(sources, /node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
     );
     const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(Object.keys(dependencies)).toEqual(["@grpc/grpc-js", "jose", "level", "msgpackr", "protobufjs"]);
     for (const name of Object.keys(dependencies)) expect(code).toContain(`require("${name}`);
-    // A browser cannot load from node_modules, so the dashboard's page has a copy of msgpackr's decoder.
-    expect(listed.filter((name) => existsSync(join(app, "node_modules", name as string)))).toEqual(["msgpackr"]);
+    // Only the spare copies contain installed libraries. They serve a process whose package has been replaced.
+    expect(spares.map((name) => name.split("-")[1]).sort()).toEqual(["_grpc_grpc_js", "jose", "msgpackr", "protobufjs_minimal_js"]);
+    expect(Object.keys(dependencies).filter((name) => !listed.includes(name))).toEqual(["level"]);
     expect(sources).not.toMatch(/node_modules\/(@grpc|jose|level|msgpackr|protobufjs)\//);
   });
 

@@ -1,4 +1,4 @@
-import { dashboardLink, type Supervisor } from "../../cluster/processes/index.js";
+import { dashboardLink, isBackgroundJob, type Supervisor } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
@@ -18,10 +18,12 @@ const HELP = `  k  kill the leader          1..5  kill or start that member
   o  open the dashboard       c  clear the screen
   q  stop all and quit        h  this help`;
 
+export const canReadKeys = (): boolean => process.stdin.isTTY === true && !isBackgroundJob();
+
 /** Keys while attached to a terminal: each answers at once, also the unknown ones. */
 export function bindKeys(context: KeyContext): void {
   const input = process.stdin;
-  if (!input.isTTY) return;
+  if (!canReadKeys()) return;
   input.setRawMode(true);
   input.setEncoding("utf8");
   input.on("data", (text: string) => {

@@ -11,6 +11,7 @@ import { readyBlock } from "../printers.js";
 import { printStartEvents } from "../start-events.js";
 import { bad, ok, warn } from "../style.js";
 import type { UpFlags } from "./flags.js";
+import { canReadKeys } from "./hot-keys.js";
 import type { Report } from "./report.js";
 import { alreadyRunningText } from "./running.js";
 
@@ -83,5 +84,7 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
     term,
     pids,
   };
-  report.ready(facts, (out) => readyBlock(out.style, { ...facts, keys: process.stdin.isTTY === true, detached: flags.detach === true }));
+  report.ready(facts, (out) =>
+    readyBlock(out.style, { ...facts, keys: flags.detach !== true && canReadKeys(), detached: flags.detach === true }),
+  );
 }

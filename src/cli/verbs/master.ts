@@ -28,6 +28,7 @@ import {
   readSchedulerWarnings,
   readStoredCluster,
   syncSchedulerConfigCopy,
+  throwIfCannotStartAgain,
   throwIfForeignData,
   throwIfUnrelatedFiles,
   validateNewlyReferencedFiles,
@@ -129,6 +130,7 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
 
 /** All files are read, because one that is in use may have been edited since the start. */
 async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void> {
+  throwIfCannotStartAgain(dataDir, process.argv[1]);
   const { spec, mine } = await plan(dataDir, flags);
   await validateNewlyReferencedFiles({ ...spec, masters: [mine] }, undefined);
 }

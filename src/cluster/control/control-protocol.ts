@@ -238,3 +238,9 @@ export interface MasterFailure {
 }
 
 export type { StartRefusal };
+
+/** GET /installation of a foreground `up`, which starts masters from its own package's folder. Releases up to 0.8.0 lack the route. */
+export interface InstallationStatus {
+  /** The reason why no master could start from that folder. */
+  readonly problem?: string | undefined;
+}

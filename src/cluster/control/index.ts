@@ -6,6 +6,7 @@ export {
   type FaultRequest,
   type FaultRequests,
   type FrontStatus,
+  type InstallationStatus,
   isHealthy,
   type LinkState,
   type MasterFailure,

@@ -20,6 +20,8 @@ export type ReportWarning = (warning: { readonly kind: "warning"; readonly text:
 interface LockOptions {
   /** It is called once if the wait is noticeable. */
   readonly report?: ReportWarning | undefined;
+  /** Restarts also hold a lock of their own for their whole duration, which does not keep `down` waiting. */
+  readonly scope?: "commands" | "restarts";
   readonly waitMs?: number;
   readonly platform?: string;
 }
@@ -38,10 +40,13 @@ export async function lockCommands(dataDir: string, { report, ...options }: Lock
   return acquire(dataDir, options).finally(() => clearTimeout(notice));
 }
 
-async function acquire(dataDir: string, { waitMs = COMMAND_LOCK_WAIT_MS, platform = process.platform }: LockOptions): Promise<Unlock> {
+async function acquire(
+  dataDir: string,
+  { waitMs = COMMAND_LOCK_WAIT_MS, platform = process.platform, scope = "commands" }: LockOptions,
+): Promise<Unlock> {
   const existing = existingFolder(dataDir);
   const path = join(realpathSync(existing), relative(existing, dataDir));
-  const name = `trimast-commands-${createHash("sha256").update(path).digest("hex").slice(0, 16)}`;
+  const name = `trimast-${scope}-${createHash("sha256").update(path).digest("hex").slice(0, 16)}`;
   const prefix = SOCKET_PREFIXES[platform];
   for (const deadlineMs = performance.now() + waitMs; performance.now() < deadlineMs; await sleep(COMMAND_LOCK_RETRY_MS)) {
     let unlock = prefix === undefined ? tryLockFile(join(tmpdir(), `${name}.lock`)) : await tryLockSocket(prefix + name);

@@ -75,3 +75,9 @@ function readInode(path: string): string {
     return UNKNOWN_INODE;
   }
 }
+
+/** Returns the path at which a recorded process had its directory, if that directory has since been moved to `dataDir`. */
+export function findPathBeforeMove({ directory }: ClusterProcess, dataDir: string): string | undefined {
+  const wasMoved = directory !== undefined && readInode(dataDir) === directory.inode && readInode(directory.path) !== directory.inode;
+  return wasMoved ? directory.path : undefined;
+}

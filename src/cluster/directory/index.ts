@@ -14,7 +14,7 @@ export {
   withoutSupervisor,
 } from "./cluster-file.js";
 export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.js";
-export { withoutOriginalProcesses } from "./copied-directory.js";
+export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory.js";
 export { watchForDirectoryRemoval } from "./directory-gone.js";
 export { moveDurably, replaceFile, syncDirectory, syncTree } from "./durable-file.js";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";

@@ -154,8 +154,11 @@ export async function restartMasters(
   dataDir: string,
   from: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
+  /** This runs under the command lock, and throws if the masters must not be stopped. */
+  check: () => Promise<void> | void = () => {},
 ): Promise<void> {
   const stop = async (file: ClusterFile): Promise<void> => {
+    await check();
     const foreground = findLiveSupervisor(file);
     if (foreground) await askForeground(foreground, "/expect", names);
     // The masters that stop may be the only ones that can give a new supervisor the shared socket.

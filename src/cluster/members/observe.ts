@@ -6,6 +6,7 @@ import {
   argumentsPath,
   type ClusterFile,
   detectClusterKind,
+  findPathBeforeMove,
   findUnfinishedSetup,
   hasLostData,
   isRemoteMaster,
@@ -123,9 +124,13 @@ export function findComponentProblems({ file, nodes = [] }: ClusterView, kind: C
   ];
 }
 
-function downMaster({ dataDir, certificatesInvalidUntil }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
+function downMaster({ dataDir, file, certificatesInvalidUntil }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
   if (dataDir !== undefined && hasLostData(dataDir, name))
     return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
+  const entry = file.masters.find((master) => master.name === name);
+  const oldPath = entry && dataDir !== undefined ? findPathBeforeMove(entry, dataDir) : undefined;
+  if (oldPath !== undefined)
+    return { what: `${name} is down: its data directory was moved from ${oldPath}, which ends a master`, fix: advise("mastersDown", kind) };
   return { what: `${name} is down`, fix: certificatesInvalidUntil === undefined ? advise("down", kind, { name }) : "set the clock first" };
 }
 

@@ -5,8 +5,9 @@ import type { MasterMessage, MasterProgram } from "../control/index.js";
 import { type ClusterFile, isAlive, signal } from "../directory/index.js";
 import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.js";
 import { ONE_ARENA } from "./engine-settings.js";
+import { bundledScriptPath } from "./release.js";
 import { offerSockets, type SharedSockets } from "./shared-sockets.js";
-import { bundledScriptPath, ownProgram, releaseChild } from "./spawn.js";
+import { ownProgram, releaseChild } from "./spawn.js";
 
 export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: bundledScriptPath("supervisor-process.js") });
 

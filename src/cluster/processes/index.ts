@@ -1,3 +1,4 @@
+export { isBackgroundJob } from "../../lib/host/process/index.js";
 export { hasLiveMasters } from "./addresses.js";
 export { closeStrayDescriptors, exitUnlessRecorded } from "./child-start.js";
 export { clientEnvironment } from "./client-environment.js";
@@ -36,7 +37,8 @@ export {
   withoutApi,
 } from "./ports.js";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
+export { bundledScriptPath, readBundledFolder, startThread, whyNotInstalled } from "./release.js";
 export { borrowSocket, receiveSockets } from "./shared-sockets.js";
-export { bundledScriptPath, ownProgram, type SpawnArguments } from "./spawn.js";
+export { ownProgram, type SpawnArguments } from "./spawn.js";
 export { type StartComponentResponse, startComponent } from "./start-component.js";
 export { Supervisor, type SupervisorEvent } from "./supervisor.js";

@@ -22,7 +22,8 @@ import { containerNodeProcess } from "./container-nodes.js";
 import { ENGINE_FLAGS, ONE_ARENA } from "./engine-settings.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-import { bundledScriptPath, isDetached, openLog, releaseChild } from "./spawn.js";
+import { bundledScriptPath } from "./release.js";
+import { isDetached, openLog, releaseChild } from "./spawn.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */

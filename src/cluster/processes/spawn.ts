@@ -10,6 +10,7 @@ import type { SharedAddresses } from "./addresses.js";
 import { confirmRecord } from "./child-start.js";
 import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "./engine-settings.js";
 import { turnOver } from "./own-log.js";
+import { bundledScriptPath } from "./release.js";
 import { offerSockets, type SharedSockets } from "./shared-sockets.js";
 
 export interface SpawnOptions {
@@ -46,24 +47,19 @@ export interface SpawnedMaster {
   release(): void;
 }
 
-export const masterProgram = (): string => bundledScriptPath("master-process.js");
-/** What this process starts masters with. */
-export const ownProgram = (): MasterProgram => ({ node: process.execPath, file: masterProgram(), environment: process.env });
+/** Returns what this process starts masters with. That is the installed release, which may have been rolled back since its own start. */
+export function ownProgram(): MasterProgram {
+  const file = bundledScriptPath("master-process.js");
+  // Releases up to 0.7.0 have no supervisor's program, and their masters do not request the shared sockets.
+  const inheritsSockets = existsSync(file) && !existsSync(join(dirname(file), "supervisor-process.js"));
+  return { node: process.execPath, file, environment: process.env, ...(inheritsSockets && { inheritsSockets }) };
+}
 
 /**
  * A group of its own: Ctrl-C in the terminal is for `up`, which stops its masters in order. Windows has no groups, and ends what is not detached together
  * with the command that started it: right for those that belong to `up`.
  */
 export const isDetached = (isAttached: boolean, platform: string = process.platform): boolean => platform !== "win32" || !isAttached;
-
-/** A bundled program lies beside the bundle that this code is in, or in dist when it runs from source. */
-export function bundledScriptPath(program: string): string {
-  for (let at = import.meta.dirname; ; at = dirname(at)) {
-    const file = [join(at, program), join(at, "dist", program)].find((p) => existsSync(p));
-    if (file !== undefined) return file;
-    if (dirname(at) === at) throw new Error(`${program} is missing: npm run build`);
-  }
-}
 
 export function spawnMaster(name: string, options: SpawnOptions, handlers: SpawnHandlers): SpawnedMaster {
   const socket = controlSocketPath(options.dataDir, name);

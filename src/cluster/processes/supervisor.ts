@@ -3,6 +3,7 @@ import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { getProcessRef, stateOf } from "../../lib/host/process/index.js";
 import type {
   ControlRoutes,
+  InstallationStatus,
   MasterFailure,
   MasterMessage,
   NamesRequest,
@@ -40,6 +41,7 @@ import { type ClusterSpec, VERSION } from "../settings/index.js";
 import { hasLiveMasters, openSharedAddresses, type SharedAddresses } from "./addresses.js";
 import { startDetachedSupervisor } from "./detached-supervisor.js";
 import { turnOver } from "./own-log.js";
+import { whyNotInstalled } from "./release.js";
 import { closeSockets, type SharedSockets } from "./shared-sockets.js";
 import { ownProgram, type SpawnedMaster, type SpawnOptions, spawnMaster } from "./spawn.js";
 
@@ -206,6 +208,7 @@ export class Supervisor {
       ...this.routes,
       ...moreRoutes,
       "POST /expect": (body) => this.#expect((body as NamesRequest).names),
+      "GET /installation": (): InstallationStatus => ({ problem: whyNotInstalled() }),
       "POST /stop": () => {
         setImmediate(onStop);
         return { masters: this.#runs.size };

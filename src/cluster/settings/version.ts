@@ -1,6 +1,9 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
+/** The build defines this for programs, because their package may have been replaced by the time that a thread loads this file. */
+declare const BUILT_VERSION: string | undefined;
+
 /** From the package's own manifest, wherever this code was bundled to. */
 function readVersion(): string {
   // A program that bundles the library as CommonJS has no `import.meta`.
@@ -16,4 +19,4 @@ function readVersion(): string {
   return "unknown";
 }
 
-export const VERSION: string = readVersion();
+export const VERSION: string = typeof BUILT_VERSION === "string" ? BUILT_VERSION : readVersion();

@@ -1,5 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { extname, join } from "node:path";
+import { extname } from "node:path";
 import type { HttpResponse } from "../../lib/http/types.js";
 import { answer } from "./answers.js";
 
@@ -26,13 +25,12 @@ const POLICY = [
 export class Pages {
   readonly #files = new Map<string, HttpResponse>();
 
-  constructor(directory: string) {
-    for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
+  constructor(files: ReadonlyMap<string, Buffer>) {
+    for (const [name, body] of files) {
       const type = TYPES[extname(name)];
       if (type === undefined) continue;
       const kept = extname(name) === ".html" ? [] : ([["cache-control", "public, max-age=31536000, immutable"]] as const);
-      const body = readFileSync(join(directory, name));
-      const path = name === "index.html" ? "/" : `/${name.replaceAll("\\", "/")}`;
+      const path = name === "index.html" ? "/" : `/${name}`;
       this.#files.set(path, answer(200, type, body, [["content-security-policy", POLICY], ...kept]));
     }
   }

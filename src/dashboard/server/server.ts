@@ -7,8 +7,8 @@ import { type FeedParts, Feeds } from "./feeds/index.js";
 import { Pages } from "./pages.js";
 
 export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, "ask"> {
-  /** Directory of the built page. */
-  readonly directory: string;
+  /** The files of the built page, by their relative paths. */
+  readonly pageFiles: ReadonlyMap<string, Buffer>;
   /** Where browsers find it. */
   readonly port: number;
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
@@ -28,7 +28,7 @@ export class Dashboard {
     this.#parts = parts;
     this.#door = new Door(parts);
     this.#feeds = new Feeds(parts);
-    this.#pages = new Pages(parts.directory);
+    this.#pages = new Pages(parts.pageFiles);
   }
 
   handle = async (request: IncomingRequest): Promise<HttpResponse> => {

@@ -1,7 +1,7 @@
 import { controlGet } from "../../cluster/control/index.js";
 import { controlSocketPath } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { bundledScriptPath } from "../../cluster/processes/index.js";
+import { readBundledFolder } from "../../cluster/processes/index.js";
 import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { Dashboard, Sources } from "../../dashboard/server/index.js";
@@ -81,7 +81,7 @@ async function loaded({ api, etcd, host, key, name, version }: ServeDashboard, s
   const { Dashboard } = await import("../../dashboard/server/index.js");
   const { clock } = host;
   return new Dashboard({
-    directory: bundledScriptPath("page"),
+    pageFiles: readBundledFolder("page"),
     port,
     key: key(),
     sources,

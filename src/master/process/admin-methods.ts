@@ -1,4 +1,3 @@
-import { dirname } from "node:path";
 import type { MasterStatus } from "../../cluster/control/index.js";
 import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
 import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
@@ -16,18 +15,6 @@ export interface AdminDependencies {
 }
 /** The delay lets the response be sent before the restart. */
 const RESTART_AFTER_MS = 50;
-
-/**
- * Returns true if the error is a failure to load one of Trimast's own modules. That happens when an upgrade has
- * replaced the installed files under this running process. The pre-restart validation loads modules lazily, so it can
- * fail this way, and such a failure must not block the restart that completes the upgrade.
- */
-function isMissingOwnModule(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
-  const { code, path = "" } = error as NodeJS.ErrnoException;
-  // All bundled modules are in the same directory as this one.
-  return (code === "ENOENT" && dirname(path) === import.meta.dirname) || isMissingOwnModule(error.cause);
-}
 
 /**
  * Builds the error for a rejected restart. The suggested fix is appended to the message, because that is the only field
@@ -59,7 +46,7 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
       if (restart === undefined)
         throw new RpcError(GRPC.failedPrecondition, "this master is not managed by a service that would restart it");
       await checkNextStart?.().catch((error: Error) => {
-        if (!isMissingOwnModule(error)) throw restartRefusedError(status().name, error);
+        throw restartRefusedError(status().name, error);
       });
       setTimeout(restart, RESTART_AFTER_MS);
       return {};

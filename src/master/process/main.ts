@@ -12,7 +12,7 @@ import {
 } from "../../cluster/processes/index.js";
 import type { MasterArguments } from "../../cluster/settings/index.js";
 import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure, resolveIfOutsideCwd } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
@@ -92,7 +92,17 @@ async function startProcess(
     if (args.isSupervised) tell({ kind: "locked" });
   };
   const fatal = (error: unknown): never => die(log, error, args.errorCodeOf?.(error));
-  const master = await startMaster({ ...args, log, locked, opened, waiting, fatal, removed, restart });
+  const master = await startMaster({
+    ...args,
+    dataDir: resolveIfOutsideCwd(args.dataDir),
+    log,
+    locked,
+    opened,
+    waiting,
+    fatal,
+    removed,
+    restart,
+  });
   disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
   const { member } = master;

@@ -15,7 +15,13 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { readSchedulerWarnings, readStoredCluster, validateNewlyReferencedFiles, validateReferencedFiles } from "../start/index.js";
+import {
+  readSchedulerWarnings,
+  readStoredCluster,
+  throwIfCannotStartAgain,
+  validateNewlyReferencedFiles,
+  validateReferencedFiles,
+} from "../start/index.js";
 
 // This module reads and validates the settings of a master (control-plane process) that was set up with `trimast init` or `join`.
 // Three files in the data directory are involved:
@@ -75,6 +81,8 @@ export async function validateMachineSettingsFile(dataDir: string, machine: Mach
  * been edited since startup.
  */
 export async function checkCanRestart(dataDir: string, machine: MachineFile): Promise<void> {
+  // The service repeats this process's command line, whose path may be a link to another release by now.
+  throwIfCannotStartAgain(dataDir, process.argv[1]);
   const { spec } = await resolveCheckedSettings(dataDir, machine);
   throwIfSettingsUnusable(spec);
   await validateReferencedFiles(spec);

@@ -1,3 +1,4 @@
+import { controlGet, type InstallationStatus } from "../../cluster/control/index.js";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import { findLiveSupervisor } from "../../cluster/directory/index.js";
 import { restartMasters } from "../../cluster/members/index.js";
@@ -6,7 +7,7 @@ import { VERSION } from "../../cluster/settings/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { readStartSettings, type StartEvent, startStoppedComponents, wrapMasterError } from "../lifecycle/index.js";
 import { observeLocalCluster, requireClusterFile, type StartedProcesses, throwIfCopyOfRunningCluster } from "../observe/index.js";
-import { storedSettingsWarnings, validateReferencedFiles } from "../start/index.js";
+import { storedSettingsWarnings, throwIfCannotStartAgain, validateReferencedFiles } from "../start/index.js";
 
 // These steps of `trimast restart` apply to a cluster that `trimast up` has started on this machine. No service manager runs its
 // masters (control-plane processes) and nodes, so the CLI stops and starts them itself.
@@ -26,10 +27,33 @@ export async function checkSettingsBeforeRestart(
   for (const text of await storedSettingsWarnings({ ...file, spec })) report({ kind: "warning", text });
 }
 
+/** Throws if the package that would start this machine's processes is missing, or if the disk is full. */
+export async function throwIfCannotStartLocally(dataDir: string): Promise<void> {
+  throwIfCannotStartAgain(dataDir);
+  const foreground = findLiveSupervisor(requireClusterFile(dataDir));
+  if (foreground === undefined) return;
+  // An earlier release lacks the route, and a silent `up` is reported by the request that announces the stop.
+  const status = await controlGet<InstallationStatus>(foreground.socket, "/installation").catch(() => undefined);
+  if (status?.problem === undefined) return;
+  throw new OperationError("startFailed", `trimast up (pid ${foreground.pid}) could not start a master again: ${status.problem}`, {
+    fix: "install the package there again, or stop that command with ctrl-c and run it from this installation",
+  });
+}
+
 /** Restarts the named masters, and adds them to `started`, with which the command later checks that none of them has exited early. */
-export async function restartLocalMasters(dataDir: string, names: readonly string[], started: StartedProcesses): Promise<void> {
+export async function restartLocalMasters(
+  dataDir: string,
+  names: readonly string[],
+  started: StartedProcesses,
+  throwIfInterrupted: () => void,
+): Promise<void> {
   throwIfCopyOfRunningCluster(dataDir);
-  await wrapMasterError(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, requireClusterFile(dataDir)), names));
+  const settings = await readStartSettings(dataDir, requireClusterFile(dataDir));
+  const checkBeforeStop = async (): Promise<void> => {
+    throwIfInterrupted();
+    await throwIfCannotStartLocally(dataDir);
+  };
+  await wrapMasterError(dataDir, restartMasters(dataDir, settings, names, checkBeforeStop));
   started.add(...names);
   const supervisor = findLiveSupervisor(requireClusterFile(dataDir));
   if (supervisor !== undefined) await throwIfVersionDiffers(dataDir, names, supervisor.pid);

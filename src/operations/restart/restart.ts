@@ -1,12 +1,14 @@
 import { isHealthy } from "../../cluster/control/index.js";
-import { throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import { findLiveSupervisor, listLiveMasters, lockCommands, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, restoreSupervisor } from "../../cluster/members/index.js";
+import type { ContainerNode } from "../../cluster/processes/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.js";
-import { observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.js";
+import { observeLocalCluster, observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.js";
 import { type RestartedEvent, restartSequentially } from "./in-turn.js";
-import { checkSettingsBeforeRestart, restartAllLocalNodes, restartLocalMasters } from "./local.js";
+import { explainInterruption, throwIfStoppedMeanwhile } from "./interruption.js";
+import { checkSettingsBeforeRestart, restartAllLocalNodes, restartLocalMasters, throwIfCannotStartLocally } from "./local.js";
 import { restartableMaster } from "./readiness.js";
 import { isRunByServices, prepareServiceRestart } from "./services.js";
 import { findWorkers } from "./workers.js";
@@ -34,10 +36,18 @@ interface ClusterRestart extends Omit<RestartOptions, "names"> {
   readonly view: ClusterView;
   /** The processes that this command starts. It fails if one of them exits. */
   readonly started: StartedProcesses;
+  /** True if this command never stops all of the running masters of `up` at once. Only then can it recognize a `down`. */
+  readonly leavesMasterRunning: boolean;
 }
 
 /** Restarts masters and nodes. They come back with the installed version, so a rolling restart of all of them upgrades the cluster. */
-export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
+export async function restartCluster(options: RestartOptions): Promise<void> {
+  // Two restarts at once would each take the other's stops for failures.
+  const unlock = await lockCommands(options.dataDir, { scope: "restarts", report: options.report });
+  await planAndRestart(options).finally(unlock);
+}
+
+async function planAndRestart({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
   throwIfRestoreUnfinished(dataDir);
   const view = await observeWholeCluster(dataDir);
   const named = splitNodeAndMasterNames(dataDir, view.file, names);
@@ -46,23 +56,50 @@ export async function restartCluster({ dataDir, names, rolling, report }: Restar
     ? named.masters.map((name) => findMaster(view, name))
     : view.members.filter((m) => m.state !== "removed");
   const usesServices = isRunByServices(dataDir, view);
-  if (rolling || usesServices) masters.sort((a, b) => restartPosition(a) - restartPosition(b));
+  if (rolling || usesServices) masters.sort(byRestartOrder);
 
   const started = new StartedProcesses(dataDir);
-  const context: ClusterRestart = { dataDir, rolling, hasExplicitNames, view, started, report };
-  if (usesServices) {
-    await restartMastersThroughServices(masters, context);
-  } else {
-    await restartMastersDirectly(masters, context);
-    started.add(...(await restartNodes(dataDir, named.nodes, report)));
-    if (!hasExplicitNames) await restartAllLocalNodes(dataDir, started, report);
-  }
+  const running = listLiveMasters(view.file);
+  const isSpared = ({ name }: { readonly name: string }): boolean => !masters.some((master) => master.name === name);
+  const leavesMasterRunning = !usesServices && (running.some(isSpared) || (rolling && running.length > 1));
+  const context: ClusterRestart = { dataDir, rolling, hasExplicitNames, view, started, report, leavesMasterRunning };
+  const restartAll = async (): Promise<void> => {
+    if (usesServices) await restartMastersThroughServices(masters, context);
+    else await restartLocalProcesses(masters, named.nodes, context);
+    // A rolling restart of the whole cluster ends with the nodes on the worker machines.
+    if (rolling && !hasExplicitNames)
+      await restartSequentially(await findWorkers(dataDir, view, report), { ...context, preservesQuorum: false });
+    report({ kind: "restartsDone", view: await observeWholeCluster(dataDir) });
+    started.throwIfAnyExited();
+  };
+  await restartAll().catch((error: unknown) => (leavesMasterRunning ? explainInterruption(dataDir, error) : Promise.reject(error)));
+}
 
-  // A rolling restart of the whole cluster ends with the nodes on the worker machines.
-  if (rolling && !hasExplicitNames)
-    await restartSequentially(await findWorkers(dataDir, view, report), { ...context, preservesQuorum: false });
-  report({ kind: "restartsDone", view: await observeWholeCluster(dataDir) });
-  started.throwIfAnyExited();
+async function restartLocalProcesses(
+  masters: readonly MemberView[],
+  nodes: readonly ContainerNode[],
+  context: ClusterRestart,
+): Promise<void> {
+  const { dataDir, hasExplicitNames, started, report } = context;
+  await throwIfCannotStartLocally(dataDir);
+  await restartMastersDirectly(masters, context);
+  if (!hasExplicitNames) await restoreSharedSocket(context);
+  started.add(...(await restartNodes(dataDir, nodes, report)));
+  if (!hasExplicitNames) await restartAllLocalNodes(dataDir, started, report);
+}
+
+/**
+ * A master of release 0.7.0 or earlier cannot pass on the API's shared socket once its package has been replaced. It holds the address
+ * until it stops, so the masters that were restarted before it have started without the socket, and need a second restart.
+ */
+async function restoreSharedSocket(context: ClusterRestart): Promise<void> {
+  const { file, members } = await observeLocalCluster(context.dataDir);
+  const lacking = members.filter(({ status }) => status?.lacksSharedSocket === true);
+  // A foreground `up` binds the address only when all of its masters have ended.
+  if (!context.rolling || lacking.length === 0 || findLiveSupervisor(file) !== undefined) return;
+  const names = lacking.map(({ name }) => name).join(", ");
+  context.report({ kind: "warning", text: `${names} started without the socket of ${file.spec.front}: restarting once more` });
+  await restartMastersDirectly(lacking.toSorted(byRestartOrder), context);
 }
 
 /** Asks each master to exit, so that its service starts it again. By default, only the masters of this machine are restarted. */
@@ -82,10 +119,10 @@ async function restartMastersDirectly(masters: readonly MemberView[], context: C
   if (names.length === 0) return;
   await restoreSupervisor(dataDir, report);
 
-  const oneByOne = names.map((name) =>
-    restartableMaster(dataDir, findMaster(view, name), () => restartLocalMasters(dataDir, [name], started)),
-  );
-  const allAtOnce = { name: names.join(","), restart: () => restartLocalMasters(dataDir, names, started) };
+  const throwIfInterrupted = (): void => (context.leavesMasterRunning ? throwIfStoppedMeanwhile(dataDir) : undefined);
+  const restart = (some: readonly string[]): Promise<void> => restartLocalMasters(dataDir, some, started, throwIfInterrupted);
+  const oneByOne = names.map((name) => restartableMaster(dataDir, findMaster(view, name), () => restart([name])));
+  const allAtOnce = { name: names.join(","), restart: () => restart(names) };
   await restartSequentially(rolling ? oneByOne : [allAtOnce], { ...context, preservesQuorum: rolling });
 }
 
@@ -111,6 +148,8 @@ function findMaster({ members }: ClusterView, name: string): MemberView {
  * The leader goes last, so that there is only one election.
  */
 const RESTART_ORDER = ["unreachable", "unhealthy", "learner", "follower", "leader"];
+
+const byRestartOrder = (a: MemberView, b: MemberView): number => restartPosition(a) - restartPosition(b);
 
 function restartPosition({ status }: MemberView): number {
   if (status === undefined) return RESTART_ORDER.indexOf("unreachable");

@@ -118,7 +118,6 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
     onControlSocketReady,
   );
 
-  // Import this now, because a package upgrade deletes the running version's files.
   const { createStatusFetcher } = await import("../observe/remote/index.js");
   // The reconciler runs in the background, and keeps this master's entry in the store's member list up to date.
   new MembershipReconciler({

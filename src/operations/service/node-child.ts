@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { bundledScriptPath, WORKER_VARIABLE } from "../../cluster/processes/index.js";
+import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
@@ -65,7 +65,9 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
     // The only message that the node sends is a restart request from `trimast restart`.
-    child.once("message", () => {
+    child.on("message", () => {
+      const why = whyNotInstalled(process.argv[1]);
+      if (why !== undefined) return log.error("refusing to restart, because the service could not start again", { why });
       log.info("exiting to restart; the service manager will start the installed version", {});
       process.kill(process.pid, "SIGTERM");
     });

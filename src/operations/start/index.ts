@@ -8,5 +8,6 @@ export {
   throwIfForeignData,
   throwIfUnrelatedFiles,
 } from "./data-directory.js";
+export { throwIfCannotStartAgain } from "./next-start.js";
 export { readSchedulerWarnings, syncSchedulerConfigCopy, writeSchedulerConfigCopy } from "./scheduler-config.js";
 export { storedSettingsWarnings } from "./stored-warnings.js";

@@ -1,7 +1,19 @@
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { Archive, archiveName, packArchive } from "../../../src/lib/host/start/archive.js";
 import { type CodeCache, openCodeCache } from "../../../src/lib/host/start/code-cache.js";
 import { Parts } from "../../../src/lib/host/start/load.js";
 import { missingRoot } from "../../kit/missing.js";
@@ -12,14 +24,23 @@ const PARTS = {
   "main.js": `const { count } = require("./count.js"); const { join } = require("node:path"); exports.value = join("a", String(count()));`,
   "count.js": "let counted = 0; exports.count = () => ++counted;",
   "broken.js": "exports.a = 1;\nthrow new Error(__dirname);",
+  "late.js": `exports.late = () => [${"Math.random(), ".repeat(100)}];`,
+  "user.js": `exports.load = () => require("library");`,
+  "spare-library-1.js": `exports.from = "archive";`,
 };
 
 let folder = "";
+let archive: Archive;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "trimast-start-"));
-  for (const [name, text] of Object.entries(PARTS)) writeFileSync(join(folder, name), text);
+  const files = new Map(Object.entries(PARTS).map(([name, text]) => [name, Buffer.from(text)]));
+  writeFileSync(join(folder, archiveName("build")), packArchive(files));
+  archive = new Archive(folder, "build");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => {
+  closeSync(archive.fd);
+  rmSync(folder, { recursive: true, force: true });
+});
 
 /** What was read and written, by part. */
 function watched(cache: CodeCache) {
@@ -39,7 +60,7 @@ function watched(cache: CodeCache) {
 }
 function start(program = "main.js") {
   const { seen, spy } = watched(openCodeCache(folder, "build", []));
-  return { seen, value: new Parts(folder, spy, true).run(program) };
+  return { seen, value: new Parts(archive, spy, true).run(program) };
 }
 const kept = (): string => join(folder, "code", readdirSync(join(folder, "code"))[0] ?? "");
 
@@ -51,9 +72,8 @@ describe("a program's parts", () => {
   });
 
   test("are saved once more with the functions that have run since", () => {
-    writeFileSync(join(folder, "late.js"), `exports.late = () => [${"Math.random(), ".repeat(100)}];`);
     const { seen, spy } = watched(openCodeCache(folder, "build", []));
-    const parts = new Parts(folder, spy, true);
+    const parts = new Parts(archive, spy, true);
     const { late } = parts.run("late.js") as { late(): void };
     const cold = readFileSync(join(kept(), "late.js")).length;
     late();
@@ -63,7 +83,7 @@ describe("a program's parts", () => {
   });
 
   test("are loaded once, but for the program itself, which runs anew", () => {
-    const parts = new Parts(folder, openCodeCache(folder, "build", []));
+    const parts = new Parts(archive, openCodeCache(folder, "build", []));
     expect([parts.run("main.js"), parts.run("main.js")]).toEqual([{ value: join("a", "1") }, { value: join("a", "2") }]);
   });
 
@@ -122,6 +142,31 @@ describe("a program's parts", () => {
     start();
     expect(readdirSync(kept()).sort()).toEqual(["count.js", "main.js"]);
   });
+});
+
+// Windows keeps the name of an open file until it is closed.
+describe.skipIf(IS_WINDOWS)("a replaced package", () => {
+  test("still yields its parts, and its folder is not created again", () => {
+    rmSync(folder, { recursive: true });
+    expect([start().value, existsSync(folder)]).toEqual([{ value: join("a", "1") }, false]);
+  });
+
+  test.each([
+    { isReplaced: false, hasLibrary: true, from: "node_modules" },
+    { isReplaced: false, hasLibrary: false, from: "archive" },
+    { isReplaced: true, hasLibrary: true, from: "archive" },
+  ])(
+    "takes a library from $from if replaced is $isReplaced and the library's presence is $hasLibrary",
+    ({ isReplaced, hasLibrary, from }) => {
+      mkdirSync(join(folder, "node_modules"));
+      if (hasLibrary) writeFileSync(join(folder, "node_modules/library.js"), `exports.from = "node_modules";`);
+      const { load } = start("user.js").value as { load(): object };
+      if (isReplaced) rmSync(join(folder, archiveName("build")));
+      expect(load()).toEqual({ from });
+      rmSync(folder, { recursive: true });
+      expect(load()).toEqual({ from });
+    },
+  );
 });
 
 // Windows has no user IDs.

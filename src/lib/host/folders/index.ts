@@ -36,3 +36,4 @@ export function takeFolder(folder: string, { owner, prepared = [], isFormer }: F
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   writeFileSync(join(folder, FOLDER_MARK), `${JSON.stringify({ formatVersion: 1 })}\n`, { mode: 0o600 });
 }
+export { resolveIfOutsideCwd } from "./outside-cwd.js";

@@ -7,6 +7,7 @@ export {
   getProcessRef,
   identify,
   isAlive,
+  isBackgroundJob,
   isRunnable,
   type ProcessRef,
   type ProcessState,

@@ -157,6 +157,8 @@ const isOtherBoot = (ref: ProcessRef, { bootId }: Seen): boolean =>
 
 /** In /proc/PID/stat, counted from the state. */
 const PARENT_FIELD = 1;
+const GROUP_FIELD = 2;
+const TERMINAL_GROUP_FIELD = 5;
 const START_FIELD = 19;
 const RSS_FIELD = 21;
 function statFields(pid: number | string): readonly string[] | undefined {
@@ -209,3 +211,22 @@ function lookWithPs(pid: number): Seen | "gone" | "unknown" {
 const PAGE_BYTES = 4_096;
 /** Resident memory; 0 where the system does not tell. */
 export const rssBytesOf = (pid: number): number => Number(statFields(pid)?.[RSS_FIELD] ?? 0) * PAGE_BYTES;
+
+/** Returns true in a shell's background job, which the system suspends if it reads or configures its terminal. */
+export function isBackgroundJob(platform: string = process.platform): boolean {
+  if (platform === "win32") return false;
+  const [group, terminalGroup] = platform === "linux" ? readGroupsFromProc() : readGroupsWithPs();
+  // Without a controlling terminal, its foreground group is reported as 0 or -1.
+  return Number(terminalGroup) > 0 && terminalGroup !== group;
+}
+const readGroupsFromProc = (): readonly (string | undefined)[] => [GROUP_FIELD, TERMINAL_GROUP_FIELD].map((at) => statFields("self")?.[at]);
+
+function readGroupsWithPs(): readonly string[] {
+  try {
+    const options = { env: PS_ENVIRONMENT, encoding: "latin1", timeout: PS_MS_MAX } as const;
+    const text = execFileSync("/bin/ps", ["-o", "pgid=", "-o", "tpgid=", "-p", `${process.pid}`], options);
+    return text.trim().split(/\s+/);
+  } catch {
+    return [];
+  }
+}

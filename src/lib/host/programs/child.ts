@@ -6,6 +6,7 @@ import { buildBatchCommand, findBatchFile } from "./batch-files.js";
 import { withSearchPath } from "./find-program.js";
 import { notInstalled } from "./packages.js";
 import { ProgramError } from "./program-error.js";
+import { findCwdReplacement } from "./working-directory.js";
 
 /**
  * A program that runs beside this one. It has no `kill`: for a program that could not start, Node sends the signal to process 0, which is the whole
@@ -20,11 +21,12 @@ export type PipedChild = Child & { readonly stdin: Writable; readonly stdout: Re
  */
 export function startChild(program: string, args: readonly string[], options: SpawnOptions): Child {
   const env = withSearchPath(options.env ?? process.env);
+  const cwd = options.cwd ?? findCwdReplacement();
   const batch =
     process.platform === "win32" ? findBatchFile(program, { env, cwd: resolvePath(String(options.cwd ?? "")), isFile }) : undefined;
   const child =
     batch === undefined
-      ? spawn(program, args, { ...options, env })
+      ? spawn(program, args, { ...options, env, cwd })
       : spawn(...buildBatchCommand(batch, args, env), { ...options, env, windowsVerbatimArguments: true });
   child.on("error", () => {});
   return child;

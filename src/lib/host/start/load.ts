@@ -1,11 +1,14 @@
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
+import { Archive, setOwnArchive } from "./archive.js";
 import { type CodeCache, openCodeCache } from "./code-cache.js";
 import { exitOnSignalsAsInit } from "./init-signals.js";
 import { applySourceMaps } from "./source-maps.js";
+
+// The build writes the archive with these.
+export { archiveName, packArchive } from "./archive.js";
 
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;
@@ -21,24 +24,28 @@ const WARM_UP_MS = 10_000;
 /** V8 refuses code that was made with other flags than it has now: that is no reason to replace it. Those of the command line have a folder of their own. */
 const hasUsualFlags = (): boolean => !process.env["NODE_OPTIONS"];
 
-/** Parts of the programs in one folder, each loaded once, from V8's own form of it where that was kept. */
+/** The archive's copy of a library is named after its import path and a digest. */
+export const spareCopyPrefix = (id: string): string => `spare-${id.replaceAll(/\W/g, "_")}-`;
+
+/** Parts of the programs in one archive, each loaded once, from V8's own form of it where that was kept. */
 export class Parts {
-  readonly #folder: string;
+  readonly #archive: Archive;
   readonly #cache: CodeCache;
   readonly #mayReplace: boolean;
   readonly #require: NodeJS.Require;
   readonly #loaded = new Map<string, { exports: object }>();
+  readonly #libraries = new Map<string, unknown>();
   /** Compiled anew, and not kept yet. */
   #compiled: Compiled[] = [];
   /** Parts whose code was cached when they were loaded, and so lacks the functions that have run since. */
   #cold: Compiled[] = [];
   #depth = 0;
 
-  constructor(folder: string, cache: CodeCache, mayReplace: boolean = hasUsualFlags()) {
-    this.#folder = folder;
+  constructor(archive: Archive, cache: CodeCache, mayReplace: boolean = hasUsualFlags()) {
+    this.#archive = archive;
     this.#cache = cache;
     this.#mayReplace = mayReplace;
-    this.#require = createRequire(join(folder, "program.cjs"));
+    this.#require = createRequire(join(archive.folder, "program.cjs"));
   }
 
   /** Runs it anew, with the parts behind it as they are. */
@@ -55,7 +62,7 @@ export class Parts {
     this.#depth++;
     try {
       const start = this.#compile(part).runInThisContext() as Part;
-      start(module.exports, (id) => (id.startsWith("./") ? this.#load(id.slice(2)) : this.#require(id)), module, this.#folder);
+      start(module.exports, (id) => (id.startsWith("./") ? this.#load(id.slice(2)) : this.#loadLibrary(id)), module, this.#archive.folder);
     } finally {
       this.#depth--;
     }
@@ -63,11 +70,30 @@ export class Parts {
     return module.exports;
   }
 
+  /** All parts get the same instance of a library, also if it is installed again between their loads. */
+  #loadLibrary(id: string): unknown {
+    if (isBuiltin(id)) return this.#require(id);
+    if (!this.#libraries.has(id)) this.#libraries.set(id, this.#loadInstalledOrSpare(id));
+    return this.#libraries.get(id);
+  }
+
+  /** The installed library is preferred, so that a user's update of it takes effect. Another release's libraries may not fit. */
+  #loadInstalledOrSpare(id: string): unknown {
+    const spare = this.#archive.names.find((name) => name.startsWith(spareCopyPrefix(id)));
+    if (spare === undefined) return this.#require(id);
+    try {
+      if (this.#archive.isInstalled) return this.#require(id);
+    } catch {
+      // A package manager may be replacing the library at this moment.
+    }
+    return this.#load(spare);
+  }
+
   #compile(part: string): Script {
-    const filename = join(this.#folder, part);
+    const filename = join(this.#archive.folder, part);
     const cachedData = this.#cache.read(part);
     // On the first line, so that lines are counted as in the file.
-    const source = `(function (exports, require, module, __dirname) {${readFileSync(filename, "utf8")}\n})`;
+    const source = `(function (exports, require, module, __dirname) {${this.#archive.read(part)}\n})`;
     const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
     if (cachedData === undefined || (script.cachedDataRejected && this.#mayReplace)) this.#compiled.push({ part, script });
     return script;
@@ -85,6 +111,8 @@ export class Parts {
   }
 
   #save(compiled: readonly Compiled[]): void {
+    // Saving would create the folders of a deleted package again, or write into those of another release.
+    if (compiled.length === 0 || !this.#archive.isInstalled) return;
     for (const { part, script } of compiled) this.#cache.write(part, script.createCachedData());
   }
 }
@@ -104,16 +132,17 @@ function showSource(error: unknown): void {
 }
 
 let parts: Parts | undefined;
-/** What the small files in `dist` call. */
-export function run(program: string, build: string): void {
+/** What the small files in `dist` call. A worker thread passes the descriptor of its process's archive. */
+export function run(program: string, build: string, fd?: number): void {
   ensureHome();
-  parts ??= openParts(build);
+  parts ??= openParts(new Archive(__dirname, build, fd), build);
   parts.run(program);
 }
 
-function openParts(build: string): Parts {
+function openParts(archive: Archive, build: string): Parts {
   exitOnSignalsAsInit();
-  const opened = new Parts(__dirname, openCodeCache(__dirname, build));
+  setOwnArchive(archive);
+  const opened = new Parts(archive, openCodeCache(__dirname, build));
   process.on("uncaughtExceptionMonitor", showSource);
   process.on("exit", () => opened.keepWarmCode());
   setTimeout(() => opened.keepWarmCode(), WARM_UP_MS).unref();

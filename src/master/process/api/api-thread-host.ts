@@ -1,5 +1,5 @@
-import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
-import { bundledScriptPath, connectedMajority, mastersDown } from "../../../cluster/processes/index.js";
+import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
+import { connectedMajority, mastersDown, startThread } from "../../../cluster/processes/index.js";
 import type { InjectorResponse } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import type { Log } from "../../../lib/host/index.js";
@@ -72,8 +72,7 @@ function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   const memoryCounters = new ThreadTotals(currentThreadName);
   getMemoryBudget().shareWith(memoryCounters);
   const workerData = { args, store: storePort, totals: memoryCounters.buffer };
-  const scriptPath = bundledScriptPath("api-thread.js");
-  return new Worker(scriptPath, { workerData, transferList: [storePort], resourceLimits });
+  return startThread("api-thread.js", { workerData, transferList: [storePort], resourceLimits });
 }
 
 export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOptions): ApiThread {

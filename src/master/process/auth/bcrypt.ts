@@ -1,6 +1,6 @@
 import { once } from "node:events";
-import { Worker } from "node:worker_threads";
-import { bundledScriptPath } from "../../../cluster/processes/index.js";
+import type { Worker } from "node:worker_threads";
+import { startThread } from "../../../cluster/processes/index.js";
 import type { Bytes } from "../../../lib/base/index.js";
 
 /** An idle thread is stopped after this time: it has a heap of its own, and most clusters rarely hash a password. */
@@ -23,7 +23,7 @@ export class BcryptThread {
   async hash(job: BcryptJob): Promise<string> {
     clearTimeout(this.#idleTimer);
     // Do not inherit the host program's Node.js flags, such as --input-type or --import.
-    this.#worker ??= new Worker(bundledScriptPath("bcrypt-thread.js"), { execArgv: [] });
+    this.#worker ??= startThread("bcrypt-thread.js", { execArgv: [] });
     const worker = this.#worker;
     worker.ref();
     try {

@@ -1,0 +1,69 @@
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, extname, join } from "node:path";
+import { Worker, type WorkerOptions } from "node:worker_threads";
+import { findCwdReplacement } from "../../lib/host/programs/index.js";
+import { getOwnArchive } from "../../lib/host/start/index.js";
+
+// A process keeps the release that it started with, for its threads and files too. New processes start from the installed release.
+
+/** Returns the path of a file in the installed package's `dist`. For a bundled program, the file may have been deleted since. */
+export function bundledScriptPath(program: string): string {
+  const archive = getOwnArchive();
+  if (archive !== undefined) return join(dirname(archive.folder), program);
+  for (let at = import.meta.dirname; ; at = dirname(at)) {
+    const file = [join(at, program), join(at, "dist", program)].find((p) => existsSync(p));
+    if (file !== undefined) return file;
+    if (dirname(at) === at) throw new Error(`${program} is missing: npm run build`);
+  }
+}
+
+/** Starts a worker thread with the code of this process's release. */
+export function startThread(script: string, options: WorkerOptions): Worker {
+  const archive = getOwnArchive();
+  // Other runtimes do not promise that threads share descriptors.
+  if (archive === undefined || "Bun" in globalThis || "Deno" in globalThis) return new Worker(bundledScriptPath(script), options);
+  // Node.js cannot start a thread while the working directory is deleted.
+  const cwd = findCwdReplacement();
+  if (cwd !== undefined) process.chdir(cwd);
+  const location = JSON.stringify({ folder: archive.folder, fd: archive.fd });
+  return new Worker(`const openArchive = ${location}; ${archive.read(script)}`, { ...options, eval: true });
+}
+
+/** Returns the files below a folder of `dist` as this process's release has them, by their relative paths with forward slashes. */
+export function readBundledFolder(folder: string): ReadonlyMap<string, Buffer> {
+  const archive = getOwnArchive();
+  if (archive !== undefined) {
+    const names = archive.names.filter((name) => name.startsWith(`${folder}/`));
+    return new Map(names.map((name) => [name.slice(folder.length + 1), archive.read(name)]));
+  }
+  const path = bundledScriptPath(folder);
+  const names = readdirSync(path, { recursive: true, encoding: "utf8" }).filter((name) => extname(name) !== "");
+  return new Map(names.map((name) => [name.replaceAll("\\", "/"), readFileSync(join(path, name))]));
+}
+
+/** Returns why a new process could not start from `program`, a file in a package's `dist`, or undefined if it could. */
+export function whyNotInstalled(program: string = bundledScriptPath("master-process.js")): string | undefined {
+  const missing = [process.execPath, program].find((path) => !existsSync(path));
+  if (missing !== undefined) return `no release is installed: ${missing} is missing`;
+  const manifest = join(dirname(dirname(realpathSync(program))), "package.json");
+  const library = readDependencies(manifest).find((name) => !isLibraryInstalled(name, manifest));
+  return library && `the installed release is incomplete: its dependency ${library} is missing`;
+}
+
+function readDependencies(manifest: string): readonly string[] {
+  if (!existsSync(manifest)) return [];
+  const { dependencies = {} } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly dependencies?: object };
+  return Object.keys(dependencies);
+}
+
+function isLibraryInstalled(name: string, from: string): boolean {
+  const { resolve } = createRequire(from);
+  // `resolve` remembers where a library once was, so the folders are searched first. It is needed for Yarn, which has no such folders.
+  if (resolve.paths(name)?.some((folder) => existsSync(join(folder, name, "package.json")))) return true;
+  try {
+    return existsSync(resolve(name));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,62 @@
+// Needs Unix: masters share the API's socket only there.
+import { dirname } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { controlGet, type MasterStatus } from "../../src/cluster/control/index.js";
+import { VERSION } from "../../src/cluster/settings/index.js";
+import { Installation } from "../kit/installation.js";
+import { longCases } from "../kit/long.js";
+import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
+import { recordedReleases } from "./upgrade/releases.js";
+
+const UP = ["up", "--nodes", "0", "--ports", "auto", "--no-context"];
+/** The test may build a release first. */
+const TEST_MS_MAX = 600_000;
+
+/** A master that lacks the shared socket would leave the API's address unanswered while it is the only one that is not paused. */
+async function expectEveryMasterServes(at: Installation, version: string): Promise<void> {
+  const statuses = await Promise.all(at.file.masters.map(({ socket }) => controlGet<MasterStatus>(socket, "/status")));
+  expect(statuses.map((status) => [status.version, status.lacksSharedSocket])).toEqual(Array(3).fill([version, undefined]));
+  for (const { name } of at.file.masters) {
+    await at.run(["pause", name]);
+    await until(`the shared address answers without ${name}`, async () => {
+      const { stdout } = await at.shop.run(["status", "-o", "json", "--data-dir", at.dataDir]);
+      return JSON.parse(stdout).api?.state === "ready";
+    });
+    await at.run(["resume", name]);
+  }
+  await at.runFromCheckout("wait", "--for", "ready");
+  expect(await until("it is read", () => at.run(["kv", "get", "a", "-o", "value"])), violation("a write is lost")).toBe("1\n");
+}
+
+test.for([
+  { version: "0.7.0", mode: "detached", startsWith: "earlier" },
+  ...longCases([
+    { version: "0.8.0", mode: "detached", startsWith: "earlier" },
+    { version: "0.7.0", mode: "foreground", startsWith: "earlier" },
+    { version: "0.8.0", mode: "foreground", startsWith: "earlier" },
+    { version: "0.7.0", mode: "foreground", startsWith: "current" },
+    { version: "0.8.0", mode: "foreground", startsWith: "current" },
+  ]),
+])(
+  "a $mode cluster of the $startsWith release changes between $version and this one in place, and back",
+  { timeout: TEST_MS_MAX },
+  async ({ version, mode, startsWith }, { skip }) => {
+    const releases = recordedReleases([version]);
+    if (typeof releases === "string") return skip(releases);
+    const earlier = { version, root: dirname(dirname(releases[0]?.program ?? "")) };
+    const current = { version: VERSION, root: undefined };
+    const [first, second] = startsWith === "earlier" ? [earlier, current] : [current, earlier];
+    const at = new Installation();
+    onTestFinished(() => at.close());
+    at.install(first.root);
+    if (mode === "detached") await at.run([...UP, "--detach"]);
+    else await at.serve(UP, (output) => output.includes("ctrl-c stops"));
+    await until("it takes a write", () => at.run(["kv", "put", "a", "1"]));
+    for (const release of [second, first]) {
+      at.install(release.root);
+      await at.run(["restart", "--rolling"]);
+      await expectEveryMasterServes(at, release.version);
+    }
+  },
+);
