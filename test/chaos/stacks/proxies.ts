@@ -7,7 +7,7 @@ import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 import { type Server, type Side, stopProcess } from "./server.js";
 
-export type ProxyName = "haproxy" | "nginx";
+export type ProxyName = "haproxy" | "haproxy-large" | "nginx";
 
 interface Route {
   readonly port: number;
@@ -17,11 +17,10 @@ interface Route {
   readonly tls: { readonly pem: string; readonly ca: string } | undefined;
 }
 
-/** HAProxy 2.6 can lose the trailers of a response that fills its buffer, also in front of etcd. So every response fits into one. */
-const configureHaproxy = ({ port, upstream, tls }: Route): string => `
+const configureHaproxy = ({ port, upstream, tls }: Route, bufferBytes: number): string => `
 global
   maxconn 100
-  tune.bufsize 2097152
+  tune.bufsize ${bufferBytes}
 defaults
   mode http
   timeout connect 60s
@@ -51,9 +50,15 @@ http {
 }
 `;
 
+const haproxyWith = (bufferBytes: number) => ({
+  program: "haproxy",
+  configure: (route: Route) => configureHaproxy(route, bufferBytes),
+  flags: ["-db", "-f"],
+});
 const PROXIES = {
-  haproxy: { configure: configureHaproxy, flags: ["-db", "-f"] },
-  nginx: { configure: configureNginx, flags: ["-e", "stderr", "-c"] },
+  haproxy: haproxyWith(16 * 1024),
+  "haproxy-large": haproxyWith(2 * 1024 * 1024),
+  nginx: { program: "nginx", configure: configureNginx, flags: ["-e", "stderr", "-c"] },
 } as const;
 
 /** Starts a proxy that speaks HTTP/2 to its clients and to the server. */
@@ -68,7 +73,7 @@ export async function startProxy(
   writeFileSync(pem, ["apiserver.crt", "apiserver.key"].map((part) => readFileSync(server.pkiFile(part), "utf8")).join("\n"));
   const tls = side === "api" ? { pem, ca: server.pkiFile("ca.crt") } : undefined;
   writeFileSync(file, PROXIES[name].configure({ port, upstream: `127.0.0.1:${server.port(side)}`, folder, tls }));
-  const child = spawn(name, [...PROXIES[name].flags, file], { stdio: ["ignore", "ignore", "inherit"] });
+  const child = spawn(PROXIES[name].program, [...PROXIES[name].flags, file], { stdio: ["ignore", "ignore", "inherit"] });
   const kill = (): void => void child.kill();
   process.once("exit", kill);
   child.once("exit", () => process.off("exit", kill));

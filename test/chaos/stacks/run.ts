@@ -95,7 +95,9 @@ async function playCell(field: Field, cell: Cell): Promise<string[]> {
   const proxy = cell.proxy && (await startProxy(cell.proxy, server, side, folder));
   const host = `127.0.0.1:${proxy?.port ?? server.port(side)}`;
   const url = side === "store" ? `http://${host}` : `https://${host}${CONFIG_MAPS}`;
-  const job: Job = { side, url, token, folder, prefix: `${cell.name}-`, sizes: field.sizes[side], isDirect: proxy === undefined };
+  // With its default buffer, HAProxy 2.6 loses the trailers of some large responses, also in front of etcd. `haproxy-large` plays those.
+  const sizes = cell.proxy === "haproxy" && side === "store" ? [1] : field.sizes[side];
+  const job: Job = { side, url, token, folder, prefix: `${cell.name}-`, sizes, isDirect: proxy === undefined };
   const wrong: string[] = [];
   try {
     for (const command of cell.stack.commands(job)) wrong.push(...(await runCommand(field, cell, command)));

@@ -83,7 +83,12 @@ function countH2loadCalls(output: string): number[] {
 const BOTH = ["store", "api"] as const;
 const PROXIES = ["haproxy", "nginx"] as const;
 export const STACKS: readonly Stack[] = [
-  { name: "go", sides: BOTH, proxies: PROXIES, ...playingSteps(() => installClient({ name: "stack-go", ...GO }, CLIENTS)) },
+  {
+    name: "go",
+    sides: BOTH,
+    proxies: [...PROXIES, "haproxy-large"],
+    ...playingSteps(() => installClient({ name: "stack-go", ...GO }, CLIENTS)),
+  },
   { name: "java", sides: BOTH, proxies: [], ...playingSteps(() => installClient({ name: "stack-java", ...JAVA }, CLIENTS)) },
   { name: "python", sides: ["store"], proxies: [], ...playingSteps(() => installClient({ name: "stack-python", ...PYTHON }, CLIENTS)) },
   { name: "node", sides: BOTH, proxies: [], ...playingSteps(() => [process.execPath, bundleOf(`${CLIENTS}/node.ts`)]) },
