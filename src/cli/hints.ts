@@ -8,7 +8,7 @@ export { shellQuote };
 
 /** Verbs that act on a data directory. */
 const COMMAND =
-  /\btrimast (?:up|master|start|restart|rejoin|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|logs|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
+  /\btrimast (?:up|master|start|restart|rejoin|resize \w+|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|logs|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
 /** Where a command in a hint ends and the next words begin. */
 const END = /[,;·)]| {2,}| or /;
 

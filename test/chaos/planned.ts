@@ -111,10 +111,18 @@ const stopOneMaster: Change = async ({ at, run }, round) => {
   await run("wait", "--for", "ready");
 };
 
+/** This cycle has each of the six changes among the three sizes once. */
+const SIZES = [3, 1, 5, 1, 3, 5];
+
+/** The cluster begins with five masters, so that the client of the store gets all endpoints. A master returns at its earlier addresses. */
+const startResizing = (options: PlannedOptions): Promise<Subject> =>
+  ofLocalCluster(({ run }, round) => run("resize", `${SIZES[round % SIZES.length]}`))({ ...options, masters: 5 });
+
 const SCENARIOS: Readonly<Record<string, { readonly repeats: number; readonly start: (options: PlannedOptions) => Promise<Subject> }>> = {
   members: { repeats: 50, start: startMembers },
   stops: { repeats: 50, start: ofLocalCluster(stopOneMaster) },
   rolling: { repeats: 20, start: ofLocalCluster(({ run }) => run("restart", "--rolling")) },
+  resize: { repeats: 20, start: startResizing },
 };
 
 const isClean = ({ calls, errors, events, storedTwice, lostEvents }: ClientReport): boolean =>

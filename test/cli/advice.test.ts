@@ -7,7 +7,7 @@ import { Workshop } from "../kit/command-line.js";
 
 /** In any other kind of cluster, these commands would be refused or would create a second cluster. */
 const ONLY_FOR: readonly (readonly [RegExp, readonly ClusterKind[]])[] = [
-  [/trimast (up|start|down|reset|restart)\b/, ["up"]],
+  [/trimast (up|start|down|reset|restart|resize)\b/, ["up"]],
   [/trimast (master|rejoin|snapshot restore)\b/, ["up", "master"]],
   [/--force-new-cluster/, ["up", "master", "etcd"]],
   [/systemctl|trimast recover/, ["init", "worker"]],

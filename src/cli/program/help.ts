@@ -81,6 +81,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     "snapshot restore": ["create a new cluster's data directory from a backup", "snapshot restore backup.db --data-dir restored"],
     import: ["create a cluster from a stopped etcd's data directory, without modifying it", "import /var/lib/etcd"],
     verify: ["check stopped members' files and compare running members; read-only, exit code 0 if all data is intact", "verify"],
+    resize: ["grow or shrink a running local cluster to 1, 3 or 5 masters; if interrupted, run it again", "resize 5"],
     rejoin: ["re-add a stopped master to the cluster as a new member; its old data is moved aside", "rejoin m2"],
     rotate: ["replace private keys while the cluster runs; if interrupted, run it again"],
     "rotate tokens": ["replace the key that signs ServiceAccount tokens", "rotate tokens"],

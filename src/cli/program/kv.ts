@@ -37,9 +37,14 @@ export function withConnection(
   command: Command,
   { dataDir = "cluster whose endpoints are used (default: .trimast)", timeout = "5s" } = {},
 ): Command {
-  return addClusterSelectionFlags(command, dataDir)
-    .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
-    .option("--timeout <duration>", `request timeout (default: ${timeout})`)
+  return withStoreCredentials(
+    addClusterSelectionFlags(command, dataDir)
+      .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
+      .option("--timeout <duration>", `request timeout (default: ${timeout})`),
+  );
+}
+export function withStoreCredentials(command: Command): Command {
+  return command
     .option("--user <name[:password]>", "user, if authentication is on (or TRIMAST_USER)")
     .option("--password <password>", "password of --user (or TRIMAST_PASSWORD)")
     .option("--password-file <file>", "read the password from a file; - is standard input")

@@ -6,7 +6,7 @@ import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } fro
 import { addTestingCommands } from "./clients.js";
 import { addHelp, COMMAND_SUGGESTIONS } from "./help.js";
 import { addKeyCommands } from "./keys.js";
-import { addStore, withConnection } from "./kv.js";
+import { addStore, withConnection, withStoreCredentials } from "./kv.js";
 import { addMachineCommands } from "./machines.js";
 
 /** Runs one command line and answers with its exit code. */
@@ -251,6 +251,9 @@ function addLife(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("restart [names...]"))
     .option("--rolling", "one at a time, the leader last: the quorum holds")
     .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));
+  withStoreCredentials(addClusterSelectionFlags(program.command("resize <masters>"))).action(async (masters, flags) =>
+    done(await (await import("../verbs/resize.js")).resize(masters, flags, out)),
+  );
   withConnection(program.command("rejoin <master>"))
     .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
     .action(async (name, flags) => done(await (await import("../verbs/rejoin.js")).rejoin(name, flags, out)));

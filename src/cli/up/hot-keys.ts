@@ -80,8 +80,8 @@ function killLeader({ out, supervisor }: KeyContext): void {
   supervisor.kill(name, "SIGKILL");
 }
 
-function toggle(number: number, { out, supervisor, plan }: KeyContext): void {
-  const name = plan.spec.masters[number - 1]?.name;
+function toggle(number: number, { out, supervisor }: KeyContext): void {
+  const name = supervisor.cluster.masters[number - 1]?.name;
   if (name === undefined) return out.print(warn(out.style, `there is no member ${number}`));
   if (!supervisor.running.includes(name))
     return void supervisor.start([name]).catch((error: Error) => out.print(bad(out.style, error.message)));
@@ -96,8 +96,8 @@ function rolling({ out, plan }: KeyContext): void {
     .catch((error: unknown) => out.print(bad(out.style, String(error))));
 }
 
-function nextFilter({ out, report, plan }: KeyContext): void {
-  const names = plan.spec.masters.map((m) => m.name);
+function nextFilter({ out, report, supervisor }: KeyContext): void {
+  const names = supervisor.cluster.masters.map((m) => m.name);
   const at = report.filter === undefined ? -1 : names.indexOf(report.filter);
   report.filter = names[at + 1];
   out.print(ok(out.style, report.filter === undefined ? "logs of all masters" : `logs of ${report.filter}`));

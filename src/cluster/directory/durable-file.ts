@@ -77,7 +77,7 @@ export function syncTree(directory: string): void {
   syncDirectory(directory);
 }
 
-function syncFile(path: string): void {
+export function syncFile(path: string): void {
   // Windows syncs only files that are open for writing.
   const fd = openSync(path, "r+");
   try {

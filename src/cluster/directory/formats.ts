@@ -75,6 +75,18 @@ export interface ClusterFile {
   readonly nodes?: readonly ComponentProcess[];
   /** Nodes that start beside those of the specification: `node add` puts them here. */
   readonly addedNodes?: readonly NodeGroup[];
+  /** Masters that `resize` has removed or is about to add. Their folders belong to the cluster, and they return at the same addresses. */
+  readonly spareMasters?: readonly SpareMaster[];
+  /** The number of masters that an unfinished `resize` was given. */
+  readonly resizingTo?: number;
+}
+
+/** Only addresses are kept, because the other settings may change before the master returns. */
+export interface SpareMaster {
+  readonly name: string;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+  readonly apiUrl?: string;
 }
 
 /** The range: of the hollow nodes that it carries. */

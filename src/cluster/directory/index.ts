@@ -16,8 +16,8 @@ export {
 export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.js";
 export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory.js";
 export { watchForDirectoryRemoval } from "./directory-gone.js";
-export { moveDurably, replaceFile, syncDirectory, syncTree } from "./durable-file.js";
-export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";
+export { moveDurably, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-file.js";
+export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning, type SpareMaster } from "./formats.js";
 export { defaultDataDir, detectClusterKind } from "./kind.js";
 export {
   findUnfinishedSetup,

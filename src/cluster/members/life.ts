@@ -76,7 +76,11 @@ export async function startMasters(
   const supervision = await withCommandLock(dataDir, async () => {
     await throwIfInOtherContainer(dataDir, read());
     await prepare?.(read());
-    return requestStart(dataDir, read(), { names, spec, program });
+    // While this command waited for the lock, `resize` may have changed the masters. The request must not undo that.
+    const current = read();
+    const unlisted = names.find((name) => !current.spec.masters.some((m) => m.name === name));
+    if (unlisted !== undefined) throw new MasterStuck("start", `${unlisted} was removed from the cluster`);
+    return requestStart(dataDir, current, { names, spec: { ...spec, masters: current.spec.masters }, program });
   });
   const check = async (): Promise<void> => {
     const running = listLiveMasters(read()).map(({ name }) => name);

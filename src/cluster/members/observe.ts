@@ -142,6 +142,11 @@ function rotationFaults({ members }: ClusterView): readonly ClusterProblem[] {
   return [{ what, fix: `unless that command still runs: trimast rotate ${kind}` }];
 }
 
+function findResizeProblems({ file: { resizingTo } }: ClusterView): readonly ClusterProblem[] {
+  if (resizingTo === undefined) return [];
+  return [{ what: `a resize to ${resizingTo} is unfinished, or still running`, fix: `trimast resize ${resizingTo}` }];
+}
+
 /** Returns the end of the advice for an unreachable machine of `init`. A member can be removed only while there is a leader. */
 function adviseIfGone({ quorum, urlsWithInvalidCertificate }: ClusterView, { name, clientUrl }: MemberView): string {
   if (urlsWithInvalidCertificate?.includes(clientUrl)) return "";
@@ -202,6 +207,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const troubles = findLinkProblems(view.members).filter(({ from, to }) => !isInjected(from, to));
   broken.push(...describeLinkProblems(troubles, view.members));
   // These come last, because their fixes need a quorum, and nodes also need the API.
-  broken.push(...findSupervisorProblems(view), ...findApiProblems(view, kind), ...findComponentProblems(view, kind));
+  broken.push(...findSupervisorProblems(view), ...findResizeProblems(view));
+  broken.push(...findApiProblems(view, kind), ...findComponentProblems(view, kind));
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

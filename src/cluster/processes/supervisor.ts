@@ -20,6 +20,7 @@ import {
   MasterFailed,
   MastersEnded,
   NotReadyInTime,
+  readClusterFile,
   signal,
   supervisorSocketPath,
   updateClusterFile,
@@ -121,6 +122,13 @@ export class Supervisor {
     return best;
   }
 
+  /** Once other commands can reach this supervisor, `resize` may change the masters in cluster.json. */
+  get cluster(): ClusterSpec {
+    const { dataDir, cluster } = this.#options;
+    const stored = this.#control === undefined ? undefined : readClusterFile(dataDir);
+    return stored === undefined ? cluster : { ...cluster, masters: stored.spec.masters };
+  }
+
   /** Continues with the sockets that an earlier supervisor has bound. */
   adoptSockets(sockets: SharedSockets, dashboardUrl: string | undefined): void {
     this.#addresses = { sockets, dashboardUrl, isFrontInUse: false };
@@ -133,7 +141,7 @@ export class Supervisor {
     return started;
   }
 
-  async #startMissing(names: readonly string[], { spec: cluster = this.#options.cluster, program }: Partial<StartRequest>): Promise<void> {
+  async #startMissing(names: readonly string[], { spec: cluster = this.cluster, program }: Partial<StartRequest>): Promise<void> {
     const { dataDir, attached } = this.#options;
     // Another command can see a master's process end before this parent gets the exit event.
     await this.#until(() => this.#named(({ entry }) => stateOf(entry) === "gone").length === 0);
@@ -142,7 +150,8 @@ export class Supervisor {
     this.#sharesFront = addresses.sockets.front !== undefined;
     try {
       // A rolling restart that was under way must not start what a stop has just ended.
-      const missing = this.#stopping ? [] : this.#members(names).filter((name) => !this.#runs.has(name));
+      const isMissing = (name: string): boolean => !this.#runs.has(name) && cluster.masters.some((m) => m.name === name);
+      const missing = this.#stopping ? [] : this.#members(names).filter(isMissing);
       const joinsFront = this.#sharesFront && hasLiveMasters(dataDir);
       for (const name of missing)
         this.#spawn(name, { dataDir, cluster, attached, addresses, joinsFront, program: program ?? ownProgram() });
@@ -419,7 +428,7 @@ export class Supervisor {
     return names.filter((name) => !isRemovedMaster(this.#options.dataDir, name));
   }
 
-  #known(names: readonly string[], cluster = this.#options.cluster): readonly string[] {
+  #known(names: readonly string[], cluster = this.cluster): readonly string[] {
     const known = cluster.masters.map((m) => m.name);
     const unknown = names.find((n) => !known.includes(n));
     if (unknown !== undefined) throw new Error(`no master named ${unknown}`);

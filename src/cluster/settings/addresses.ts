@@ -2,7 +2,7 @@ import { omitUndefined } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { SettingsRefused } from "./error.js";
 import type { PortMode } from "./layers.js";
-import { defaultClusterSpec } from "./shipped.js";
+import { defaultClusterSpec, isMastersCount } from "./shipped.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 
 // When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This module decides which
@@ -42,7 +42,7 @@ export const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.som
 export function resolveRestartAddresses(request: RestartRequest): ResolvedAddresses {
   const { stored, requested, isFromFile, wantsAutoPorts } = request;
   const portMode = request.storedPortMode ?? inferPortMode(request);
-  if (stored.masters.length !== requested.masters.length) throw mastersMismatchError(request);
+  if (stored.masters.length !== requested.masters.length) throw mastersCountError(request);
   // Without a configuration file, no particular addresses were requested.
   if (!isFromFile) return { masters: stored.masters, portMode };
 
@@ -103,6 +103,16 @@ const mastersMismatchError = ({ stored, requested }: RestartRequest): SettingsRe
     "identity",
     `the cluster was created with ${formatPeerAddresses(stored)}, not with ${formatPeerAddresses(requested)}`,
   );
+
+function mastersCountError(request: RestartRequest): SettingsRefused {
+  const count = request.requested.masters.length;
+  if (!isMastersCount(count)) return mastersMismatchError(request);
+  return new SettingsRefused(
+    "identity",
+    `the cluster has the masters ${formatPeerAddresses(request.stored)}, but the settings specify ${count}`,
+    `trimast resize ${count}, while the cluster runs; that keeps its data`,
+  );
+}
 
 const peerTlsChangeError = (hadTls: boolean): SettingsRefused =>
   new SettingsRefused(

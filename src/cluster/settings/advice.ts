@@ -95,6 +95,14 @@ const ADVICE = {
     up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
     other: "use the configuration that the data directory was created with, or another --data-dir",
   }),
+  /** The number of masters is to change. */
+  needsResize: () => ({
+    up: "trimast resize N",
+    ...forSystemdMachines("to add a master, run trimast token create on a master; to remove one, run trimast remove NAME there"),
+    master: "change the members with etcdctl or trimast rejoin (see docs/operations/masters-by-hand.md)",
+    etcd: "etcdctl member add, or etcdctl member remove",
+    other: "add or remove members with the store's membership API",
+  }),
   /** cluster.json, which holds the cluster's settings, is missing or unreadable. */
   clusterFileLost: () => ({
     up: "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",

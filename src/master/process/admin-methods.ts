@@ -4,6 +4,7 @@ import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js
 import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.js";
 import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.js";
 import type { BackupFailed, BackupScheduler } from "../backups/index.js";
+import type { Departure } from "./departure.js";
 
 export interface AdminDependencies {
   readonly status: () => MasterStatus;
@@ -12,6 +13,7 @@ export interface AdminDependencies {
   /** Validates the current settings, and rejects if the master would fail to start with them. */
   readonly checkNextStart?: (() => Promise<void>) | undefined;
   readonly backups: BackupScheduler | undefined;
+  readonly departure: Pick<Departure, "leave">;
 }
 /** The delay lets the response be sent before the restart. */
 const RESTART_AFTER_MS = 50;
@@ -26,11 +28,11 @@ function restartRefusedError(name: string, { message, fix }: Error & { readonly 
 }
 
 /**
- * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, and the steps of a rolling upgrade. Each
+ * Returns the admin RPCs that Trimast adds to a member's etcd client port: status, restart, leave, and the steps of a rolling upgrade. Each
  * rejects callers without the etcd root role. gRPC reflection does not list these RPCs, so that it shows only etcd's services.
  */
 export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly RpcMethod[] {
-  const { status, restart, checkNextStart, backups } = deps;
+  const { status, restart, checkNextStart, backups, departure } = deps;
   const requireRootRole = (context: CallContext) => member.gate.admin(context);
   const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
@@ -49,6 +51,12 @@ export function adminMethods(member: StoreMember, api: MemberApi, deps: AdminDep
         throw restartRefusedError(status().name, error);
       });
       setTimeout(restart, RESTART_AFTER_MS);
+      return {};
+    }),
+    unary(AdminService.leave, async (context) => {
+      await requireRootRole(context);
+      // The departure waits for the calls on this port, so this call cannot wait for it. The stop that follows reports any error.
+      departure.leave().catch(() => {});
       return {};
     }),
     unary(AdminService.backUpForUpgrade, async (context) => {

@@ -274,17 +274,17 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // Clear any injected disk fault first, because a hung disk would block the shutdown.
   disposers.defer(() => faults.setDisk(undefined));
   const serviceCommand = getServiceCommand(launchMode);
-  const peerProber = disposers.use(new PeerProber(member));
   const components = { name: spec.name, member, metrics, backups, faults, departure, service: serviceCommand };
   // `trimast status` reports on these components. The field `guard` supplies the masters of a conflicting cluster (it is not the
   // `StartGuard`), `front` supplies the state of the virtual IP, and `links` supplies the state of the connections to peers.
-  const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: peerProber };
+  const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: disposers.use(new PeerProber(member)) };
   options.opened?.(statusSources);
   const admin = adminMethods(member, storeApi, {
     status: () => statusOf(statusSources),
     // Only a service can be restarted remotely, because its service manager starts it again after it exits.
     restart: serviceCommand === undefined ? undefined : options.restart,
     checkNextStart: options.checkNextStart,
+    departure,
     backups,
   });
   void oldMasterNotifier.runUntilStopped();

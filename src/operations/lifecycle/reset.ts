@@ -117,7 +117,8 @@ async function removeLocalNodes(dataDir: string): Promise<void> {
 /** Returns the names of the directory's masters, or undefined if it has no cluster. */
 function readMasterNames(dataDir: string): readonly string[] | undefined {
   try {
-    return readClusterFile(dataDir)?.spec.masters.map((m) => m.name);
+    const file = readClusterFile(dataDir);
+    return file && [...file.spec.masters, ...(file.spareMasters ?? [])].map((m) => m.name);
   } catch (error) {
     if (!(error instanceof ClusterFileBroken)) throw error;
   }

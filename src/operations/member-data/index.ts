@@ -19,3 +19,5 @@ export {
 /** @internal */
 export { isEtcdRunning, readRestoredMembers } from "./import.js";
 /** @internal */
+export { pinIdentity, retireMember } from "./replacement.js";
+/** @internal */

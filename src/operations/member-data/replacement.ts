@@ -8,6 +8,7 @@ import {
   MEMBER_FOLDER,
   masterDirectory,
   type OwnedFolder,
+  readStartRecord,
   removeTrimastFiles,
   syncDirectory,
   writeStartRecord,
@@ -91,6 +92,29 @@ export function resetToNewMember(
       clusterId: clusterId(BigInt(`0x${ids.clusterId}`)),
     });
     return setAsideDir;
+  });
+}
+
+/**
+ * Makes a member independent of the list of masters. An initial member derives its cluster's ID from that list, and a restored one checks
+ * it, so neither would start after the list has changed. The member may be running, because it reads identity.json only at its start.
+ */
+export async function pinIdentity(directory: string): Promise<void> {
+  const ids = await readStoredIds(directory);
+  if (ids === undefined) return;
+  const disk = await createNodeDisk(findStoreFolder(directory));
+  const stored = await readIdentityFile(disk);
+  if (typeof stored === "string" || stored.restoreFlagsClusterId !== undefined)
+    await writeIdentity(disk, { id: ids.id, clusterId: ids.clusterId });
+}
+
+/** Moves the data of a member that its cluster has removed aside, and resolves with its new place. */
+export function retireMember(directory: string): Promise<string | undefined> {
+  return whileLocked(directory, () => {
+    // Without this mark, the empty directory would count as lost data.
+    const record = readStartRecord(directory);
+    if (record !== undefined) writeStartRecord(directory, { ...record, removed: true });
+    return moveDataAside(directory);
   });
 }
 

@@ -97,10 +97,10 @@ async function runRemoval(removal: RemovalContext, report: Report<RemoveEvent>):
   const isRunning = master === undefined ? await isNodeReady(admin, name) : hasMasterResponded;
   if (isRunning && hasNode) await drain(removal, report);
 
-  await withStoreClients(dataDir, view, async (connectTo) => {
-    const others = connectTo(view.members.filter((m) => m !== master));
+  await withStoreClients(dataDir, view, async (clients) => {
+    const others = clients.connectTo(view.members.filter((m) => m !== master));
     if (master !== undefined) {
-      await removeMember(view, master, connectTo);
+      await removeMember(view, master, clients);
       report({ kind: "memberRemoved", name: master.name });
     }
     // Also remove the master from the built-in image registry, which tracks the masters that hold its blobs.
@@ -127,7 +127,7 @@ function checkClusterAllowsRemoval(dataDir: string, view: ClusterView, name: str
   const isSingleMachineCluster = !isNetworkedCluster(view.file.spec);
   if (isSingleMachineCluster && namesStartedByUp(dataDir, view).includes(name))
     throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
-      fix: "for a node: kubectl delete node NAME",
+      fix: "for a node: kubectl delete node NAME; for a master: trimast resize N",
     });
   if (!hasQuorum(view.quorum))
     throw new OperationError(
@@ -170,4 +170,6 @@ async function drain({ admin, name, force }: RemovalContext, report: Report<Remo
 
 /** Drops the name from the masters that `trimast recover` has replaced. Returns false if it was not one of them. */
 const forgetIfOldMaster = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
-  withStoreClients(dataDir, view, (connectTo) => retryStoreRequest((context) => forgetOldMaster(connectTo(view.members), context, name)));
+  withStoreClients(dataDir, view, ({ connectTo }) =>
+    retryStoreRequest((context) => forgetOldMaster(connectTo(view.members), context, name)),
+  );

@@ -159,7 +159,7 @@ function saveSettings(dataDir: string, prepared: PreparedRestore): void {
     origin,
     provenance,
     addedNodes: addedNodeGroups(prepared),
-    ...omitUndefined({ startedBy: existingCluster?.startedBy }),
+    ...omitUndefined({ startedBy: existingCluster?.startedBy, spareMasters: existingCluster?.spareMasters }),
   };
   // The top-level `masters` field lists running processes, and none has been started yet.
   updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...metadata, masters: [] }));

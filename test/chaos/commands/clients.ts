@@ -26,9 +26,7 @@ interface StoreEvents {
 /** Writers and watchers of the kubeconfig's address and of the store. They use none of Trimast's client code. */
 export class Clients {
   readonly apiUrl: string;
-  /** All addresses at which the cluster is configured to listen. */
-  readonly urls: readonly string[];
-  readonly #storeUrls: ReadonlyMap<string, string>;
+  readonly #dataDir: string;
   readonly #tls: https.RequestOptions;
   readonly #acknowledged = new Set<string>();
   readonly #watched = new Set<string>();
@@ -39,15 +37,23 @@ export class Clients {
 
   constructor(dataDir: string) {
     const read = (path: string): string => readFileSync(join(dataDir, path), "utf8");
-    const { masters } = (JSON.parse(read("cluster.json")) as ClusterFile).spec;
     this.apiUrl = /https:\/\/127\.0\.0\.1:\d+/.exec(read("kubeconfig"))?.[0] ?? "";
-    this.urls = [this.apiUrl, ...masters.flatMap((m) => [...m.clientUrls, ...m.peerUrls, m.apiUrl ?? ""])];
-    this.#storeUrls = new Map(masters.map((m) => [m.name, m.clientUrls[0] ?? ""]));
+    this.#dataDir = dataDir;
     this.#tls = { ca: read("pki/ca.crt"), cert: read("pki/admin.crt"), key: read("pki/admin.key") };
     void this.#repeat(() => this.#watchApi());
-    void this.#repeat((attempt) => this.#watchStore([...this.#storeUrls.values()][attempt % masters.length] ?? ""));
+    void this.#repeat(async (attempt) => {
+      const masters = this.#masters;
+      return this.#watchStore(masters[attempt % masters.length]?.clientUrls[0] ?? "");
+    });
   }
 
+  get #masters(): ClusterFile["spec"]["masters"] {
+    return (JSON.parse(readFileSync(join(this.#dataDir, "cluster.json"), "utf8")) as ClusterFile).spec.masters;
+  }
+  /** All addresses at which the cluster is configured to listen. */
+  get urls(): readonly string[] {
+    return [this.apiUrl, ...this.#masters.flatMap((m) => [...m.clientUrls, ...m.peerUrls, m.apiUrl ?? ""])];
+  }
   get acknowledgedCount(): number {
     return this.#acknowledged.size;
   }
@@ -66,7 +72,9 @@ export class Clients {
   }
   async writeToStore(master: string): Promise<void> {
     const name = `store-${++this.#writes}`;
-    await text(await this.#request(`${this.#storeUrls.get(master)}/v3/kv/put`, { key: KEY, value: btoa(name) }));
+    await text(
+      await this.#request(`${this.#masters.find((m) => m.name === master)?.clientUrls[0]}/v3/kv/put`, { key: KEY, value: btoa(name) }),
+    );
     this.#acknowledged.add(name);
   }
 

@@ -1,16 +1,19 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../kit/until.js";
 import { Clients } from "./clients.js";
 import { findDescriptor, findListeningSocket, isBlocking, listDescriptors, residentMiB } from "./process-table.js";
 import { type Interruption, isForeground, type Session } from "./session.js";
 import type { Step } from "./steps.js";
 
+const ALL_NAMES = ["m1", "m2", "m3", "m4", "m5"];
 const FIXES_MAX = 12;
 const BLOCKING_POLL_MS = 20;
 /** Beside a fault or another command, a start may wait a minute for a leader. The user gives up sooner. */
 const IMPATIENCE: Interruption = { signal: "SIGINT", afterMs: 8_000 };
 /** Connections of clients and the store's files come and go, and heaps fill up until they are collected. */
 const GROWTH_MAX = { descriptors: 25, mebibytes: 40, mebibytesOfMaster: 200 };
+const RESIZE_PATIENCE: Interruption = { signal: "SIGINT", afterMs: 30_000 };
 const INTERNAL_ERROR = "TE0003";
 
 interface Status {
@@ -45,6 +48,7 @@ export class Round {
     try {
       if (step.kind === "repair") return await this.#repair();
       if (step.kind === "commands") await this.#type(step.commands, step.interruption);
+      else if (step.kind === "killDuring") await this.#killDuring(step);
       else {
         this.#session.signal(step.name, step.signal);
         this.#wasSupervisorHit ||= step.name === "supervisor" || step.name === "up";
@@ -75,8 +79,21 @@ export class Round {
     return groups.find((group) => group.length > this.#session.names.length / 2);
   }
 
+  async #killDuring({ command, victim, afterMs }: Extract<Step, { kind: "killDuring" }>): Promise<void> {
+    const killsCommand = victim === "command" || victim === "all";
+    this.#session.history.push(`# ${afterMs} ms into the next command, SIGKILL hits: ${victim}`);
+    const kill = async (): Promise<void> => {
+      await sleep(afterMs);
+      this.#wasSupervisorHit ||= victim === "supervisor";
+      if (victim === "all") this.#session.killAll();
+      else if (!killsCommand) this.#session.signal(victim, "SIGKILL");
+    };
+    await Promise.all([this.#type([command], killsCommand ? { signal: "SIGKILL", afterMs } : RESIZE_PATIENCE), kill()]);
+  }
+
   async #type(commands: readonly string[], interruption?: Interruption): Promise<void> {
-    const { names, processes } = this.#session;
+    const { names, processes, isResizing } = this.#session;
+    const areAllRunning = names.length === this.#running.length;
     const isPaused = processes.some((each) => each.isMaster && each.isPaused);
     const mayWait = (commands.length > 1 || this.#cuts.size > 0) && commands.some((command) => /^(re)?start|^up/.test(command));
     // Ctrl-C would stop the cluster of a foreground `up`.
@@ -90,13 +107,15 @@ export class Round {
     }
     for (const [verb, one, other] of commands.map((command) => command.split(" "))) {
       if (verb === "cut") this.#cuts.add(`${one} ${other}`);
-      if (verb === "partition") for (const name of names) this.#cuts.add(`${one} ${name}`);
+      if (verb === "partition") for (const name of ALL_NAMES) this.#cuts.add(`${one} ${name}`);
     }
     const [[command], [outcome]] = [commands, outcomes];
     if (commands.length > 1 || outcome === undefined || outcome.code === null) return;
     if (command === "heal" && outcome.output.includes("no injected faults")) this.#cuts.clear();
     if (command === "down") await this.#checkStopped();
-    const mustSucceed = /^(down|up|start)/.test(command ?? "") && limit === undefined && !isPaused && this.#cuts.size === 0;
+    // During a resize, the master that `start` names may have been removed.
+    const isPossible = { down: true, up: true, start: !isResizing, resize: areAllRunning }[command?.split(" ")[0] ?? ""] === true;
+    const mustSucceed = isPossible && limit === undefined && !isPaused && this.#cuts.size === 0;
     assert(!mustSucceed || outcome.code === 0, `${command} fails without a fault:\n${outcome.output}`);
   }
 
@@ -108,21 +127,31 @@ export class Round {
     });
   }
 
-  async #check(): Promise<Status> {
-    const status = await until("status and the clients agree", async () => {
+  /** The process table does not show which masters vote now, so the full check follows when the resize has been finished. */
+  async #checkUnfinishedResize(): Promise<void> {
+    await until("status names the unfinished resize", async () => {
+      const { problems } = JSON.parse((await this.#session.run("status -o json")).output) as Status;
+      const names = this.#session.processes.map(({ name }) => name);
+      assert(new Set(names).size === names.length, `a process runs twice: ${names}`);
+      return problems.some(({ fix }) => fix.startsWith("trimast resize"));
+    });
+  }
+
+  async #check(): Promise<void> {
+    if (this.#session.isResizing) return this.#checkUnfinishedResize();
+    await until("status and the clients agree", async () => {
       const majority = this.#connectedMajority;
       if (majority !== undefined) await this.#writeToStore(majority.length);
       const isApiDue = majority !== undefined && (!this.#wasSupervisorHit || this.#withoutSocket.length === 0);
       if (isApiDue) await this.clients.writeToApi();
-      const checked = await this.#checkStatus();
+      await this.#checkStatus();
       if (isApiDue) await until("the watches are current", () => this.#checkWatches());
-      return checked;
+      return true;
     });
     for (const { name, pid } of this.#session.processes) {
       const owners = listDescriptors(pid).flatMap(({ target }) => /\.trimast\/(m\d)\/backend/.exec(target)?.[1] ?? []);
       if (owners.some((owner) => owner !== name)) this.findings.add(`${name} holds files of another master`);
     }
-    return status;
   }
 
   /** As in etcd, a master that is cut off from the leader takes no writes, even if it reaches all others. */
@@ -139,7 +168,7 @@ export class Round {
     return true;
   }
 
-  async #checkStatus(): Promise<Status> {
+  async #checkStatus(): Promise<void> {
     const { code, output } = await this.#session.run("status -o json");
     const status = JSON.parse(output) as Status;
     const { processes, names } = this.#session;
@@ -163,11 +192,10 @@ export class Round {
       assert(!processes.some(({ name }) => name === "supervisor"), "the supervisor runs without a master");
     }
     if (masters.length === 0) this.#cuts.clear();
-    return status;
   }
 
   async #repair(): Promise<void> {
-    await this.#checkVerdictsOnFaults();
+    if (!this.#session.isResizing) await this.#checkVerdictsOnFaults();
     for (let fixes = 0; ; fixes++) {
       const commands = await until("status prints a fix", () => this.#readFix());
       if (commands.length === 0) break;
@@ -200,7 +228,7 @@ export class Round {
   async #readFix(): Promise<readonly string[]> {
     const { output } = await this.#session.run("status");
     const fixes = [...output.matchAll(/ {3}(?:fix|start): (.*)/g)].map(([, fix = ""]) => fix);
-    const fix = fixes.find((text) => /^trimast (up|start|restart|resume|heal|wait)[\w ,-]*$/.test(text));
+    const fix = fixes.find((text) => /^trimast (up|start|restart|resize|resume|heal|wait)[\w ,-]*$/.test(text));
     assert(fix !== undefined || fixes.length === 0, `status prints no command that fixes its problems:\n${output}`);
     return fix?.split(", then ").map((command) => command.replace("trimast ", "")) ?? [];
   }

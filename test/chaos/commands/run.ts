@@ -16,7 +16,7 @@ export interface RoundReport {
   readonly failure: string | undefined;
 }
 
-const countCommands = (step: Step): number => (step.kind === "commands" ? step.commands.length : Number(step.kind === "signal"));
+const countCommands = (step: Step): number => (step.kind === "commands" ? step.commands.length : Number(step.kind !== "repair"));
 
 /** Starts a cluster, plays the steps, repairs the cluster and stops it. */
 export async function playRound(options: SessionOptions, steps: (session: Session) => Iterable<Step>): Promise<RoundReport> {
@@ -77,12 +77,12 @@ export interface CommandsOptions {
 
 /** Plays rounds with consecutive seeds, each of which also decides the kind of cluster. Returns the number of failed rounds. */
 export async function runCommandsChaos({ seed, count, variant, program = OWN_PROGRAM, progress }: CommandsOptions): Promise<number> {
-  assert([undefined, "macos", "leader"].includes(variant), `no variant ${variant}; there are: macos, leader`);
+  assert([undefined, "macos", "leader", "resize"].includes(variant), `no variant ${variant}; there are: macos, leader, resize`);
   let failures = 0;
   for (let played = 0, next = seed; played < count; next++) {
     const kind = { masters: next % 4 === 3 ? 5 : 3, isAttached: next % 3 === 2 };
     const { commands, summary, failure } = await playRound(
-      { ...kind, program: resolve(program), imitatesMacOs: variant === "macos" },
+      { ...kind, program: resolve(program), imitatesMacOs: variant === "macos", favorsResize: variant === "resize" },
       (session) => (variant === "leader" ? leaderKills(count) : randomSteps(session, next, Math.min(COMMANDS_PER_ROUND, count - played))),
     );
     progress(`seed ${next}, ${kind.masters} masters, ${kind.isAttached ? "attached" : "detached"}: ${summary}`);

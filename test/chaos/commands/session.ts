@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import type { ClusterFile } from "../../../src/cluster/directory/index.js";
 import { nodeOptionsWith } from "../../kit/node-options.js";
 import { until } from "../../kit/until.js";
 import { type ClusterProcess, listProcesses, MARKER, sendSignal } from "./process-table.js";
@@ -12,6 +13,7 @@ export interface SessionOptions {
   readonly masters: number;
   readonly isAttached: boolean;
   readonly imitatesMacOs: boolean;
+  readonly favorsResize?: boolean;
 }
 
 export interface Interruption {
@@ -35,7 +37,6 @@ export class Session {
   readonly directory = mkdtempSync(join(tmpdir(), "trimast-commands-"));
   readonly dataDir = join(this.directory, ".trimast");
   readonly options: SessionOptions;
-  readonly names: readonly string[];
   readonly history: string[] = [];
   /** The duration of the latest `status`, which tells how fast the machine is now. */
   statusMs = 300;
@@ -43,9 +44,18 @@ export class Session {
 
   constructor(options: SessionOptions) {
     this.options = options;
-    this.names = Array.from({ length: options.masters }, (_, i) => `m${i + 1}`);
   }
 
+  get clusterFile(): ClusterFile {
+    return JSON.parse(readFileSync(join(this.dataDir, "cluster.json"), "utf8")) as ClusterFile;
+  }
+  get names(): readonly string[] {
+    return this.clusterFile.spec.masters.map(({ name }) => name);
+  }
+  /** Until a resize has finished, one of the masters may be a learner, have sent its clients away, or have been removed. */
+  get isResizing(): boolean {
+    return this.clusterFile.resizingTo !== undefined;
+  }
   get up(): string {
     return this.options.isAttached ? "up" : "up --detach";
   }

@@ -4,6 +4,8 @@ export type Step =
   /** The commands run at the same time. */
   | { readonly kind: "commands"; readonly commands: readonly string[]; readonly interruption?: Interruption }
   | { readonly kind: "signal"; readonly name: string; readonly signal: "SIGKILL" | "SIGSTOP" }
+  /** The victim is a process's name, "command", or "all" for a power cut. */
+  | { readonly kind: "killDuring"; readonly command: string; readonly victim: string; readonly afterMs: number }
   /** The user follows the fixes that `status` prints, until the cluster is whole. */
   | { readonly kind: "repair" };
 
@@ -21,8 +23,23 @@ const pickWeighted = <T>(draw: Draw, choices: readonly (readonly [weight: number
     choices.flatMap(([weight, choice]) => Array.from({ length: weight }, () => choice)),
   );
 
+const drawResize = (draw: Draw, { names }: Session): string =>
+  `resize ${pick(
+    draw,
+    [1, 3, 3, 5, 5].filter((size) => size !== names.length),
+  )}`;
+
+/** A resize takes several seconds, so the moment of its fault is drawn from a longer time than that of other commands. */
+function drawDisturbedResize(draw: Draw, session: Session): Step {
+  const command = drawResize(draw, session);
+  const afterMs = Math.round(session.statusMs * (1 + draw(1_000) / 100));
+  const victim = pick(draw, ["command", "command", "all", "supervisor", `m${1 + draw(5)}`, session.names.at(-1) ?? ""]);
+  return { kind: "killDuring", command, victim, afterMs };
+}
+
 /** Any command can be drawn in any state, but one that has an effect is likelier. */
-function drawCommand(draw: Draw, { names, processes, up }: Session): string {
+function drawCommand(draw: Draw, session: Session): string {
+  const { names, processes, up } = session;
   const masters = processes.filter(({ isMaster }) => isMaster);
   const running = names.filter((name) => masters.some((m) => m.name === name && !m.isPaused));
   const paused = names.filter((name) => masters.some((m) => m.name === name && m.isPaused));
@@ -47,6 +64,7 @@ function drawCommand(draw: Draw, { names, processes, up }: Session): string {
     [3, `cut ${first} ${second}`],
     [3, `partition ${first}`],
     [6, "heal"],
+    [session.options.favorsResize ? 30 : 4, drawResize(draw, session)],
   ]);
 }
 
@@ -63,6 +81,7 @@ export function drawStep(draw: Draw, session: Session): Step {
     [5, { kind: "commands", commands: [command], interruption }],
     [victims.length === 0 ? 0 : 7, signalled(pick(draw, victims.length === 0 ? [""] : victims))],
     [victims.includes("supervisor") ? 1 : 0, signalled("supervisor", "SIGSTOP")],
-    [3, REPAIR],
+    [victims.length === 0 ? 0 : session.options.favorsResize ? 30 : 4, drawDisturbedResize(draw, session)],
+    [session.isResizing ? 20 : 3, REPAIR],
   ]);
 }

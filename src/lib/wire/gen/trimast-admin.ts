@@ -81,6 +81,62 @@ export const BackUpResponse = {
   },
 };
 
+export interface LeaveRequest {
+}
+export interface LeaveRequestInit {
+}
+export const LeaveRequest = {
+  encode(_m: LeaveRequestInit, w: Writer = Writer.create()): Writer {
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): LeaveRequest {
+    const m: LeaveRequest = {  };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("LeaveRequest runs past its end");
+    return m;
+  },
+  bytes(m: LeaveRequestInit): Uint8Array {
+    return LeaveRequest.encode(m).finish();
+  },
+  from(bytes: Uint8Array): LeaveRequest {
+    return LeaveRequest.decode(Reader.create(bytes));
+  },
+};
+
+export interface LeaveResponse {
+}
+export interface LeaveResponseInit {
+}
+export const LeaveResponse = {
+  encode(_m: LeaveResponseInit, w: Writer = Writer.create()): Writer {
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): LeaveResponse {
+    const m: LeaveResponse = {  };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("LeaveResponse runs past its end");
+    return m;
+  },
+  bytes(m: LeaveResponseInit): Uint8Array {
+    return LeaveResponse.encode(m).finish();
+  },
+  from(bytes: Uint8Array): LeaveResponse {
+    return LeaveResponse.decode(Reader.create(bytes));
+  },
+};
+
 export interface RestartRequest {
 }
 export interface RestartRequestInit {
@@ -291,5 +347,6 @@ export const AdminService = {
   finishUpgrade: { path: "/trimast.admin.v1.Admin/FinishUpgrade", request: FinishUpgradeRequest, response: FinishUpgradeResponse, requestStream: false, responseStream: false },
   status: { path: "/trimast.admin.v1.Admin/Status", request: StatusRequest, response: StatusResponse, requestStream: false, responseStream: false },
   restart: { path: "/trimast.admin.v1.Admin/Restart", request: RestartRequest, response: RestartResponse, requestStream: false, responseStream: false },
+  leave: { path: "/trimast.admin.v1.Admin/Leave", request: LeaveRequest, response: LeaveResponse, requestStream: false, responseStream: false },
   backUpForUpgrade: { path: "/trimast.admin.v1.Admin/BackUpForUpgrade", request: BackUpRequest, response: BackUpResponse, requestStream: false, responseStream: false },
 } as const;

@@ -22,7 +22,7 @@ import type { ApiAddresses, ApiArguments } from "./api-messages.js";
 import { type ApiHost, type ApiSettings, buildApiConfig } from "./api-settings.js";
 import { serveJoin } from "./join-endpoint.js";
 import { listReservedMasterNames } from "./master-names.js";
-import { OtherMasters } from "./other-masters.js";
+import { OtherMasters, readOtherMasterUrls } from "./other-masters.js";
 import { createPodDialer } from "./pods-door.js";
 import { SharedAddressListener } from "./shared-address-listener.js";
 import { StepAside } from "./step-aside.js";
@@ -138,7 +138,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const others = new OtherMasters({
     api,
     clock: host.clock,
-    configuredUrls: spec.others ?? [],
+    readConfiguredUrls: () => readOtherMasterUrls(clusterDir, spec),
     ownEndpointUrl,
     // The client certificate for calls to kubelets also authenticates this master to the other masters.
     tls: activeKeys.kubeletClient,

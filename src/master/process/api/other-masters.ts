@@ -1,3 +1,5 @@
+import { readClusterFile } from "../../../cluster/directory/index.js";
+import { apiAddress } from "../../../cluster/pki/index.js";
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { type EndpointSlice, RESOURCES } from "../../../kube/api/index.js";
 import {
@@ -10,13 +12,14 @@ import {
   serversOf,
 } from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
+import type { ApiAddresses } from "./api-messages.js";
 import type { OtherMastersState } from "./step-aside.js";
 
 export interface OtherMastersOptions {
   readonly api: Pick<RunningApiServer, "server" | "isAnswering">;
   readonly clock: Host["clock"];
-  /** The URLs of the other masters' API servers, as listed in cluster.json when this master (control-plane process) started. */
-  readonly configuredUrls: readonly string[];
+  /** Returns the URLs of the API servers of the other masters (control-plane processes) in the cluster's settings. */
+  readonly readConfiguredUrls: () => readonly string[];
   /**
    * This master's URL, if it is among the endpoints of the `kubernetes` Service. Those endpoints then also list
    * masters that were added later.
@@ -24,6 +27,19 @@ export interface OtherMastersOptions {
   readonly ownEndpointUrl: string | undefined;
   /** These are read on every use, because certificates are renewed in place. */
   readonly tls: Pick<HttpsOptions, "ca" | "cert" | "key">;
+}
+
+/** `resize` changes the masters of a cluster of `up` while they run, so the list that a master was started with may be outdated. */
+export function readOtherMasterUrls(clusterDir: string, { url, others = [] }: ApiAddresses): readonly string[] {
+  try {
+    const file = readClusterFile(clusterDir);
+    const masters = file?.spareMasters === undefined ? [] : file.spec.masters;
+    if (!masters.some(({ apiUrl }) => apiUrl === url)) return others;
+    return masters.flatMap((master) => (master.apiUrl === url ? [] : (apiAddress({}, master) ?? [])));
+  } catch {
+    // An unreadable cluster.json must not keep an unhealthy master from stepping aside.
+    return others;
+  }
 }
 
 const USER_AGENT = "kube-apiserver";
@@ -42,8 +58,8 @@ export class OtherMasters {
 
   /** Requests a readiness endpoint, such as "/readyz", from the other masters. */
   async probe(path: string): Promise<OtherMastersState> {
-    const { configuredUrls, tls } = this.#options;
-    const servers = [...new Set([...configuredUrls, ...(await this.#readEndpointUrls())])];
+    const { readConfiguredUrls, tls } = this.#options;
+    const servers = [...new Set([...readConfiguredUrls(), ...(await this.#readEndpointUrls())])];
     if (servers.length === 0) return "noOtherMasters";
     // Each request costs a TLS handshake, so first probe only the master that was ready last time.
     if (this.#lastReadyUrl !== undefined) {

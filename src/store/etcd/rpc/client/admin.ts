@@ -34,6 +34,11 @@ export class RemoteAdmin {
     await this.#connection.unary(AdminService.restart, context, {}, NOT_RETRYABLE);
   }
 
+  /** @internal */
+  async leave(context: CallContext): Promise<void> {
+    await this.#connection.unary(AdminService.leave, context, {}, RETRYABLE);
+  }
+
   close(): void {
     this.#connection.close();
   }

@@ -1,0 +1,44 @@
+import { controlGet, type SupervisorStatus } from "../../cluster/control/index.js";
+import { detectClusterKind, findLiveSupervisor, isNetworkedCluster, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
+import { type ClusterView, verdictOf } from "../../cluster/members/index.js";
+import { advise, VERSION } from "../../cluster/settings/index.js";
+import { endpointOf } from "../../lib/host/index.js";
+import { OperationError } from "../base/index.js";
+import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.js";
+
+/** Throws unless `up` has started the cluster, and all of its masters are on this machine. */
+export function throwIfNotResizable(dataDir: string): void {
+  const refuse = (what: string, fix: string): OperationError => new OperationError("wrongMachineState", what, { fix });
+  const kind = detectClusterKind(dataDir);
+  if (kind !== "up" && kind !== "unknown")
+    throw refuse(`resize changes only clusters of trimast up, and ${dataDir} holds another kind`, advise("needsResize", kind));
+  throwIfRestoreUnfinished(dataDir);
+  throwIfCopyOfRunningCluster(dataDir);
+  const { spec } = requireClusterFile(dataDir);
+  if (isNetworkedCluster(spec))
+    throw refuse("resize changes only clusters whose masters have loopback peer addresses", advise("needsResize", "master"));
+  const socket = spec.masters.flatMap((m) => [...m.clientUrls, ...m.peerUrls]).find((url) => endpointOf(url).kind !== "tcp");
+  if (socket !== undefined) throw refuse(`resize cannot choose addresses like the Unix socket ${socket}`, advise("needsResize", "master"));
+}
+
+/** Masters of earlier releases cannot move their clients away, and an earlier foreground `up` starts only the masters that it began with. */
+export async function throwIfOtherRelease({ file, members }: ClusterView): Promise<void> {
+  const foreground = findLiveSupervisor(file);
+  if (foreground !== undefined) {
+    const status = await controlGet<SupervisorStatus>(foreground.socket, "/masters").catch(() => undefined);
+    if (status?.version !== VERSION)
+      throw new OperationError("versionMismatch", `trimast up (pid ${foreground.pid}) is suspended, or is not of release ${VERSION}`, {
+        fix: "resume it, or stop it and run trimast up again; then repeat the command",
+      });
+  }
+  const other = members.find(({ status }) => status !== undefined && status.version !== VERSION);
+  if (other !== undefined)
+    throw new OperationError("versionMismatch", `${other.name} does not run release ${VERSION}`, {
+      fix: "trimast restart --rolling, then repeat the command",
+    });
+}
+
+export function throwIfStopped(dataDir: string, view: ClusterView): void {
+  if (verdictOf(view) === "stopped")
+    throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: "trimast up, then repeat the command" });
+}

@@ -1,0 +1,2 @@
+export { resizeCluster } from "./resize.js";
+export type { ResizeEvent } from "./steps.js";

@@ -1,0 +1,55 @@
+import { majority } from "../../lib/base/index.js";
+
+/** What `resize` knows about one master, whether it is part of the cluster or a spare. */
+export interface MasterFacts {
+  readonly name: string;
+  /** True if the master is in the cluster's settings, so that `up` starts it. */
+  readonly isListed: boolean;
+  readonly membership: "none" | "learner" | "voter";
+  /** A master is `left` if it votes but has sent its clients away, and `unhealthy` if its process exists but cannot be counted on. */
+  readonly state: "down" | "unhealthy" | "left" | "healthy";
+  readonly hasData: boolean;
+}
+
+export interface Step {
+  readonly kind: "add" | "start" | "restart" | "promote" | "remove" | "retire";
+  readonly name: string;
+}
+
+export type Plan =
+  | { readonly kind: "steps"; readonly steps: readonly Step[] }
+  /** After `step`, too few voters would be healthy. `unhealthy` names the others. */
+  | { readonly kind: "losesQuorum"; readonly step: Step; readonly unhealthy: readonly string[] };
+
+/**
+ * Returns the steps after which the first `count` of `masters` are the cluster's voters. Masters are added before any is removed, and
+ * healthy ones are removed last. If any step would lose the quorum, the whole plan is refused, so that a resize does not stop halfway.
+ */
+export function planResize(masters: readonly MasterFacts[], count: number): Plan {
+  const surplus = masters.slice(count).toReversed();
+  const departing = [...surplus.filter((m) => m.state !== "healthy"), ...surplus.filter((m) => m.state === "healthy")];
+  const steps = [...masters.slice(0, count).flatMap(planArrival), ...departing.flatMap(planDeparture)];
+  const voters = new Map(masters.filter((m) => m.membership === "voter").map((m) => [m.name, m.state === "healthy" || m.state === "left"]));
+  for (const step of steps) {
+    if (step.kind === "promote") voters.set(step.name, true);
+    if (step.kind === "remove") voters.delete(step.name);
+    const unhealthy = [...voters].flatMap(([name, isHealthy]) => (isHealthy ? [] : [name]));
+    if (voters.size - unhealthy.length < majority(voters.size)) return { kind: "losesQuorum", step, unhealthy };
+  }
+  return { kind: "steps", steps };
+}
+
+/** A voter that is down stays down, because the user may have stopped it on purpose. */
+function planArrival({ name, isListed, membership, state }: MasterFacts): readonly Step[] {
+  const toSteps = (...kinds: readonly Step["kind"][]): readonly Step[] => kinds.map((kind) => ({ kind, name }));
+  if (membership === "none" || !isListed) return toSteps("add", "start", "promote");
+  const revival = state === "left" ? toSteps("restart") : [];
+  if (membership === "voter") return revival;
+  return [...(state === "down" ? toSteps("start") : revival), ...toSteps("promote")];
+}
+
+function planDeparture({ name, isListed, membership, hasData }: MasterFacts): readonly Step[] {
+  const retire: Step = { kind: "retire", name };
+  if (membership !== "none") return [{ kind: "remove", name }, retire];
+  return isListed || hasData ? [retire] : [];
+}

@@ -1,0 +1,119 @@
+import { join } from "node:path";
+import { type ClusterMember, isHealthy } from "../../cluster/control/index.js";
+import { CommandLockTimeout, lockCommands, type Unlock, updateClusterFile, withCommandLock } from "../../cluster/directory/index.js";
+import { type ClusterView, pause } from "../../cluster/members/index.js";
+import type { MastersCount } from "../../cluster/settings/index.js";
+import { MACHINE_LIMITS, retryStoreRequest } from "../../master/machine/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { observeLocalCluster } from "../observe/index.js";
+import { toStoreOperationError } from "../observe/remote/index.js";
+import { type StoreAccess, type StoreClients, withStoreClients } from "../remove/index.js";
+import { throwIfNotResizable, throwIfOtherRelease, throwIfStopped } from "./checks.js";
+import { collectFacts } from "./facts.js";
+import { type Plan, planResize } from "./plan.js";
+import { type ResizeEvent, STEPS } from "./steps.js";
+
+export interface ResizeOptions extends StoreAccess {
+  readonly dataDir: string;
+  readonly count: MastersCount;
+  readonly report: Report<ResizeEvent>;
+}
+
+/** A refusal is believed after this time, because masters are briefly unhealthy during an election or after a start. */
+const SETTLE_MS_MAX = 5_000;
+const SETTLE_POLL_MS = 200;
+const RESIZE_LOCK_WAIT_MS = 1_000;
+/** An undisturbed resize has at most twelve steps. More are needed only if new masters keep exiting. */
+const STEPS_MAX = 30;
+
+/** The cluster's state does not allow the next step now, but may soon. */
+class NotYet extends OperationError {}
+
+/** Implements `trimast resize`. It resolves with the final state, and can be repeated after an interruption at any point. */
+export async function resizeCluster(options: ResizeOptions): Promise<ClusterView> {
+  const { dataDir, count } = options;
+  throwIfNotResizable(dataDir);
+  const unlock = await lockResize(dataDir);
+  try {
+    for (let steps = 0; steps < STEPS_MAX; steps++)
+      if ((await takeStepWhenSettled(options)) === "done") return await observeLocalCluster(dataDir);
+    throw new OperationError("notReady", `the cluster does not have ${count} masters after ${STEPS_MAX} steps`, { fix: "trimast status" });
+  } finally {
+    unlock();
+  }
+}
+
+/** Two resizes would undo each other's steps. The command lock cannot prevent that, because it is released between steps. */
+function lockResize(dataDir: string): Promise<Unlock> {
+  return lockCommands(join(dataDir, "resize"), { waitMs: RESIZE_LOCK_WAIT_MS }).catch((error: unknown) => {
+    if (!(error instanceof CommandLockTimeout)) throw error;
+    throw new OperationError("locked", `another resize is running in ${dataDir}`, { fix: "repeat the command when that one has ended" });
+  });
+}
+
+async function takeStepWhenSettled(options: ResizeOptions): Promise<"done" | "more"> {
+  for (const deadlineMs = performance.now() + SETTLE_MS_MAX; ; await pause(SETTLE_POLL_MS)) {
+    try {
+      return await withCommandLock(options.dataDir, (unlock) => takeStep(options, unlock), options.report);
+    } catch (error) {
+      if (!(error instanceof NotYet) || performance.now() > deadlineMs) throw error;
+    }
+  }
+}
+
+/** Each step is planned from a new observation, so a repeated command needs no record of how far the last one got. */
+async function takeStep(options: ResizeOptions, unlock: Unlock): Promise<"done" | "more"> {
+  const { dataDir, count, report } = options;
+  const view = await observeLocalCluster(dataDir);
+  throwIfStopped(dataDir, view);
+  await throwIfOtherRelease(view);
+  if (view.quorum.leader === null)
+    throw new NotYet("noQuorum", "a resize needs a leader, and the cluster has none", { fix: "trimast status" });
+
+  const planAndAct = async (clients: StoreClients): Promise<"done" | "more"> => {
+    const facts = collectFacts(dataDir, view, await readMembers(view, clients), count);
+    const plan = planResize(facts, count);
+    if (plan.kind === "losesQuorum") throw quorumError(plan);
+    const [step] = plan.steps;
+    recordTarget(dataDir, view, step && count);
+    if (step === undefined) return "done";
+    await STEPS[step.kind](step.name, { dataDir, view, facts, clients, unlock, report });
+    return "more";
+  };
+  return withStoreClients(dataDir, view, planAndAct, options).catch((error: unknown) => {
+    const endpoints = view.members.map(({ clientUrl }) => clientUrl);
+    throw toStoreOperationError(error, endpoints, MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX);
+  });
+}
+
+async function readMembers(view: ClusterView, clients: StoreClients): Promise<readonly ClusterMember[]> {
+  const serving = view.members.filter(({ status }) => isHealthy(status) && status.role !== "learner" && !status.hasLeft);
+  const [first] = serving;
+  if (first === undefined)
+    throw new NotYet("noQuorum", "a resize needs a healthy master that serves clients, and the cluster has none", {
+      fix: "trimast status",
+    });
+  const [client, admin] = [clients.connectTo(serving), clients.connectToAdmin(first)];
+  return retryStoreRequest(async (context) => {
+    // Only root may change the members. Another user must be refused before a master has sent its clients away.
+    await admin.status(context);
+    return (await client.memberList(context, { linearizable: true })).members;
+  });
+}
+
+/** `status` reports an unfinished resize by this record. */
+function recordTarget(dataDir: string, view: ClusterView, count: number | undefined): void {
+  if (view.file.resizingTo === count) return;
+  updateClusterFile(dataDir, (file) => {
+    if (file === undefined) return undefined;
+    const { resizingTo: _, ...rest } = file;
+    return count === undefined ? rest : { ...rest, resizingTo: count };
+  });
+}
+
+function quorumError({ step, unhealthy }: Extract<Plan, { kind: "losesQuorum" }>): NotYet {
+  const when = step.kind === "remove" ? `without ${step.name} there would be` : "there is";
+  return new NotYet("noQuorum", `${when} no quorum, because these masters are down or unhealthy: ${unhealthy.join(", ")}`, {
+    fix: "repair them as trimast status advises, then repeat the command",
+  });
+}

@@ -1,0 +1,133 @@
+// Needs Unix: the masters share a listening socket.
+import { existsSync, readdirSync, renameSync } from "node:fs";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { Workshop } from "../kit/command-line.js";
+import { IS_LONG_RUN } from "../kit/long.js";
+import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
+
+const TIMEOUT_MS = 180_000;
+const UP = ["up", "--detach", "--no-context"];
+const NEW_STORE = [...UP, "--ports", "auto", "--roles", "store"];
+
+let at: Workshop;
+beforeEach(() => {
+  at = new Workshop();
+});
+afterEach(() => at.close());
+
+const done = (...args: string[]) => at.done(...args, "--data-dir", "d");
+async function refusal(...args: string[]): Promise<string> {
+  const { code, stderr } = await at.run([...args, "--data-dir", "d"]);
+  expect(code).not.toBe(0);
+  return stderr;
+}
+
+interface Status {
+  readonly members: readonly { readonly name: string; readonly role: string }[];
+  readonly problems: readonly { readonly what: string }[];
+}
+const readStatus = async (): Promise<Status> => JSON.parse(await done("status", "-o", "json"));
+
+async function expectVoters(names: string): Promise<void> {
+  await until(`status shows the voters ${names}, and no problem`, async () => {
+    const { members, problems } = await readStatus();
+    expect(members.flatMap(({ name, role }) => (role === "learner" ? [] : [name])).join(" ")).toBe(names);
+    expect(problems).toEqual([]);
+    return true;
+  });
+  expect(await done("kv", "get", "kept"), violation("a write from before the resize is lost")).toContain("value");
+}
+
+test(
+  "a cluster of one grows, starts again, shrinks, and grows at the same addresses",
+  async () => {
+    await done(...NEW_STORE, "--masters", "1");
+    await done("kv", "put", "kept", "value");
+    expect(await refusal("resize", "2")).toContain("1, 3 or 5");
+    expect(await done("resize", "3")).toContain("m3 added as a learner");
+    const { masters } = at.clusterFile("d").spec;
+
+    await done("down");
+    expect(await refusal("resize", "1")).toContain("trimast up");
+    expect(await refusal(...UP, "--masters", "5")).toContain("trimast resize 5");
+    await done(...UP, "--masters", "3");
+    await expectVoters("m1 m2 m3");
+
+    await done("kill", "m1");
+    expect(await refusal("resize", "1")).toContain("without m3 there would be no quorum");
+    await done("start", "m1");
+    await done("resize", "1");
+    await expectVoters("m1");
+    expect(readdirSync(at.path("d/m3/before-rejoin-1"))).toContain("wal");
+
+    await done("resize", "3");
+    expect(at.clusterFile("d").spec.masters).toEqual(masters);
+    await done("kill", "m2");
+    await done("resize", "1");
+    await done("verify");
+    await done("reset", "--yes");
+    expect(existsSync(at.path("d"))).toBe(false);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "a foreground up starts and restarts the new masters, and the first master steps aside for them",
+  async () => {
+    const up = at.run(["up", "--restart", "--no-context", "--masters", "1", "--nodes", "0", "--ports", "auto", "--data-dir", "d"], {
+      env: {},
+    });
+    await until("the cluster is ready", () => done("wait", "--for", "ready"));
+    await done("kv", "put", "kept", "value");
+    await done("resize", "3");
+    const victim = at.clusterFile("d").masters.find(({ name }) => name === "m3");
+    if (victim === undefined) throw new Error("m3 does not run");
+    process.kill(victim.pid, "SIGKILL");
+    await until("m3 runs again", () => at.clusterFile("d").masters.some(({ name, pid }) => name === "m3" && pid !== victim.pid));
+    await expectVoters("m1 m2 m3");
+
+    await done("partition", "m1");
+    await until("m1 steps aside", () => at.read("d/logs/m1.log").includes("the API steps aside"));
+    await done("heal");
+    await expectVoters("m1 m2 m3");
+    await done("resize", "1");
+    await expectVoters("m1");
+    await done("down");
+    expect((await up).code).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test("other kinds of cluster get their own advice", async () => {
+  at.write(
+    "d/machine.json",
+    JSON.stringify({ formatVersion: 1, phase: { kind: "ready" }, name: "a", address: "127.0.0.1", role: "master" }),
+  );
+  expect(await refusal("resize", "3")).toContain("trimast token create");
+});
+
+if (IS_LONG_RUN)
+  test(
+    "only one of two resizes runs, and the other commands work on the result",
+    async () => {
+      await done(...NEW_STORE, "--masters", "3");
+      await done("kv", "put", "kept", "value");
+      const first = done("resize", "5");
+      await until("the resize has begun", () => at.clusterFile("d").resizingTo === 5);
+      await Promise.all([first, at.run(["resize", "5", "--data-dir", "d"], { env: {} })]);
+      await expectVoters("m1 m2 m3 m4 m5");
+
+      await done("kill", "m1");
+      await done("rejoin", "m1");
+      await done("snapshot", "save", "five.db");
+      await at.done("snapshot", "restore", "five.db", "--ports", "auto", "--data-dir", "restored");
+      await done("reset", "--yes");
+      renameSync(at.path("restored"), at.path("d"));
+      await done(...UP);
+      await done("resize", "3");
+      await done("restart");
+      await expectVoters("m1 m2 m3");
+    },
+    TIMEOUT_MS,
+  );
