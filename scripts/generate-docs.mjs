@@ -173,7 +173,7 @@ A cluster's file lists its masters and their settings: [cluster-configs](../../c
 ## Precedence
 
 A flag (\`--roles\`) overrides the environment (\`TRIMAST_ROLES\`), which overrides the file. Next come the settings recorded in the data directory, and
-last the defaults. The masters' names and peer addresses are part of a cluster's identity, so a data directory that was created with different ones is refused.
+last the defaults. The masters' names and peer addresses are part of a cluster's identity, so a data directory that has different ones is refused. [resize](../operations/resize.md) changes their number.
 
 \`trimast up\` remembers flags, and follows the file as it changes:
 

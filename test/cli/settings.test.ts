@@ -39,6 +39,6 @@ test.each([
 test("another number of masters is refused, because no restart would apply it", async () => {
   const { spec, origin } = await resolveUpSettings({}, undefined);
   await expect(findPendingSettings({ formatVersion: 1, spec, origin, masters: [] }, readUpSettings({ masters: "5" }))).rejects.toThrow(
-    "was created with",
+    "but the settings specify 5",
   );
 });
