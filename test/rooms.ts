@@ -1314,6 +1314,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/kube-apiserver": {
     may: [
+      "cluster/limits",
       "cluster/directory",
       "compat/apiserver-flags",
       "control-plane/apiserver",

@@ -36,7 +36,7 @@ export async function isMemberInUse(directory: string): Promise<boolean> {
 
 /** Releases up to 0.8.0 hold no lock that another container can see, except that of LevelDB. */
 async function hasOpenBackend(storeFolder: string): Promise<boolean> {
-  const { isBackendInUse } = await import("../../store/backend/index.js");
+  const { isBackendInUse } = await import("./leveldb-probe.js");
   return isBackendInUse(join(storeFolder, "backend"));
 }
 

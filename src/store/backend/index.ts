@@ -1,6 +1,6 @@
 export { withBackendCopy } from "./copy.js";
-export { isBackendInUse } from "./in-use.js";
 export type { LevelBackend } from "./level.js";
+export { listLockFilesIfOpen } from "./lock-files.js";
 export { createMemoryBackend, createMemoryStore, type MemoryBackendOptions, type MemoryStore } from "./memory.js";
 export { openLevelBackend } from "./open.js";
 export type {

@@ -1,20 +1,14 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { generationOf } from "./files.js";
-import { MARKER_FILE } from "./marker.js";
+import { join } from "node:path";
+import { listLockFilesIfOpen } from "../../store/backend/index.js";
 
 /**
  * Returns true if another process has the backend open, in whatever namespace it runs. It changes none of the backend's files.
  * Never call this in a process that has the backend open: closing any descriptor of LevelDB's lock file releases that process's lock.
  */
 export async function isBackendInUse(directory: string): Promise<boolean> {
-  // The marker is written before the database is opened, and removed after it is closed.
-  if (!existsSync(join(directory, MARKER_FILE))) return false;
-  for (const name of readdirSync(directory).filter((entry) => generationOf(entry) !== undefined)) {
-    const lockFile = resolve(directory, name, "LOCK");
-    if (existsSync(lockFile) && (await isLockFileHeld(lockFile))) return true;
-  }
+  for (const lockFile of listLockFilesIfOpen(directory)) if (await isLockFileHeld(lockFile)) return true;
   return false;
 }
 
