@@ -16,7 +16,8 @@ function openFiles() {
   return readdirSync("/proc/self/fd").flatMap((fd) => {
     try {
       const target = readlinkSync(`/proc/self/fd/${fd}`);
-      return /^(anon_inode:|pipe:|\/dev\/)/.test(target) ? [] : [target];
+      // The program opens its archive once, and keeps it for all commands.
+      return /^(anon_inode:|pipe:|\/dev\/)|\.archive$/.test(target) ? [] : [target];
     } catch {
       // The listing includes its own descriptor.
       return [];

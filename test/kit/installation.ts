@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type ClusterFile, readClusterFile } from "../../src/cluster/directory/index.js";
 import { assertDefined } from "../../src/lib/base/index.js";
@@ -24,7 +24,7 @@ export class Installation {
   /** `root` is the folder of a built release. */
   install(root = CHECKOUT): void {
     this.uninstall();
-    mkdirSync(this.folder);
+    mkdirSync(this.folder, { recursive: true });
     for (const part of ["dist", "cluster-configs", "package.json"])
       cpSync(join(root, part), join(this.folder, part), { recursive: true, filter: (path) => !UNUSED.test(path) });
     mkdirSync(join(this.folder, "node_modules"));
@@ -33,8 +33,11 @@ export class Installation {
     }
   }
   uninstall(): void {
-    // A master of an earlier release may write its compiled code meanwhile.
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    if (!existsSync(this.folder)) return;
+    // As npm does, this moves the folder first. Processes could otherwise add compiled code to it during the deletion.
+    const retired = join(mkdtempSync(this.shop.path("retired-")), "package");
+    renameSync(this.folder, retired);
+    rmSync(retired, { recursive: true, maxRetries: 5 });
   }
 
   get file(): ClusterFile {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { getOwnArchive } from "../../lib/host/start/index.js";
 
 /** By default, glibc gives each thread its own malloc arena, and the freed memory that stays in them costs a master 60 MB. */
 export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
@@ -61,11 +62,11 @@ function keepsInheritedFiles(): boolean {
   return closing?.every(belongsToNode) ?? false;
 }
 
-/** Returns undefined if /proc is not mounted. */
+/** Returns undefined if /proc is not mounted. The program's archive is left out, because the restarted program opens it again. */
 function listDescriptors(): readonly Descriptor[] | undefined {
   try {
     return readdirSync("/proc/self/fd")
-      .filter((fd) => Number(fd) >= FIRST_AFTER_STDIO)
+      .filter((fd) => Number(fd) >= FIRST_AFTER_STDIO && Number(fd) !== getOwnArchive()?.fd)
       .flatMap(describe);
   } catch {
     return undefined;
