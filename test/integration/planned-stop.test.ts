@@ -7,6 +7,7 @@ import { connect as connectTcp } from "node:net";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
+import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { until } from "../kit/until.js";
 
@@ -156,6 +157,15 @@ test("a master that has left its clients still votes, and status says so", async
   await run("kv", "put", "still", "works", "--timeout", "60s");
   expect((await at.run(["status", "--data-dir", "data"])).stdout).toContain(`${master.name} has sent its clients away`);
   await run("restart", master.name);
+});
+
+test("the admin call that starts a departure gets its response through the port that it closes", async () => {
+  const master = await findMaster("follower");
+  const admin = new RemoteAdmin({ endpoints: [master.storeUrl], ignoreProxy: true });
+  await admin.leave({}).finally(() => admin.close());
+  await until("the port is closed", () => isRefused(master.storeUrl));
+  expect(await run("resize", "3")).toContain(`${master.name} started`);
+  expect(await isRefused(master.storeUrl)).toBe(false);
 });
 
 // This test comes last, because the cluster then has two masters.

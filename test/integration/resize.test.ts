@@ -1,6 +1,8 @@
 // Needs Unix: the masters share a listening socket.
-import { existsSync, readdirSync, renameSync } from "node:fs";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { isRemovedMaster, lockCommands } from "../../src/cluster/directory/index.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { IS_LONG_RUN } from "../kit/long.js";
 import { until } from "../kit/until.js";
@@ -109,13 +111,44 @@ test("other kinds of cluster get their own advice", async () => {
 
 if (IS_LONG_RUN)
   test(
+    "up works if the last but one master was killed before it learned of its removal",
+    async () => {
+      await done(...NEW_STORE, "--masters", "3");
+      const store = new RemoteEtcd({ endpoints: at.clusterFile("d").spec.masters[0]?.clientUrls ?? [], ignoreProxy: true });
+      onTestFinished(() => store.close());
+      await until("m3 is removed", async () => {
+        const member = (await store.memberList({}, { linearizable: true })).members.find(({ name }) => name === "m3");
+        if (member !== undefined) await store.memberRemove({}, member.id);
+        return isRemovedMaster(at.path("d"), "m3");
+      });
+      await done("kv", "put", "kept", "value");
+      await done("down");
+      const earlierFiles = ["m2", "started/m2.json", "cluster.json"];
+      for (const name of earlierFiles) cpSync(at.path("d", name), at.path("earlier", name), { recursive: true });
+      await done(...UP);
+      await done("resize", "1");
+      await done("down");
+      rmSync(at.path("d/m2"), { recursive: true });
+      cpSync(at.path("earlier"), at.path("d"), { recursive: true });
+
+      await done(...UP);
+      await done("resize", "1");
+      await expectVoters("m1");
+    },
+    TIMEOUT_MS,
+  );
+
+if (IS_LONG_RUN)
+  test(
     "only one of two resizes runs, and the other commands work on the result",
     async () => {
       await done(...NEW_STORE, "--masters", "3");
       await done("kv", "put", "kept", "value");
-      const first = done("resize", "5");
-      await until("the resize has begun", () => at.clusterFile("d").resizingTo === 5);
-      await Promise.all([first, at.run(["resize", "5", "--data-dir", "d"], { env: {} })]);
+      // While this test holds the command lock, the resize that came first cannot finish.
+      const unlock = await lockCommands(at.path("d"));
+      const resizes = [1, 2].map(() => at.run(["resize", "5", "--data-dir", "d"], { env: {} }));
+      expect((await Promise.race(resizes).finally(unlock)).stderr).toContain("another resize is running");
+      await Promise.all(resizes);
       await expectVoters("m1 m2 m3 m4 m5");
 
       await done("kill", "m1");

@@ -235,7 +235,8 @@ export class Supervisor {
    * usable, it waits only `lastApisMs` for the remaining APIs, and then resolves with the names of their masters.
    */
   ready(timeoutMs: number, lastApisMs = LAST_APIS_MS_MAX): Promise<readonly string[]> {
-    const majority = Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
+    const countMajority = (): number => Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
+    let majority = countMajority();
     const hasLeader = (): boolean => this.#named((r) => r.leader !== "").length >= majority;
     const unready = () => this.#named((r) => r.state !== "serving");
     const isUsable = (): boolean => hasLeader() && this.#servesClients(majority);
@@ -252,6 +253,8 @@ export class Supervisor {
         const [failed] = this.#failures;
         if (failed !== undefined) return done(() => reject(new MasterFailed(...failed)));
         const left = this.#runs.size;
+        // After an interrupted `resize`, a master may learn of its removal only now, and exit.
+        if (left < majority) majority = countMajority();
         if (left < majority && !this.#stopping && this.#started >= majority) return done(() => reject(new MastersEnded(left)));
         if (!isUsable()) {
           clearTimeout(lastApis);

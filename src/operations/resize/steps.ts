@@ -1,4 +1,4 @@
-import { listLiveMasters, masterDirectory, processState } from "../../cluster/directory/index.js";
+import { masterDirectory, processState } from "../../cluster/directory/index.js";
 import {
   type ClusterView,
   EXIT_TIMEOUT_MS,
@@ -8,6 +8,7 @@ import {
   startMasters,
   stopMasterProcesses,
 } from "../../cluster/members/index.js";
+import { hasLiveMasters } from "../../cluster/processes/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import { MACHINE_LIMITS } from "../../master/machine/index.js";
@@ -70,14 +71,15 @@ async function addLearner(name: string, context: StepContext): Promise<void> {
   report({ kind: "learnerAdded", name, clientUrl: master.advertiseClientUrls[0] ?? "" });
 }
 
+/** A start takes the command lock itself, so `down` may come first. No master must be started after it. */
+async function throwIfStoppedMeanwhile(dataDir: string): Promise<void> {
+  if (!hasLiveMasters(dataDir)) throw new OperationError("notRunning", `the cluster in ${dataDir} was stopped`);
+}
+
 async function startMaster(name: string, { dataDir, view, unlock, report }: StepContext): Promise<void> {
   const settings = await readStartSettings(dataDir, view.file);
-  // A start takes the command lock itself, so `down` may come first. No master must be started after it.
   unlock();
-  const prepare = async (file: ClusterView["file"]): Promise<void> => {
-    if (listLiveMasters(file).length === 0) throw new OperationError("notRunning", `the cluster in ${dataDir} was stopped`);
-  };
-  await wrapMasterError(dataDir, startMasters(dataDir, settings, [name], { prepare }));
+  await wrapMasterError(dataDir, startMasters(dataDir, settings, [name], { prepare: () => throwIfStoppedMeanwhile(dataDir) }));
   report({ kind: "masterStarted", name });
 }
 
@@ -85,7 +87,10 @@ async function startMaster(name: string, { dataDir, view, unlock, report }: Step
 async function restartMaster(name: string, { dataDir, view, unlock, report }: StepContext): Promise<void> {
   const settings = await readStartSettings(dataDir, view.file);
   unlock();
-  await wrapMasterError(dataDir, restartMasters(dataDir, settings, [name]));
+  await wrapMasterError(
+    dataDir,
+    restartMasters(dataDir, settings, [name], () => throwIfStoppedMeanwhile(dataDir)),
+  );
   report({ kind: "masterStarted", name });
 }
 
