@@ -10,8 +10,8 @@ test.for([undefined, 0, 2 ** 64])("the machine's memory counts if Node.js report
 });
 
 test.for([
-  [128, 64],
-  [512, 128],
+  [256, 128],
+  [1024, 256],
 ] as const)("in a container of %i MiB, connections may hold %i MiB", async ([container, connections]) => {
   vi.spyOn(process, "constrainedMemory").mockReturnValue(container * MIB);
   vi.resetModules();

@@ -4,7 +4,7 @@ import { usableMemoryBytes } from "../../host/process/index.js";
 
 const MIB = 1024 * 1024;
 /** Connections get a quarter of a small machine or container. The lower bound leaves room for the largest requests. */
-const connectionsBytesMaxFor = (memoryBytes: number): number => Math.min(512 * MIB, Math.max(64 * MIB, Math.floor(memoryBytes / 4)));
+const connectionsBytesMaxFor = (memoryBytes: number): number => Math.min(512 * MIB, Math.max(128 * MIB, Math.floor(memoryBytes / 4)));
 
 /** An HTTP/2 client must send its preface and SETTINGS within this time. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -36,6 +36,8 @@ export const MEMORY_WAIT_MS_MAX = 10_000;
 export const RESPONSES_SHARE = 1 / 4;
 /** A response that would take the connections beyond this fraction waits for MEMORY_WAIT_MS_MAX, however small it is. */
 export const RESPONSES_SHARE_MAX = 3 / 4;
+/** However little memory is free, an HTTP/2 connection with less unsent output gets further responses. */
+export const UNSENT_BYTES_ALWAYS_ALLOWED = 256 * 1024;
 /** At most this many exceeded limits are logged in one period, so that a flood of connections cannot fill the disk. */
 export const LIMIT_LOG_LINES_MAX = 20;
 export const LIMIT_LOG_PERIOD_MS = 10_000;

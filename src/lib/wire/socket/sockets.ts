@@ -10,6 +10,8 @@ import {
   LATE_PERIODS_MAX,
   LINGER_MS,
   PAUSE_THRESHOLD_BYTES,
+  RESPONSES_SHARE,
+  UNSENT_BYTES_ALWAYS_ALLOWED,
 } from "./limits.js";
 import { type ConnectionMemoryBudget, getMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
 import { totalStalledMs } from "./stalls.js";
@@ -223,6 +225,16 @@ export class Http2Socket implements MemoryAccount {
   /** Bytes of answers that wait for flow control or for the kernel. */
   get unsentBytes(): number {
     return this.#session.connection.queuedBytes + this.#socket.writableLength;
+  }
+  /**
+   * Answers that can wait should do so while more than this is unsent. The value follows the shared budget, so that a client that reads
+   * is slowed down before its connection is closed for the memory that it takes.
+   */
+  get unsentBytesMax(): number {
+    const { memory } = this.#shared;
+    if (this.unsentBytes <= UNSENT_BYTES_ALWAYS_ALLOWED) return UNSENT_BYTES_ALWAYS_ALLOWED;
+    memory.updateUsage(this);
+    return memory.buffered > memory.bytesMax * RESPONSES_SHARE ? UNSENT_BYTES_ALWAYS_ALLOWED : HTTP2_LIMITS.OUT_WAIT_BYTES;
   }
   /** Calls `run` once, in a later loop turn, when at most `bytes` are unsent. A second call replaces the first. */
   whenBelow(bytes: number, run: () => void): void {

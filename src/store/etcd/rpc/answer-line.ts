@@ -1,4 +1,3 @@
-import { HTTP2_LIMITS } from "../../../lib/wire/http2/index.js";
 import type { Http2Socket } from "../../../lib/wire/socket/index.js";
 import { WAITING_READS_BYTES_MAX } from "./limits.js";
 
@@ -11,17 +10,17 @@ export interface WaitingRead {
  *  them could fill our memory, and refusing some would fail a client that reads as fast as it can. So an answer without room is thrown
  *  away, and the read is done again when its turn comes, one at a time. */
 export class AnswerLine {
-  readonly #socket: Pick<Http2Socket, "unsentBytes" | "whenBelow">;
+  readonly #socket: Pick<Http2Socket, "unsentBytes" | "unsentBytesMax" | "whenBelow">;
   readonly #waiting = new Set<WaitingRead>();
   #waitingBytes = 0;
   #running: WaitingRead | undefined;
 
-  constructor(socket: Pick<Http2Socket, "unsentBytes" | "whenBelow">) {
+  constructor(socket: Pick<Http2Socket, "unsentBytes" | "unsentBytesMax" | "whenBelow">) {
     this.#socket = socket;
   }
 
   get isFull(): boolean {
-    return this.#socket.unsentBytes > HTTP2_LIMITS.OUT_WAIT_BYTES;
+    return this.#socket.unsentBytes > this.#socket.unsentBytesMax;
   }
 
   /** "full": so much waits already that it must be refused. */
@@ -41,7 +40,7 @@ export class AnswerLine {
   }
 
   #callNext(): void {
-    if (this.#running === undefined && this.#waiting.size > 0) this.#socket.whenBelow(HTTP2_LIMITS.OUT_WAIT_BYTES, this.#runFirst);
+    if (this.#running === undefined && this.#waiting.size > 0) this.#socket.whenBelow(this.#socket.unsentBytesMax, this.#runFirst);
   }
   readonly #runFirst = (): void => {
     const [first] = this.#waiting;
