@@ -17,6 +17,7 @@ export type Reply = Outcome & { readonly id: number };
  *
  * It closes the files that it has inherited: LevelDB opens its own without close-on-exec, and their space would stay in use after their
  * deletion. Its input ends when its parent does, for whatever reason. It then kills itself, because an exit would wait for the lookups.
+ * It reports its start from the thread pool, because a limit on threads ends it when the pool is created.
  */
 export const HELPER_PROGRAM = `
 process.title = "trimast-lookup";
@@ -27,7 +28,7 @@ for (const fd of (attempt(() => fs.readdirSync("/dev/fd")) ?? []).map(Number))
 const end = () => process.kill(process.pid, "SIGKILL");
 const reply = (message) => process.stdout.write(JSON.stringify(message) + "\\n");
 process.on("uncaughtException", end);
-process.stdout.write("started\\n");
+fs.stat(".", () => process.stdout.write("started\\n"));
 require("node:readline").createInterface({ input: process.stdin }).on("close", end).on("line", async (line) => {
   const { id, hostname, options } = JSON.parse(line);
   try {
