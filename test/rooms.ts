@@ -1474,6 +1474,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "cli/terminal": { may: ["lib/host/programs"], node: true },
   "operations/doctor": {
     may: [
+      "cluster/lock",
       "operations/observe/api",
       "cluster/directory",
       "cluster/members",

@@ -1,5 +1,5 @@
 // Needs Linux: it uses flock.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { controlGet, serveControl } from "../../src/cluster/control/index.js";
 import { DirectoryLocked } from "../../src/cluster/directory/index.js";
 import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.js";
+import { lockFile } from "../../src/lib/host/node/lock-file.js";
 import { folderFor } from "../kit/folder.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -34,6 +35,18 @@ needsFlock("the lock decides whether an owner lives, not its pid", async () => {
   expect(await listMastersInOtherContainers(root, ["m1", "m2"])).toEqual([]);
   await (await lockStoreFolder(join(root, "m1"))).release();
   expect(existsSync(join(root, "m2"))).toBe(false);
+});
+
+needsFlock("a lock file that is replaced between its opening and its locking is opened again", async () => {
+  const file = join(folderFor("trimast-lock-"), "LOCK");
+  const locking = lockFile(file);
+  // The file is created in another thread, and is locked only when this one returns to its event loop.
+  while (!existsSync(file));
+  rmSync(file);
+  writeFileSync(file, "");
+  const lock = await locking;
+  onTestFinished(() => void (lock !== "busy" && lock.close()));
+  expect(spawnSync("flock", ["-n", file, "true"]).status).toBe(1);
 });
 
 needsFlock("work on several directories does not begin if one is in use, and leaves the others free", async () => {

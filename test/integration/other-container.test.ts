@@ -103,6 +103,7 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
       const { code, stderr } = await runIn(outside, ...line.split(" "));
       expect([line, code, stderr]).toEqual([line, EXIT_LOCKED, expect.stringMatching(/m1 of .* runs in another container/)]);
     }
+    expect((await runIn(outside, "doctor")).stdout).toContain("the cluster's state is unknown");
     expect(at.read(".trimast/cluster.json")).toBe(records);
     expect((await runIn(inside, "kv", "get", "kept")).stdout).toContain("yes");
 
@@ -113,6 +114,15 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
     await inside.kill();
     expect(await runIn(outside, "reset", "--yes")).toMatchObject({ code: 0 });
     expect(existsSync(at.path(".trimast"))).toBe(false);
+  });
+
+  test("reset outside refuses a foreground up whose masters are all down", async () => {
+    const data = ["--data-dir", at.path("data")];
+    const inside = await start([process.execPath, PROGRAM, "up", "--masters", "1", "--roles", "store", "--no-context", ...data], "up.log");
+    await until("the master serves", async () => (await runIn(inside, "kv", "put", "a", "1", ...data)).code === 0);
+    expect(await runIn(inside, "kill", "m1", ...data)).toMatchObject({ code: 0 });
+    const refused = { code: EXIT_LOCKED, stderr: expect.stringMatching(/trimast up of .* runs in another container/) };
+    expect(await runIn(await start(), "reset", "--yes", ...data)).toMatchObject(refused);
   });
 
   test("a running restore is neither discarded nor reset, and an interrupted one can be repeated", async () => {

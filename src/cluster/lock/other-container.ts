@@ -1,7 +1,15 @@
 import { readFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { type ProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
-import { type ClusterFile, DirectoryLocked, findStoreFolder, listLiveMasters, masterDirectory } from "../directory/index.js";
+import {
+  type ClusterFile,
+  DirectoryLocked,
+  findStoreFolder,
+  listLiveMasters,
+  masterDirectory,
+  supervisorSocketPath,
+} from "../directory/index.js";
 import { isMemberInUse } from "./member-lock.js";
 
 /** The directory's processes run in another PID namespace, where this process can neither see nor signal them. */
@@ -19,13 +27,24 @@ export async function listMastersInOtherContainers(dataDir: string, names: reado
   return found;
 }
 
-/** Throws RunsInOtherContainer if a master of the cluster runs where this process cannot see it. */
+/** Throws RunsInOtherContainer if a master or the supervisor of the cluster runs where this process cannot see it. */
 export async function throwIfInOtherContainer(dataDir: string, file: ClusterFile | undefined): Promise<void> {
   if (file === undefined) return;
   const visible = listLiveMasters(file).map(({ name }) => name);
   const others = file.spec.masters.map(({ name }) => name).filter((name) => !visible.includes(name));
   const names = await listMastersInOtherContainers(dataDir, others);
   if (names.length > 0) throw new RunsInOtherContainer(dataDir, names);
+  if (await hasInvisibleSupervisor(dataDir, file)) throw new RunsInOtherContainer(dataDir, ["trimast up"]);
+}
+
+/** A foreground `up` runs on while all its masters are down. It holds no lock, but its socket in the directory accepts connections. */
+async function hasInvisibleSupervisor(dataDir: string, { supervisor, detachedSupervisor }: ClusterFile): Promise<boolean> {
+  if (process.platform !== "linux" || supervisor === undefined) return false;
+  if ([supervisor, detachedSupervisor].some((ref) => ref !== undefined && stateOf(ref) !== "gone")) return false;
+  const socket = connect(supervisorSocketPath(dataDir));
+  return new Promise<boolean>((resolve) => socket.on("connect", () => resolve(true)).on("error", () => resolve(false))).finally(() =>
+    socket.destroy(),
+  );
 }
 
 /** A lock is also held for a moment under the name of a dead owner: while that process is torn down, or its successor has just locked. */

@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
+import { RunsInOtherContainer } from "../../cluster/lock/index.js";
 import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
@@ -177,7 +178,11 @@ async function checkPorts(dataDir: string): Promise<readonly Finding[]> {
 
 async function describeCluster(dataDir: string): Promise<readonly Finding[]> {
   if (!existsSync(join(dataDir, "cluster.json"))) return [ok(`no cluster in ${dataDir}`)];
-  const view = await withApiState(dataDir, await observeWholeCluster(dataDir));
+  const observed = await observeWholeCluster(dataDir).catch((error) =>
+    error instanceof RunsInOtherContainer ? error : Promise.reject(error),
+  );
+  if (observed instanceof RunsInOtherContainer) return [warn(`${observed.message}, so the cluster's state is unknown`)];
+  const view = await withApiState(dataDir, observed);
   const problems = [findApiProblems, findComponentProblems].flatMap((find) => find(view, detectClusterKind(dataDir)));
   return [judgeCluster(view), ...problems.map(({ what, fix }) => warn(`${what}   fix: ${fix}`))];
 }

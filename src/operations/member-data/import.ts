@@ -136,12 +136,20 @@ function stampOf(database: string, directory: string): string {
  */
 export function isEtcdRunning(source: EtcdDirectories): boolean {
   const { database, directory } = locateFiles(source);
-  if (!existsSync("/proc/locks")) return false;
-  const locks = readFileSync("/proc/locks", "latin1").split("\n");
+  const locks = listSystemLocks();
   const isLocked = (file: string, kind: string): boolean => {
     const ino = statSync(file, { bigint: true, throwIfNoEntry: false })?.ino;
     return ino !== undefined && locks.some((line) => line.includes(kind) && line.includes(`:${ino} `));
   };
   const segments = listFolder(directory).filter((name) => name.endsWith(".wal"));
   return isLocked(database, "FLOCK") || segments.some((name) => isLocked(join(directory, name), "OFDLCK"));
+}
+
+/** A security module may forbid this list. The caller then relies on its check that the files did not change. */
+function listSystemLocks(): readonly string[] {
+  try {
+    return readFileSync("/proc/locks", "latin1").split("\n");
+  } catch {
+    return [];
+  }
 }
