@@ -47,7 +47,7 @@ export const ERRORS = {
   TE0103: defineError(
     EXIT.usage,
     "the data directory belongs to another set of masters",
-    "A data directory records the masters that it was created with: names and peer addresses are part of the cluster's identity.",
+    "A data directory records its masters: names and peer addresses are part of the cluster's identity.",
     fixFor("mastersMismatch"),
   ),
   TE0104: defineError(

@@ -2,9 +2,11 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { isRemovedMaster, lockCommands } from "../../src/cluster/directory/index.js";
+import { Catalog } from "../../src/node/registry/catalog/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { IS_LONG_RUN } from "../kit/long.js";
+import { MovableClock } from "../kit/movable-clock.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 
@@ -58,8 +60,14 @@ test(
 
     await done("kill", "m1");
     expect(await refusal("resize", "1")).toContain("without m3 there would be no quorum");
+    expect(await refusal("resize", "5")).toContain("m4 cannot be added, because these masters are down or unhealthy: m1");
     await done("start", "m1");
+    const hex = "a".repeat(64);
+    const store = new RemoteEtcd({ endpoints: masters[0]?.clientUrls ?? [], ignoreProxy: true });
+    await new Catalog(store, new MovableClock()).recordBlob(`sha256:${hex}`, 5, ["m3"]).finally(() => store.close());
+    at.write(`d/m3/images/blobs/sha256/${hex}`, "layer");
     await done("resize", "1");
+    expect(existsSync(at.path(`d/m1/images/blobs/sha256/${hex}`)), violation("a pushed image is lost")).toBe(true);
     await expectVoters("m1");
     expect(readdirSync(at.path("d/m3/before-rejoin-1"))).toContain("wal");
 
@@ -96,7 +104,7 @@ test(
     await done("resize", "1");
     await expectVoters("m1");
     await done("down");
-    expect((await up).code).toBe(0);
+    expect(await up).toMatchObject({ code: 0, stdout: expect.stringContaining("m2 was removed, and has stopped") });
   },
   TIMEOUT_MS,
 );

@@ -1,7 +1,9 @@
+import { isRemovedMaster } from "../../cluster/directory/index.js";
 import type { SupervisorEvent } from "../../cluster/processes/index.js";
 import { addDataDirToHint } from "../hints.js";
 import type { Out } from "../out.js";
 import type { ReadyFacts } from "../printers.js";
+import { dataDirOf } from "../resolve.js";
 import { bad, memberColour, ok, paint, type Style, sign, textWidth, warn } from "../style.js";
 
 export type ReadyEvent = Omit<ReadyFacts, "keys" | "detached">;
@@ -85,6 +87,8 @@ function textOf(out: Out, event: SupervisorEvent, phase: Phase): string | undefi
       return undefined;
     case "exited":
       if (phase.stopping) return undefined;
+      if (isRemovedMaster(dataDirOf(phase.dataDir, process.env), event.name))
+        return ok(style, `${event.name} was removed, and has stopped`);
       if (event.wanted) return warn(style, `${event.name} stopped   start: ${start}`);
       return bad(style, `${event.name} died (${event.signal ?? `code ${event.code}`})   start: ${start}`);
     case "restarting":

@@ -18,6 +18,7 @@ export const mastersDown = (member: StoreMember, absent: AbsentPeers): readonly 
 export function connectedMajority(member: StoreMember): readonly string[] {
   const peers = member.peers.views();
   const connected = [member.id, ...peers.flatMap(({ id, up }) => (up ? [id] : []))];
-  const isMajority = connected.length > (peers.length + 1) / 2;
+  const countVoters = (ids: readonly (typeof member.id)[]): number => ids.filter((id) => !member.state.members.get(id)?.isLearner).length;
+  const isMajority = 2 * countVoters(connected) > countVoters([member.id, ...peers.map(({ id }) => id)]);
   return isMajority ? connected.map((id) => member.state.members.get(id)?.name ?? "") : [];
 }

@@ -44,8 +44,8 @@ export function readBundledFolder(folder: string): ReadonlyMap<string, Buffer> {
 
 /** Returns why a new process could not start from `program`, a file in a package's `dist`, or undefined if it could. */
 export function whyNotInstalled(program: string = bundledScriptPath("master-process.js")): string | undefined {
-  const missing = [process.execPath, program].find((path) => !existsSync(path));
-  if (missing !== undefined) return `no release is installed: ${missing} is missing`;
+  if (!existsSync(process.execPath)) return `the Node.js that runs the cluster is gone: ${process.execPath} is missing`;
+  if (!existsSync(program)) return `no release is installed: ${program} is missing`;
   const manifest = join(dirname(dirname(realpathSync(program))), "package.json");
   const library = readDependencies(manifest).find((name) => !isLibraryInstalled(name, manifest));
   return library && `the installed release is incomplete: its dependency ${library} is missing`;

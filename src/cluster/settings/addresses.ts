@@ -110,7 +110,7 @@ function mastersCountError(request: RestartRequest): SettingsRefused {
   return new SettingsRefused(
     "identity",
     `the cluster has the masters ${formatPeerAddresses(request.stored)}, but the settings specify ${count}`,
-    `trimast resize ${count}, while the cluster runs; that keeps its data`,
+    `trimast up without --config and --masters starts the cluster as it is, and trimast resize ${count} then changes it and keeps its data. A file must list the masters that the cluster has`,
   );
 }
 

@@ -14,16 +14,30 @@ function withPort(url: string | undefined, port: number | string | undefined): s
 }
 const portOf = (url: string | undefined): string | undefined => url && new URL(url).port;
 
+/**
+ * The stored settings no longer show where a path had "{name}". That is assumed wherever the first master's name is a word in the name of
+ * a file or of its folder, unless another master has the same path.
+ */
+function deriveTls(spec: ClusterSpec, name: string): MasterSpec["tls"] {
+  const { name: firstName, tls } = firstMasterOf(spec);
+  const othersText = JSON.stringify(spec.masters.slice(1).map((master) => master.tls));
+  const escapedName = firstName.replace(/\W/g, "\\$&");
+  const ownName = new RegExp(`(?<![a-z\\d])${escapedName}(?![a-z\\d])(?=[^/\\\\]*([/\\\\][^/\\\\]*)?$)`, "gi");
+  const rename = (key: string, value: unknown): unknown =>
+    key.endsWith("File") && typeof value === "string" && !othersText.includes(JSON.stringify(value)) ? value.replace(ownName, name) : value;
+  return tls && (JSON.parse(JSON.stringify(tls), rename) as MasterSpec["tls"]);
+}
+
 /** A new master has the settings of the first one. Client TLS and the roles may have changed since the spare got its addresses. */
 export function toMasterSpec(spec: ClusterSpec, { name, clientUrl, peerUrl, apiUrl }: SpareMaster): MasterSpec {
-  const { clientUrls, advertiseClientUrls, peerUrls, apiUrl: firstApiUrl, tls, serving } = firstMasterOf(spec);
+  const { clientUrls, advertiseClientUrls, peerUrls, apiUrl: firstApiUrl, serving } = firstMasterOf(spec);
   return {
     name,
     clientUrls: [withPort(clientUrls[0], portOf(clientUrl))],
     advertiseClientUrls: [withPort(advertiseClientUrls[0], portOf(clientUrl))],
     peerUrls: [withPort(peerUrls[0], portOf(peerUrl))],
     advertisePeerUrls: [peerUrl],
-    ...omitUndefined({ apiUrl: firstApiUrl && apiUrl, tls, serving }),
+    ...omitUndefined({ apiUrl: firstApiUrl && apiUrl, tls: deriveTls(spec, name), serving }),
   };
 }
 

@@ -19,15 +19,19 @@ export interface Step {
 export type Plan =
   | { readonly kind: "steps"; readonly steps: readonly Step[] }
   /** After `step`, too few voters would be healthy. `unhealthy` names the others. */
-  | { readonly kind: "losesQuorum"; readonly step: Step; readonly unhealthy: readonly string[] };
+  | { readonly kind: "losesQuorum"; readonly step: Step; readonly unhealthy: readonly string[] }
+  /** With its strict check of reconfigurations, the store adds a member only while it reaches all voters. */
+  | { readonly kind: "needsAllVoters"; readonly step: Step; readonly unhealthy: readonly string[] };
+
+const REMOVAL_ORDER: readonly MasterFacts["state"][] = ["down", "unhealthy", "left", "healthy"];
 
 /**
  * Returns the steps after which the first `count` of `masters` are the cluster's voters. Masters are added before any is removed, and
  * healthy ones are removed last. If any step would lose the quorum, the whole plan is refused, so that a resize does not stop halfway.
  */
-export function planResize(masters: readonly MasterFacts[], count: number): Plan {
+export function planResize(masters: readonly MasterFacts[], count: number, isStrict = true): Plan {
   const surplus = masters.slice(count).toReversed();
-  const departing = [...surplus.filter((m) => m.state !== "healthy"), ...surplus.filter((m) => m.state === "healthy")];
+  const departing = REMOVAL_ORDER.flatMap((state) => surplus.filter((m) => m.state === state));
   const steps = [...masters.slice(0, count).flatMap(planArrival), ...departing.flatMap(planDeparture)];
   const voters = new Map(masters.filter((m) => m.membership === "voter").map((m) => [m.name, m.state === "healthy" || m.state === "left"]));
   for (const step of steps) {
@@ -35,6 +39,11 @@ export function planResize(masters: readonly MasterFacts[], count: number): Plan
     if (step.kind === "remove") voters.delete(step.name);
     const unhealthy = [...voters].flatMap(([name, isHealthy]) => (isHealthy ? [] : [name]));
     if (voters.size - unhealthy.length < majority(voters.size)) return { kind: "losesQuorum", step, unhealthy };
+    if (unhealthy.length === 0) continue;
+    // Two voters cannot avoid a short outage in a restart, so it is refused only if a repair would avoid it.
+    if (step.kind === "restart" && voters.has(step.name) && voters.size - unhealthy.length - 1 < majority(voters.size))
+      return { kind: "losesQuorum", step, unhealthy };
+    if (step.kind === "add" && isStrict) return { kind: "needsAllVoters", step, unhealthy };
   }
   return { kind: "steps", steps };
 }

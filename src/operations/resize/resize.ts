@@ -31,16 +31,22 @@ class NotYet extends OperationError {}
 
 /** Implements `trimast resize`. It resolves with the final state, and can be repeated after an interruption at any point. */
 export async function resizeCluster(options: ResizeOptions): Promise<ClusterView> {
-  const { dataDir, count } = options;
+  const { dataDir, report } = options;
   throwIfNotResizable(dataDir);
   const unlock = await lockResize(dataDir);
   try {
-    for (let steps = 0; steps < STEPS_MAX; steps++)
-      if ((await takeStepWhenSettled(options)) === "done") return await observeLocalCluster(dataDir);
-    throw new OperationError("notReady", `the cluster does not have ${count} masters after ${STEPS_MAX} steps`, { fix: "trimast status" });
+    // A restart plans with the masters that it finds at its beginning, and could stop one that a removal has made indispensable.
+    const unlockRestarts = await lockCommands(dataDir, { scope: "restarts", report });
+    return await takeAllSteps(options).finally(unlockRestarts);
   } finally {
     unlock();
   }
+}
+
+async function takeAllSteps(options: ResizeOptions): Promise<ClusterView> {
+  const { dataDir, count } = options;
+  for (let steps = 0; steps < STEPS_MAX; steps++) if ((await takeStepWhenSettled(options)) === "done") return observeLocalCluster(dataDir);
+  throw new OperationError("notReady", `the cluster does not have ${count} masters after ${STEPS_MAX} steps`, { fix: "trimast status" });
 }
 
 /** Two resizes would undo each other's steps. The command lock cannot prevent that, because it is released between steps. */
@@ -72,8 +78,8 @@ async function takeStep(options: ResizeOptions, unlock: Unlock): Promise<"done" 
 
   const planAndAct = async (clients: StoreClients): Promise<"done" | "more"> => {
     const facts = collectFacts(dataDir, view, await readMembers(view, clients), count);
-    const plan = planResize(facts, count);
-    if (plan.kind === "losesQuorum") throw quorumError(plan);
+    const plan = planResize(facts, count, view.file.spec.store.strictReconfigCheck !== false);
+    if (plan.kind !== "steps") throw quorumError(plan);
     const [step] = plan.steps;
     recordTarget(dataDir, view, step && count);
     if (step === undefined) return "done";
@@ -111,9 +117,10 @@ function recordTarget(dataDir: string, view: ClusterView, count: number | undefi
   });
 }
 
-function quorumError({ step, unhealthy }: Extract<Plan, { kind: "losesQuorum" }>): NotYet {
-  const when = step.kind === "remove" ? `without ${step.name} there would be` : "there is";
-  return new NotYet("noQuorum", `${when} no quorum, because these masters are down or unhealthy: ${unhealthy.join(", ")}`, {
+function quorumError({ kind, step, unhealthy }: Exclude<Plan, { kind: "steps" }>): NotYet {
+  const when = step.kind === "remove" || step.kind === "restart" ? `without ${step.name} there would be` : "there is";
+  const what = kind === "needsAllVoters" ? `${step.name} cannot be added` : `${when} no quorum`;
+  return new NotYet("noQuorum", `${what}, because these masters are down or unhealthy: ${unhealthy.join(", ")}`, {
     fix: "repair them as trimast status advises, then repeat the command",
   });
 }

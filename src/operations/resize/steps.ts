@@ -59,9 +59,10 @@ async function pinIdentities({ dataDir, view }: StepContext): Promise<void> {
 async function addLearner(name: string, context: StepContext): Promise<void> {
   const { dataDir, view, clients, report } = context;
   throwIfDiskFull(dataDir);
-  await validateReferencedFiles((await readStartSettings(dataDir, view.file)).spec);
+  const { spec } = await readStartSettings(dataDir, view.file);
   await awaitExit(name, context);
   const master = await reserveAddresses(name, context);
+  await validateReferencedFiles({ ...spec, masters: [...spec.masters, master] });
   const api = clients.connectTo(view.members);
   const timeoutMs = MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX / 2;
   const { setAside } = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs });

@@ -19,7 +19,7 @@ const STATES: Readonly<Record<string, Omit<MasterFacts, "name">>> = {
 function describePlan(states: string, count: number): string {
   const masters = states.split(" ").map((state, i) => ({ ...NEW, ...STATES[state], name: `m${i + 1}` }));
   const plan = planResize(masters, count);
-  if (plan.kind === "losesQuorum") return `refused at ${plan.step.kind} ${plan.step.name}, for ${plan.unhealthy.join(" ")}`;
+  if (plan.kind !== "steps") return `refused at ${plan.step.kind} ${plan.step.name}, for ${plan.unhealthy.join(" ")}`;
   return plan.steps.map(({ kind, name }) => `${kind} ${name}`).join(", ");
 }
 
@@ -43,7 +43,10 @@ test.each<[string, number, string]>([
   // Faults matter only if a step would lose the quorum.
   ["voter voter voter down down", 3, "remove m5, retire m5, remove m4, retire m4"],
   ["voter down voter voter voter", 3, "remove m5, retire m5, remove m4, retire m4"],
-  ["voter voter down new new", 5, "add m4, start m4, promote m4, add m5, start m5, promote m5"],
+  ["voter voter down new new", 5, "refused at add m4, for m3"],
+  ["voter down left", 3, "refused at restart m3, for m2"],
+  ["voter left new", 3, "restart m2, add m3, start m3, promote m3"],
+  ["voter down left", 1, "remove m2, retire m2, remove m3, retire m3"],
   ["down voter voter", 1, "refused at remove m3, for m1"],
   ["voter sick voter voter down", 3, "remove m5, retire m5, remove m4, retire m4"],
   ["sick down voter voter voter", 3, "refused at remove m5, for m1 m2"],
