@@ -64,6 +64,7 @@ const PROGRAMS = {
   "master-process": "src/master/process/main.ts",
   "component-process": "src/node/process/component-process.ts",
   "supervisor-process": "src/cluster/processes/supervisor-process.ts",
+  "relay-process": "src/testing/relay/relay-process.ts",
   keeper: "src/cli/try/keeper-process.ts",
   "api-thread": "src/master/process/api/api-thread.ts",
 };

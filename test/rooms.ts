@@ -232,7 +232,23 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/table": { may: [], pure: true },
   "faults/injector": { may: ["lib/base", "lib/host", "faults/table"] },
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
-  "faults/findings": { may: ["faults/conduct", "faults/table", "faults/injector"], pure: true },
+  "faults/calls": { may: ["faults/table", "lib/base", "lib/wire"], pure: true },
+  "faults/experience": { may: ["faults/calls"], pure: true },
+  "testing/relay": {
+    may: [
+      "lib/host/lookup",
+      "cluster/directory",
+      "cluster/pki",
+      "cluster/processes",
+      "faults/calls",
+      "lib/host",
+      "lib/host/node",
+      "lib/host/programs",
+      "lib/pki",
+    ],
+    node: true,
+  },
+  "faults/findings": { may: ["faults/calls", "faults/conduct", "faults/table", "faults/injector"], pure: true },
   "faults/chaos": { may: ["faults/findings", "faults/table", "lib/base", "store/etcd/api"] },
   "faults/conduct": { may: ["faults/table"], pure: true },
   "faults/resumption": { may: ["faults/conduct", "faults/table", "kube/meta", "lib/base"], pure: true },
@@ -1082,6 +1098,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Plays faults against a program.
   "testing/chaos": {
     may: [
+      "faults/calls",
+      "faults/experience",
+      "testing/relay",
+      "lib/host",
       "testing/keeper",
       "cluster/processes",
       "lib/host/process",
@@ -1129,6 +1149,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "faults/calls",
+      "faults/experience",
       "lib/host/lookup",
       "cluster/lock",
       "compat/apiserver-flags",

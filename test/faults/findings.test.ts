@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createAttacks, listUntriedFaults, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
 import type { Entry } from "../../src/faults/findings/entries.js";
-import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
+import { ClientObserver, type RelayedCall, toFaultId } from "../../src/faults/findings/index.js";
 import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 
@@ -16,6 +16,12 @@ const send = (second: number, revision: number) => at(second, "m1", { kind: "sen
 const store = (second: number, more = {}) => at(second, "m2", { kind: "stored", revision: second, digest: second, ...more });
 const renew = (second: number, master: string) => at(second, master, { kind: "lease renewal", lease: "1" });
 const grant = (second: number, lease: string) => at(second, "m1", { kind: "lease granted", lease, ttlSeconds: 5 });
+/** This is a call as the relay records it. */
+const relayed = (fromSecond: number, toSecond: number, master: string, more = {}) =>
+  ({
+    ...{ client: CLIENT, side: "store", method: "Put", isGrpc: true, expects: "response", outcome: "answered", master },
+    ...{ kind: "relayed", atMs: fromSecond * 1_000, startMs: fromSecond * 1_000, endMs: toSecond * 1_000, ...more },
+  }) as unknown as Entry;
 const listFindings = ({ findings }: ClientObserver): string => findings.map(({ kind, level }) => `${level}: ${kind}`).join();
 
 const CALLS = [6, 7, 8, 9].map((second) => call(second, "m1"));
@@ -25,7 +31,9 @@ const REVISION = 100;
 /** Plays one kind of fault from second 10 on, in virtual time, until it has met every client in the journal. */
 async function play(name: string, journal: readonly Entry[], exitSecond = 300, attemptsMax = 1) {
   const observer = new ClientObserver(() => Number.POSITIVE_INFINITY);
-  const pending = journal.toSorted((a, b) => a.atMs - b.atMs);
+  const isRelayed = ({ kind }: { kind: string }): boolean => kind === "relayed";
+  const calls = journal.filter(isRelayed) as unknown as RelayedCall[];
+  const pending = journal.filter((entry) => !isRelayed(entry)).toSorted((a, b) => a.atMs - b.atMs);
   const actions: string[] = [];
   let nowMs = 0;
   const act = async (what: string): Promise<void> => void actions.push(`${nowMs / 1_000} ${what}`);
@@ -37,10 +45,15 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, a
       for (const endMs = nowMs + limitMs; nowMs < endMs && !condition() && !stage.isOver(); ) {
         nowMs += 1_000;
         while (pending[0] !== undefined && pending[0].atMs <= nowMs) observer.add(pending.shift() as Entry);
+        observer.addRelayedCalls(
+          calls.filter((call) => call.endMs > nowMs - 1_000 && call.endMs <= nowMs),
+          calls.flatMap((call) => (call.startMs <= nowMs && call.endMs > nowMs ? { ...call, endMs: nowMs, outcome: "waiting" } : [])),
+        );
       }
       if (stage.isOver()) nemesis.stop();
     },
     readRevision: async () => REVISION,
+    stopMaster: (name) => act(`stop ${name}`),
     setFault: (_, fault) => act(validateFault(fault) ?? `+${fault.kind}`),
     endFault: (id) => act(`-${id.split(" ")[1]}`),
   };
@@ -90,21 +103,29 @@ describe("a long fault", () => {
     ["long-kill", "calls return with their master", [...CALLS, call(45, "m1")], "warning: one endpoint"],
     ["long-kill", "they do so although they know another", [call(1, "m2"), ...CALLS, call(45, "m1")], "warning: no failover"],
     ["long-pause", "calls move", [...CALLS, call(15, "m2")], ""],
-    ["long-pause", "a call waits", [...CALLS, call(11, "m2"), call(71, "m1")], "failure: no deadline"],
+    ["long-pause", "a call waits", [...CALLS, relayed(10, 71, "m1"), call(71, "m1")], "failure: no deadline"],
+    ["long-pause", "a call waits while another is served", [...CALLS, relayed(10, 71, "m1"), call(15, "m2")], "failure: no deadline"],
+    ["long-pause", "a rare call waits", [call(9, "m1"), relayed(12, 99, "m1")], "failure: no deadline"],
+    ["long-pause", "a call is given up", [...CALLS, relayed(10, 15, "m1", { outcome: "cancelled" }), call(15, "m2")], ""],
+    ["long-pause", "a call waits for a lock", [...CALLS, relayed(10, 99, "m1", { expects: "nothing" }), call(15, "m2")], ""],
+    ["long-pause", "a call waits at another master", [...CALLS, relayed(10, 99, "m2"), call(15, "m2")], ""],
     [
       "long-pause",
       "a call of the API waits",
-      [...CALLS, call(101, "m1")].map((entry) => ({ ...entry, side: "api" as const })),
+      [...CALLS, relayed(10, 101, "m1", { isGrpc: false, client: { ...CLIENT, side: "api" } }), call(101, "m1")].map((entry) => ({
+        ...entry,
+        side: "api" as const,
+      })),
       "warning: no deadline",
     ],
-    ["long-pause", "a call over HTTP waits", [...CALLS, call(71, "m1", { isOverHttp: true })], "warning: no deadline"],
+    ["long-pause", "a call over HTTP waits", [...CALLS, relayed(10, 71, "m1", { isGrpc: false }), call(71, "m1")], "warning: no deadline"],
     [
       "long-pause",
-      "a renewal over HTTP waits",
-      [9, 71].map((second) => call(second, "m1", { verb: "renew", isOverHttp: true })),
-      "warning: no failover",
+      "a renewal waits",
+      [call(9, "m1", { verb: "renew" }), relayed(10, 71, "m1", { expects: "renewal" })],
+      "warning: no pings",
     ],
-    ["long-pause", "a rare call waits", [call(9, "m1"), call(71, "m1")], "warning: no deadline"],
+    ["long-pause", "a call that bypassed the relay returns", [...CALLS, call(71, "m1")], "warning: no failover"],
     ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
     ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],
     ["long-pause", "a watch waits", [WATCH, send(71, REVISION)], "failure: no pings"],
@@ -120,13 +141,14 @@ describe("a long fault", () => {
 
   test("proves nothing if the command exits before its limit, but keeps the evidence of a command that exits after it", async () => {
     expect((await play("long-cut", [WATCH], 20)).findings).toBe("warning: not judged");
-    expect((await play("long-pause", [...CALLS, call(71, "m1")], 72)).findings).toBe("failure: no deadline");
+    expect((await play("long-pause", [...CALLS, relayed(10, 71, "m1")], 72)).findings).toBe("failure: no deadline");
   });
 
   const lease = (second: number) => store(second, { side: "api", resource: LEASES, leaseSeconds: 5 });
   test.each([
     ["long-cut", [WATCH, open(1, "m2", { agent: "b" }), open(12, "m3", { agent: "b" })], "10 m2, 12 heal, 13 m1, 43 heal"],
     ["long-kill", [WATCH, call(9, "m1"), open(12, "m2")], "10 m1, 12 heal"],
+    ["rolling-restart", CALLS, "10 stop m2, 10 heal, 10 stop m1, 10 heal, 10 stop m3, 10 heal, 10 heal"],
     ["majority-down", CALLS, "10 m3, 10 m2, 40 heal"],
     [
       "compaction",
@@ -152,10 +174,13 @@ describe("a client whose calls alternate between masters", () => {
     ...[5, 6, 7, 8, 9].map((second) => call(second, second % 2 === 0 ? "m2" : "m1")),
     ...[14, 41, 71].map((second) => call(second, "m2")),
   ];
-  const fail = (seconds: readonly number[], tookMs: number) => seconds.map((second) => call(second, "m1", { isError: true, tookMs }));
+  const fail = (seconds: readonly number[], tookMs: number, user = "replica-1") => [
+    relayed(14, 14, "m2", { client: { ...CLIENT, user } }),
+    ...seconds.map((second) => relayed(second - tookMs / 1_000, second, "m1", { outcome: "failed", client: { ...CLIENT, user } })),
+  ];
 
   test("has not left while some stall, so the fault is held and their share is reported", async () => {
-    expect(await play("long-cut", [...TURNS, ...fail([21, 28, 35], 7_000)])).toMatchObject({
+    expect(await play("long-cut", [...TURNS, ...fail([21, 28, 35], 7_000, "app")])).toMatchObject({
       actions: "10 m1, 40 heal",
       findings: "failure: stalled calls",
       text: expect.stringContaining("3 of 4 calls (75%)"),
@@ -163,9 +188,10 @@ describe("a client whose calls alternate between masters", () => {
   });
 
   test.each([
-    ["long-cut", "stalls only at first", asReplica(1, [...TURNS, ...fail([17, 18, 19], 7_000)]), "warning: stalled calls"],
+    ["long-cut", "stalls only at first", asReplica(1, [...TURNS, ...fail([19, 20, 21], 7_000)]), "warning: stalled calls"],
     ["long-cut", "requires a leader", asReplica(1, [...TURNS, ...fail([21, 28, 35], 0)]), ""],
-    ["long-pause", "has left calls behind", asReplica(1, [...TURNS, ...fail([71, 71, 71], 0)]), "warning: stalled calls"],
+    ["long-pause", "stalls until its pings fail", asReplica(1, [...TURNS, ...fail([20, 25, 30], 5_000)]), "warning: stalled calls"],
+    ["long-pause", "stalls to the end", asReplica(1, [...TURNS, ...fail([20, 40, 69], 5_000)]), "failure: stalled calls"],
     ["long-kill", "may be two processes", TURNS, "warning: not told apart"],
     ["long-kill", "is one replica", asReplica(1, TURNS), ""],
   ])("%s: %s", async (name, _, journal, findings) => {

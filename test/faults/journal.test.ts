@@ -20,6 +20,9 @@ const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subres
 const READ = { kind: "read", shown: [] } as const;
 const REPORT = {
   isCovered: false,
+  relay: { callCount: 0, byFault: [], marks: [], disconnections: [], bypassers: [], notSeen: [], refusals: [] },
+  masters: [],
+  leaders: [],
   application: undefined,
   seed: 1,
   faultNames: ["cut"],

@@ -42,8 +42,8 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     const check = 'echo "a row is missing"; test "$TRIMAST_FAULT" != slow';
     const { code, stderr } = await run(["--faults=slow,compaction", "--until-covered", "--patience", "3s", "--check", check], SERVER);
     expect([code, stderr]).toEqual([1, expect.stringMatching(/--check exited with 1 after slow\n +\| a row is missing\n/)]);
-    expect(stderr).toContain(
-      `run --chaos 1 --faults slow --roles store --no-recording -o json --until-covered --patience 3s --check '${check}' -- `,
+    expect(stderr.replace(/slow@\w+/, "slow@VICTIM")).toContain(
+      `run --chaos 1 --faults slow@VICTIM --roles store --no-recording -o json --until-covered --patience 3s --check '${check}' -- `,
     );
   });
 

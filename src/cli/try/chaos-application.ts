@@ -27,12 +27,20 @@ function restartLines(style: Style, { restarts }: ApplicationSummary): readonly 
 
 const quoteOutput = (output: string): readonly string[] => (output === "" ? [] : output.split("\n").map((line) => `      | ${line}`));
 
-function verdictLines(style: Style, { end, hooks, checkedFaults }: ApplicationSummary, faultCount: number): readonly string[] {
+function verdictLines(style: Style, { end, hooks, checkedFaults, always }: ApplicationSummary, faultCount: number): readonly string[] {
   if (end.kind === "failed") return [bad(style, `${end.text} after ${end.fault}`), ...quoteOutput(end.output)];
   if (end.kind === "no verdict") return [bad(style, `no verdict: ${end.text}`), ...quoteOutput(end.output)];
-  if (hooks.length === 0) return [warn(style, "the application's own state was not checked; fix: add --check")];
+  if (hooks.length === 0) return always ? [] : [warn(style, "the application's own state was not checked; fix: add --check")];
   const mark = checkedFaults === faultCount && faultCount > 0 ? ok : warn;
   return [mark(style, `${hooks.join(" and ")} passed after ${checkedFaults} of ${pluralize(faultCount, "fault")}`)];
+}
+
+function alwaysLines(style: Style, { always, end }: ApplicationSummary): readonly string[] {
+  if (always === undefined || end.kind === "failed") return [];
+  const unjudged = always.notJudged === 0 ? "" : `; ${pluralize(always.notJudged, "run")} not judged, for another exit code or a timeout`;
+  return [
+    (always.passed > 0 && always.notJudged === 0 ? ok : warn)(style, `--always passed ${pluralize(always.passed, "time")}${unjudged}`),
+  ];
 }
 
 export function applicationLines(style: Style, report: ChaosReport, replayCommand: string | undefined): readonly string[] {
@@ -41,6 +49,7 @@ export function applicationLines(style: Style, report: ChaosReport, replayComman
   return [
     ...listIdentityProblems(report).map((text) => warn(style, text)),
     ...restartLines(style, application),
+    ...alwaysLines(style, application),
     ...verdictLines(style, application, faults.length),
     ...(replayCommand === undefined ? [] : [`      to play that fault alone: ${replayCommand}`]),
   ];

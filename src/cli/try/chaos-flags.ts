@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { expandFaultName, FAULT_NAMES } from "../../faults/chaos/index.js";
+import { AIMED_FAULT_NAMES, expandFaultName, FAULT_NAMES, VICTIM_ROLES, VICTIM_SEPARATOR } from "../../faults/chaos/index.js";
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
@@ -19,6 +19,14 @@ export interface ChaosFlags {
   readonly faults?: string;
   /** The run fails if nothing could be judged. */
   readonly requireVerdict?: boolean;
+  /** These two list kinds of findings, separated by commas. */
+  readonly failOn?: string;
+  readonly allow?: string;
+  readonly maxWait?: string;
+  /** These two name the files for the page and for the JUnit report. */
+  readonly report?: string;
+  readonly junit?: string;
+  readonly always?: string;
   readonly ready?: string;
   readonly check?: string;
   readonly patience?: string;
@@ -27,7 +35,7 @@ export interface ChaosFlags {
   readonly output?: "text" | "json";
 }
 
-export interface ApplicationSettings extends Pick<ApplicationOptions, "hooks" | "patienceMs" | "endsWhenCovered"> {
+export interface ApplicationSettings extends Pick<ApplicationOptions, "hooks" | "always" | "patienceMs" | "endsWhenCovered"> {
   readonly replicas: number | undefined;
 }
 
@@ -40,17 +48,45 @@ export function parseSeed(text: string | true): number {
   });
 }
 
-export function parseFaults(list: string): readonly string[] {
-  return list.split(",").flatMap((name) => {
-    const names = expandFaultName(name.trim());
-    if (names.length > 0) return names;
-    throw new CliError("TE0002", `--faults: unknown fault ${JSON.stringify(name)}`, {
-      fix: `use all, short, long or any of ${FAULT_NAMES.join(",")}`,
-    });
-  });
+export interface ChosenFaults {
+  readonly names: readonly string[];
+  /** This has the text after "@" of each fault that names its victims. */
+  readonly victims: ReadonlyMap<string, string>;
 }
 
-function parseHook(flag: "--ready" | "--check", commandLine: string | undefined): ApplicationOptions["hooks"] {
+export function parseFaults(list: string): ChosenFaults {
+  const victims = new Map<string, string>();
+  const names = list.split(",").flatMap((item) => {
+    const [name = "", ...aims] = item.trim().split("@");
+    const expanded = expandFaultName(name);
+    if (expanded.length === 0)
+      throw new CliError("TE0002", `--faults: unknown fault ${JSON.stringify(name)}`, {
+        fix: `use all, short, long or any of ${FAULT_NAMES.join(",")}`,
+      });
+    if (aims.length > 0 && (!AIMED_FAULT_NAMES.includes(name) || victims.has(name)))
+      throw new CliError("TE0002", `--faults: ${item} cannot name its victims`, {
+        fix: `name them once, for any of ${AIMED_FAULT_NAMES.join(",")}`,
+      });
+    if (aims.length > 0) victims.set(name, aims.join("@"));
+    return expanded;
+  });
+  return { names, victims };
+}
+
+/** The names of the masters are known only when the cluster runs. */
+export function checkVictims({ victims }: ChosenFaults, masters: readonly string[]): void {
+  for (const [fault, text] of victims) {
+    const names = text.split(VICTIM_SEPARATOR);
+    const isMinority =
+      names.every((name) => masters.includes(name)) && new Set(names).size === names.length && 2 * names.length < masters.length;
+    if (isMinority || VICTIM_ROLES.some((role) => role === text)) continue;
+    throw new CliError("TE0002", `--faults ${fault}@${text} names no minority of the masters`, {
+      fix: `use ${VICTIM_ROLES.join(", ")}, or fewer than half of ${masters.join(VICTIM_SEPARATOR)}`,
+    });
+  }
+}
+
+function parseHook(flag: "--ready" | "--check" | "--always", commandLine: string | undefined): ApplicationOptions["hooks"] {
   if (commandLine?.trim() === "") throw new CliError("TE0002", `${flag} is empty, and would always pass`, { fix: `${flag} ./works.sh` });
   return commandLine === undefined ? [] : [{ flag, commandLine }];
 }
@@ -62,18 +98,19 @@ export function parseApplicationFlags(flags: ChaosFlags): ApplicationSettings | 
     throw new CliError("TE0001", "--patience requires --check or --ready", { fix: "add --check ./works.sh" });
   const replicas = parseIntegerFlag(flags.replicas, "--replicas", [1, REPLICAS_MAX]);
   const endsWhenCovered = flags.untilCovered === true;
-  if (hooks.length === 0 && replicas === undefined && !endsWhenCovered) return undefined;
-  return { hooks, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
+  const always = parseHook("--always", flags.always)[0]?.commandLine;
+  if (hooks.length === 0 && always === undefined && replicas === undefined && !endsWhenCovered) return undefined;
+  return { hooks, always, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
 }
 
 /** Returns the typed command line with only this fault. `args` are all of Trimast's arguments, which end with `command`. */
 export function formatReplayCommand(args: readonly string[], command: readonly string[], seed: number, fault: string): string {
-  // A recording is never overwritten, so its name cannot be used again.
-  const replaced = ["--chaos", "--faults", "--recording"];
+  // A recording is never overwritten, so its name cannot be used again. The reports of this run should outlive the repetition too.
+  const replaced = ["--chaos", "--faults", "--recording", "--report", "--junit"];
   const kept = args.slice(0, -command.length).filter((arg, i) => {
     const isReplacedValue = replaced.includes(args[i - 1] ?? "") && !arg.startsWith("-");
     return arg !== "--" && !isReplacedValue && !replaced.includes(arg.split("=")[0] ?? "");
   });
   const words = [...kept.slice(kept.indexOf("run") + 1), "--", ...command].map((word) => shellQuote(word));
-  return `${addNpxIfNeeded("trimast run")} --chaos ${seed} --faults ${fault} ${words.join(" ")}`;
+  return `${addNpxIfNeeded("trimast run")} --chaos ${seed} --faults ${shellQuote(fault)} ${words.join(" ")}`;
 }

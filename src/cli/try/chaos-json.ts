@@ -1,16 +1,33 @@
+import { waitOf } from "../../faults/calls/index.js";
 import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
-import { adviceFor, type ClientId } from "../../faults/findings/index.js";
+import type { FaultExperience } from "../../faults/experience/index.js";
+import type { ClientId } from "../../faults/findings/index.js";
 import { type ChaosReport, gapDurationMs } from "../../testing/chaos/index.js";
 import { listIdentityProblems } from "./chaos-application.js";
-import { CONDUCT_ADVICE, formatFinding, hasVerdict, WATCH_ADVICE } from "./chaos-report.js";
+import { listUnmeasured } from "./chaos-experience.js";
+import { hasVerdict } from "./chaos-report.js";
+import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
 
 // Builds the report of `trimast run --chaos -o json`. A time that is unknown becomes null.
 
 const toClientJson = ({ side, user, agent = "" }: ClientId) => ({ side, user, agent });
 
-function listFaults({ faults, client }: ChaosReport) {
+function toExperienceJson({ calls, failed, cancelled, longestWait: call, servedAgainMs, noConnectionMs }: FaultExperience) {
+  return {
+    calls,
+    failed,
+    cancelled,
+    longestWait: call === undefined ? null : { ms: waitOf(call), method: call.method, master: call.master || null, outcome: call.outcome },
+    noConnectionMs: noConnectionMs ?? null,
+    wasDisturbed: servedAgainMs !== undefined,
+    servedAgainMs: servedAgainMs !== undefined && Number.isFinite(servedAgainMs) ? servedAgainMs : null,
+  };
+}
+
+function listFaults({ report: { faults, client, relay }, replayCommand }: ChaosResult) {
   return faults.map((fault, i) => {
     const gap = client.requestGaps.get(fault);
+    const experience = relay.callCount === 0 ? undefined : relay.byFault[i];
     return {
       name: toFlagName(fault.name),
       masters: fault.victims,
@@ -20,41 +37,46 @@ function listFaults({ faults, client }: ChaosReport) {
       hadEffect: fault.outcome?.hadEffect ?? false,
       requestGapMs: gap === undefined ? null : gapDurationMs(gap),
       watchGapMs: client.watches.maxDelayMsByFault.get(i) ?? null,
+      experience: experience === undefined ? null : toExperienceJson(experience),
+      replayCommand: replayCommand(i),
     };
   });
 }
 
-function listFindings(report: ChaosReport) {
-  const { findings, misconduct, watches } = report.client;
-  const all = [
-    ...findings.map((finding) => ({ ...finding, fix: adviceFor(finding) })),
-    ...misconduct.map((item) => ({ ...item, kind: item.rule, level: "failure", fix: CONDUCT_ADVICE[item.rule] })),
-    ...watches.findings.map((finding) => {
-      const {
-        verdict: { kind },
-        watch: client,
-      } = finding.example;
-      const level = kind === "skipped" || kind === "deaf" ? "failure" : "warning";
-      return { kind, level, client, text: formatFinding(finding, report), count: finding.resumptionCount, fix: WATCH_ADVICE[kind] };
-    }),
-  ];
-  return all.map(({ kind, level, client, text, count, fix }) => ({ kind, level, client: toClientJson(client), text, count, fix }));
-}
+const toProblems = (report: ChaosReport): readonly string[] =>
+  [
+    report.masterProblems,
+    report.journalProblem ?? [],
+    report.audit.uncheckedReasons,
+    report.client.refusals,
+    listIdentityProblems(report),
+  ].flat();
 
-export function toChaosJson(report: ChaosReport, exitCode: number, replayCommand: string | undefined) {
-  const { seed, client, audit, application, masterProblems, journalProblem } = report;
+/** Lists everything that limits the run's verdict. */
+export const listProblems = (report: ChaosReport): readonly string[] => [...toProblems(report), ...listUnmeasured(report)];
+
+export function toChaosJson(result: ChaosResult) {
+  const { report, exitCode } = result;
+  const { seed, client, audit, application, relay } = report;
+  const replayCommand = application?.end.kind === "failed" ? result.replayCommand(findFailedCheck(report)) : undefined;
   return {
     seed,
     exitCode,
     hasVerdict: hasVerdict(report),
-    faults: listFaults(report),
+    faults: listFaults(result),
     notTried: listUntriedFaults(report),
-    // Incomplete journals cannot prove anything about a client.
-    findings: journalProblem === undefined ? listFindings(report) : [],
+    findings: result.findings.map(({ client: id, atMs, fault, ...finding }) => ({
+      ...finding,
+      client: toClientJson(id),
+      at: atMs === undefined ? null : new Date(atMs).toISOString(),
+      fault: fault ?? null,
+    })),
     requests: { total: client.requests, serverErrors: client.serverErrors },
+    // These are not among the problems, so that a program which demands that there are none still passes with a client that bypasses the relay.
+    relay: { calls: relay.callCount, notJudged: listUnmeasured(report) },
     watches: client.watches.verdicts,
     writes: { acknowledged: client.writes, lost: audit.lost },
-    problems: [masterProblems, journalProblem ?? [], audit.uncheckedReasons, client.refusals, listIdentityProblems(report)].flat(),
+    problems: toProblems(report),
     application: application && { ...application, replayCommand },
   };
 }

@@ -32,7 +32,7 @@ export const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number][
   "retried without waiting": "wait between retries, with exponential backoff",
 };
 
-const formatClient = ({ user, agent }: ClientId): string => (agent ? `${user} (${agent.split(" ")[0]})` : user);
+export const formatClient = ({ user, agent }: ClientId): string => (agent ? `${user} (${agent.split(" ")[0]})` : user);
 const formatTimes = (count: number): string => (count > 1 ? ` (${count} times)` : "");
 export const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const formatSpan = (fromMs: number, toMs: number): string =>
@@ -56,6 +56,7 @@ export function hasVerdict(report: ChaosReport): boolean {
   const { application, faults } = report;
   if (application?.end.kind === "no verdict") return false;
   const checkedFaults = application?.hooks.includes("--check") ? faults.slice(0, application.checkedFaults) : [];
+  if ((application?.always?.passed ?? 0) > 0 && faults.some(({ outcome }) => outcome?.hadEffect)) return true;
   if (application?.end.kind === "failed" || checkedFaults.some(({ outcome }) => outcome?.hadEffect)) return true;
   if (report.journalProblem !== undefined) return false;
   const { watches, reactionCount, findings } = report.client;

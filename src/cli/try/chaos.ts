@@ -1,31 +1,42 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { assertDefined } from "../../lib/base/index.js";
 import {
   Application,
   type ChaosReport,
+  type ConnectedInstances,
   type Instances,
   journalsPath,
   prepareJournals,
   type RunningCluster,
   reserveInstances,
   runChaos,
-  writeCommandKubeconfig,
 } from "../../testing/chaos/index.js";
 import { exitCodeOfSignal, type RunningCommand, startCommand } from "../../testing/keeper/index.js";
+import { saveReport } from "../../testing/try/index.js";
 import { CliError, EXIT } from "../errors.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
+import { parseDurationFlag } from "../verbs/faults.js";
 import { applicationLines } from "./chaos-application.js";
+import { experienceLines, policyLines } from "./chaos-experience.js";
+import { type FailurePolicy, listFindings, parsePolicy, type ReportedFinding, toReplayFault } from "./chaos-findings.js";
 import {
   type ApplicationSettings,
   type ChaosFlags,
+  type ChosenFaults,
+  checkVictims,
   formatReplayCommand,
   parseApplicationFlags,
   parseFaults,
   parseSeed,
 } from "./chaos-flags.js";
+import { toChaosHtml } from "./chaos-html.js";
 import { toChaosJson } from "./chaos-json.js";
-import { formatChaosReport, hasClientViolation, hasVerdict } from "./chaos-report.js";
+import { JUNIT_TITLE, toChaosJunit } from "./chaos-junit.js";
+import { formatChaosReport, hasVerdict } from "./chaos-report.js";
+import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
+import { junitErrorText } from "./report-junit.js";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MASTERS_MIN = 3;
@@ -36,6 +47,8 @@ const MASTERS_MIN = 3;
  */
 const DUPLICATE_SIGNAL_WINDOW_MS = 5_000;
 
+const UNFINISHED = "trimast run --chaos did not finish";
+
 type CommandOptions = Parameters<typeof startCommand>[0];
 
 export interface RunResult extends Awaited<RunningCommand["ended"]> {
@@ -43,6 +56,16 @@ export interface RunResult extends Awaited<RunningCommand["ended"]> {
   readonly failureReason?: string;
   /** Nothing was judged, so a recording would show nothing. */
   readonly lacksVerdict?: true;
+}
+
+function saveReportFile(flag: string, file: string | undefined, toText: () => string): void {
+  if (file === undefined) return;
+  const text = toText();
+  try {
+    saveReport(file, text);
+  } catch (error) {
+    throw new CliError("TE0002", `${flag}: ${(error as Error).message}`, { fix: "name a file that you can write" });
+  }
 }
 
 function toRunResult(end: Awaited<Application["ended"]>): RunResult {
@@ -67,80 +90,116 @@ function toRunResult(end: Awaited<Application["ended"]>): RunResult {
 export class ChaosRun {
   readonly #seed: number;
   readonly #flags: ChaosFlags;
-  readonly #faultNames: readonly string[];
+  readonly #faults: ChosenFaults;
+  readonly #policy: FailurePolicy;
+  readonly #maxWaitMs: number | undefined;
   readonly #settings: ApplicationSettings | undefined;
   readonly #out: Out;
   #instances: Instances | undefined;
 
-  constructor(seed: string | true, flags: ChaosFlags, out: Out) {
+  constructor(seed: string | true, flags: ChaosFlags, command: readonly string[], out: Out) {
     this.#flags = flags;
-    this.#faultNames = parseFaults(flags.faults ?? "short");
+    this.#faults = parseFaults(flags.faults ?? "short");
+    this.#policy = parsePolicy(flags);
+    this.#maxWaitMs = parseDurationFlag(flags.maxWait, "--max-wait");
     this.#seed = parseSeed(seed);
     this.#settings = parseApplicationFlags(flags);
     this.#out = out;
     if (process.platform === "win32")
       throw new CliError("TE0002", "--chaos pauses processes, which Windows cannot do", { fix: "run it in WSL" });
+    // Writing the files now shows that they are writable, and keeps an earlier run's reports from being taken for this one's.
+    saveReportFile("--junit", flags.junit, () => junitErrorText(command, UNFINISHED, JUNIT_TITLE));
+    saveReportFile("--report", flags.report, () => `<!doctype html><title>${UNFINISHED}</title>${UNFINISHED}\n`);
   }
 
   /** Returns environment variables that make each master log its requests to a journal file, on which the report is based. */
   async prepareMasters(tempDir: string): Promise<NodeJS.ProcessEnv> {
-    this.#instances = this.#settings && (await reserveInstances(this.#settings.replicas));
-    return { ...prepareJournals(tempDir), ...this.#instances?.mastersEnv };
+    this.#instances = await reserveInstances(this.#settings?.replicas, this.#settings !== undefined);
+    return { ...prepareJournals(tempDir), ...this.#instances.mastersEnv };
   }
 
   /** Runs the command under faults, and then prints the report. */
   async run(cluster: RunningCluster, commandOptions: CommandOptions): Promise<RunResult> {
-    const env = { ...cluster.env, ...this.#prepareCommand(cluster) };
-    const isJson = this.#flags.output === "json";
-    // A JSON report must be alone on standard output.
-    const options = { ...commandOptions, env, stdout: (isJson ? process.stderr : process.stdout).fd };
-    const application = await this.#startApplication({ ...cluster, env }, options);
-    const ended = application?.ended.then(toRunResult) ?? (await startCommand(options)).ended;
-    const report = await this.#injectFaultsUntil(ended, cluster, application);
-
-    const end = report.application?.end;
-    const replay = end?.kind === "failed" ? formatReplayCommand(process.argv.slice(2), options.command, this.#seed, end.fault) : undefined;
-    const style = this.#out.errorStyle;
-    this.#printToStderr([formatChaosReport(style, report), ...applicationLines(style, report, replay)].join("\n"));
-    const result = this.#judge(report, await ended);
-    if (isJson) this.#out.printData(JSON.stringify(toChaosJson(report, result.code, replay), undefined, 2));
-    return result;
+    this.#checkCluster(cluster);
+    const instances = await assertDefined(this.#instances, "prepared masters").connect(cluster);
+    try {
+      // A JSON report must be alone on standard output.
+      const stdout = (this.#flags.output === "json" ? process.stderr : process.stdout).fd;
+      const options = { ...commandOptions, env: instances.replicaEnvs[0] ?? cluster.env, stdout };
+      const application = await this.#startApplication(instances, options);
+      const ended = application?.ended.then(toRunResult) ?? (await startCommand(options)).ended;
+      const report = await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application);
+      const findings = listFindings(report, this.#policy);
+      return this.#print(report, findings, options.command, await ended);
+    } finally {
+      await instances.relay.stop();
+    }
   }
 
-  async #startApplication(cluster: RunningCluster, options: Required<CommandOptions>): Promise<Application | undefined> {
-    if (this.#settings === undefined || this.#instances === undefined) return undefined;
-    const application = new Application({ ...options, ...this.#settings, ...this.#instances.prepareEnvironments(cluster) });
+  #print(report: ChaosReport, findings: readonly ReportedFinding[], command: readonly string[], ended: RunResult): RunResult {
+    const replayCommand = (index: number | undefined): string => {
+      const fault = report.faults[index ?? -1];
+      return formatReplayCommand(
+        process.argv.slice(2),
+        command,
+        this.#seed,
+        fault ? toReplayFault(fault) : (this.#flags.faults ?? "short"),
+      );
+    };
+    const { note, ...judged } = this.#judge(report, findings, ended);
+    const result: ChaosResult = { report, findings, command, exitCode: judged.code, replayCommand };
+    const style = this.#out.errorStyle;
+    const failedCheck = findFailedCheck(report);
+    const lines = [
+      ...experienceLines(style, report),
+      formatChaosReport(style, report),
+      ...policyLines(style, result, this.#policy),
+      ...applicationLines(style, report, failedCheck === undefined ? undefined : replayCommand(failedCheck)),
+      ...(note === undefined ? [] : [bad(style, note)]),
+    ];
+    this.#printToStderr(lines.join("\n"));
+    if (this.#flags.output === "json") this.#out.printData(JSON.stringify(toChaosJson(result), undefined, 2));
+    saveReportFile("--junit", this.#flags.junit, () => toChaosJunit(result));
+    saveReportFile("--report", this.#flags.report, () => toChaosHtml(result));
+    return judged;
+  }
+
+  async #startApplication(instances: ConnectedInstances, options: Required<CommandOptions>): Promise<Application | undefined> {
+    if (this.#settings === undefined) return undefined;
+    const replicaEnvs = instances.replicaEnvs.map((env, i) => ({ ...env, TRIMAST_REPLICA: `${i + 1}` }));
+    const application = new Application({ ...options, ...this.#settings, replicaEnvs, hookEnv: instances.hookEnv });
     for (const signal of STOP_SIGNALS) options.signals.on(signal, () => application.end({ kind: "interrupted", signal }));
     await application.start();
     return application;
   }
 
-  #judge(report: ChaosReport, result: RunResult): RunResult {
+  #judge(report: ChaosReport, findings: readonly ReportedFinding[], result: RunResult): RunResult & { readonly note?: string } {
     if (report.audit.lost > 0) return { code: EXIT.failed, wasInterrupted: result.wasInterrupted, failureReason: "a write was lost" };
     // A command that has failed by itself keeps its own exit code.
     if (result.code !== 0) return result;
-    if (this.#flags.strict && hasClientViolation(report))
+    if (findings.some(({ fails }) => fails))
       return { ...result, code: EXIT.failed, failureReason: "the command misused the API, missed watch events or mishandled a fault" };
     if (!this.#flags.requireVerdict || hasVerdict(report)) return result;
-    const text = "no reaction to a fault could be judged; fix: let the command use the cluster for longer, with --faults all";
-    this.#printToStderr(bad(this.#out.errorStyle, text));
-    return { ...result, code: EXIT.notReady, lacksVerdict: true };
+    const note = "no reaction to a fault could be judged; fix: let the command use the cluster for longer, with --faults all";
+    return { ...result, code: EXIT.notReady, lacksVerdict: true, note };
   }
 
-  /** Writes a kubeconfig for the user's command, and returns the extra environment variables with which the command runs. */
-  #prepareCommand({ spec, dataDir, tempDir }: RunningCluster): NodeJS.ProcessEnv {
+  #checkCluster({ spec }: RunningCluster): void {
     if (spec.masters.length < MASTERS_MIN)
       throw new CliError("TE0002", `--chaos needs at least ${MASTERS_MIN} masters, because it disrupts only a minority of them`, {
         fix: "--masters 3",
       });
+    checkVictims(
+      this.#faults,
+      spec.masters.map(({ name }) => name),
+    );
     // The seed is printed now, because a run that is killed prints no report.
     this.#printToStderr(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
-    return writeCommandKubeconfig(spec, dataDir, tempDir);
   }
 
   async #injectFaultsUntil(
     commandEnded: Promise<unknown>,
-    { dataDir, tempDir }: RunningCluster,
+    { dataDir, tempDir, relay }: RunningCluster & ConnectedInstances,
     application: Application | undefined,
   ): Promise<ChaosReport> {
     const finished = new AbortController();
@@ -149,9 +208,13 @@ export class ChaosRun {
       dataDir,
       journalDir: journalsPath(tempDir),
       seed: this.#seed,
-      faultNames: this.#faultNames,
+      faultNames: this.#faults.names,
+      victims: this.#faults.victims,
+      relay,
+      maxWaitMs: this.#maxWaitMs,
+      followsLeader: this.#flags.report !== undefined,
       // Long faults stall the command for minutes, so the user needs to see why.
-      announce: this.#flags.faults || application ? (text) => this.#printToStderr(`    chaos: ${text}`) : undefined,
+      announce: this.#flags.faults || application || process.stderr.isTTY ? (text) => this.#printToStderr(`    chaos: ${text}`) : undefined,
       application,
       commandExited: commandEnded,
       interrupted,

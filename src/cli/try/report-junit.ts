@@ -12,8 +12,8 @@ function escapeCharacter(c: string): string {
   return isXmlCharacter(c) ? c : "\uFFFD";
 }
 
-const escapeXml = (text: string): string => [...text].map(escapeCharacter).join("");
-const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
+export const escapeXml = (text: string): string => [...text].map(escapeCharacter).join("");
+export const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 export function junitText(report: TryReport): string {
   const { results, command, tookMs } = report;
@@ -48,18 +48,23 @@ function formatTestCaseBody(result: PlanResult): string {
 }
 
 /** Formats an error that aborted `trimast try`, so that a CI server shows the reason instead of an earlier run's results. */
-export function junitErrorText(command: readonly string[], message: string): string {
+export function junitErrorText(command: readonly string[], message: string, title?: string): string {
   const error = `<error message="${escapeXml(message.split("\n")[0] ?? "")}">${escapeXml(message)}</error>`;
-  return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [
-    `    <testcase classname="reference" name="runs without faults">${error}</testcase>`,
-  ]);
+  return junitSuite(
+    command,
+    'tests="1" failures="0" errors="1" skipped="0"',
+    [
+      `    <testcase ${title === undefined ? 'classname="reference" name="runs without faults"' : 'classname="chaos" name="the whole run"'}>${error}</testcase>`,
+    ],
+    title,
+  );
 }
 
-const junitSuite = (command: readonly string[], counts: string, cases: readonly string[]): string =>
+export const junitSuite = (command: readonly string[], counts: string, cases: readonly string[], title = "trimast try"): string =>
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
-    `  <testsuite name="${escapeXml(`trimast try: ${command.join(" ")}`)}" ${counts}>`,
+    `  <testsuite name="${escapeXml(`${title}: ${command.join(" ")}`)}" ${counts}>`,
     ...cases,
     "  </testsuite>",
     "</testsuites>\n",

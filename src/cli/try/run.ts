@@ -35,6 +35,12 @@ const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
   replicas: "--replicas",
   untilCovered: "--until-covered",
   output: "--output",
+  failOn: "--fail-on",
+  allow: "--allow",
+  maxWait: "--max-wait",
+  always: "--always",
+  report: "--report",
+  junit: "--junit",
 };
 
 /** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
@@ -45,7 +51,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     if (key in allFlags && seed === undefined)
       throw new CliError("TE0001", `${flag} requires --chaos`, { fix: "trimast run --chaos --faults all --strict -- ./e2e.sh" });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
-  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, allFlags, out);
+  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, allFlags, command, out);
 
   const cleanup = await startCleanup(out);
   try {

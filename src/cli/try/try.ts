@@ -1,4 +1,4 @@
-import { saveFindings, saveJunitReport } from "../../testing/try/index.js";
+import { saveFindings, saveReport } from "../../testing/try/index.js";
 import { SearchAbortedError } from "../../testing/try/types.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -23,7 +23,7 @@ const ERROR_CODES: Readonly<Record<SearchAbortedError["category"], ErrorCode>> =
 export async function runTryCommand(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
   const settings = await parseTryFlags(flags);
   const saveJunit = (text: string): void => {
-    if (flags.junit !== undefined) saveJunitReport(flags.junit, text);
+    if (flags.junit !== undefined) saveReport(flags.junit, text);
   };
   const interrupted = listenForInterrupt();
   // Writing the file now also shows that it is writable, before the long search begins.

@@ -20,7 +20,7 @@ export {
   type StartedProcess,
   startProcess,
 } from "./own-processes.js";
-export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
+export { describePortOwner, findAcceptor, isPortOfOthers, ownerOfPort } from "./port-owner.js";
 export {
   acceptsConnections,
   findExposedUrls,

@@ -30,18 +30,27 @@ export function isPortOfOthers(port: number, groups: readonly number[]): boolean
   return !processes().some((pid) => groups.includes(groupOf(pid)) && socketsOf(pid).some((inode) => inodes.has(inode)));
 }
 
+/** Returns which of these processes has accepted a connection on this machine, or undefined if the system does not tell. */
+export function findAcceptor(ports: Record<"serverPort" | "clientPort", number>, pids: readonly number[]): number | undefined {
+  const inode = listSockets().find(
+    (fields) => hasPort(fields[LOCAL], ports.serverPort) && hasPort(fields[REMOTE], ports.clientPort) && fields[INODE] !== "0",
+  )?.[INODE];
+  return inode === undefined ? undefined : pids.find((pid) => socketsOf(`${pid}`).includes(inode));
+}
+
 interface PortListener {
   readonly user: number;
   readonly inode: string;
 }
-const [LOCAL, STATE, USER, INODE] = [1, 3, 7, 9];
+const [LOCAL, REMOTE, STATE, USER, INODE] = [1, 2, 3, 7, 9];
 const LISTENS = "0A";
+const hasPort = (address: string | undefined, port: number): boolean =>
+  address?.endsWith(`:${port.toString(16).toUpperCase().padStart(4, "0")}`) === true;
+const listSockets = (): readonly (readonly string[])[] =>
+  ["/proc/net/tcp", "/proc/net/tcp6"].flatMap((file) => readText(file).split("\n")).map((line) => line.trim().split(/\s+/));
 function listenersAt(port: number): readonly PortListener[] {
-  const hex = port.toString(16).toUpperCase().padStart(4, "0");
-  return ["/proc/net/tcp", "/proc/net/tcp6"]
-    .flatMap((file) => readText(file).split("\n"))
-    .map((line) => line.trim().split(/\s+/))
-    .filter((fields) => fields[STATE] === LISTENS && fields[LOCAL]?.endsWith(`:${hex}`))
+  return listSockets()
+    .filter((fields) => fields[STATE] === LISTENS && hasPort(fields[LOCAL], port))
     .map((fields) => ({ user: Number(fields[USER]), inode: fields[INODE] ?? "" }));
 }
 

@@ -49,6 +49,8 @@ export interface FaultOutcome {
   readonly whyNot: string;
   /** An attack that aims at clients lists them here. */
   readonly targets: readonly { readonly client: ClientId; readonly hadEffect: boolean }[];
+  /** If the seed chose the victims, this names them for another run (`victims.ts`). */
+  readonly victimsAgain?: string;
 }
 
 export const toOutcome = (targets: FaultOutcome["targets"], whyNot: string): FaultOutcome => ({
@@ -69,7 +71,7 @@ export function shuffle<T>(random: Random, list: readonly T[]): T[] {
   return copy;
 }
 
-type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
+export type ChooseVictims = (context: AttackContext) => Promise<readonly string[]>;
 /**
  * Falls back to the first master rather than a random one, so that the random sequence for a seed does not depend on the
  * cluster's state.
@@ -108,7 +110,7 @@ export const pauseAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters
   for (const name of victims) masters.pause(name);
 });
 export const partitionAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters }, victims) => masters.partition(victims));
-const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
+export const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );
 

@@ -1,12 +1,14 @@
-import { type Attack, MINORITY_ATTACKS } from "./attacks.js";
+import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, slowAttack } from "./attacks.js";
 import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
 import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
+import { createRollingRestart, createStopAttack } from "./planned-attacks.js";
 import type { Stage } from "./stage.js";
+import { chooseNamedVictims, describeVictims } from "./victims.js";
 
 // Lists the faults that `trimast run --chaos --faults` can choose from.
 
 /** Says what a fault does to its masters or, for the last three, which of a client's traffic it disturbs. */
-type Effect = "kill" | "pause" | "cut" | "slow" | "outage" | "watches" | "renewals" | "calls";
+type Effect = "kill" | "pause" | "cut" | "slow" | "stop" | "outage" | "watches" | "renewals" | "calls";
 
 const LONG_FAULTS: Readonly<Record<string, { readonly effect: Effect; create(stage: Stage): LongAttack }>> = {
   "long-kill": { effect: "kill", create: (stage) => createFailoverAttack(stage, "down") },
@@ -25,40 +27,69 @@ const LONG_FAULTS: Readonly<Record<string, { readonly effect: Effect; create(sta
 export const toFlagName = (name: string): string => name.replace(" ", "-");
 
 export const SHORT_FAULT_NAMES: readonly string[] = MINORITY_ATTACKS.map(({ name }) => toFlagName(name));
-export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...Object.keys(LONG_FAULTS)];
+/** These belong to neither `short` nor `long`, so that the seeds of those groups keep their faults. */
+const PLANNED_FAULT_NAMES: readonly string[] = ["stop", "rolling-restart"];
+export const LONG_FAULT_NAMES: readonly string[] = Object.keys(LONG_FAULTS);
+export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...LONG_FAULT_NAMES, ...PLANNED_FAULT_NAMES];
+
+const AIMED_SHORT_ATTACKS = new Map([
+  ["kill", killAttack],
+  ["pause", pauseAttack],
+  ["cut", partitionAttack],
+  ["slow", slowAttack],
+]);
+/** The victims of these faults can be named. */
+export const AIMED_FAULT_NAMES: readonly string[] = [...AIMED_SHORT_ATTACKS.keys(), "stop"];
 
 /** Returns the faults that a name or a group stands for, which are none if it is unknown. */
 export function expandFaultName(name: string): readonly string[] {
   if (name === "all") return FAULT_NAMES;
   if (name === "short") return SHORT_FAULT_NAMES;
-  if (name === "long") return Object.keys(LONG_FAULTS);
+  if (name === "long") return LONG_FAULT_NAMES;
   return FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
 }
 
 /** A short fault's name begins with its effect. */
-export const effectOf = ({ name }: { readonly name: string }): Effect => LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect);
+export const effectOf = ({ name }: { readonly name: string }): Effect =>
+  PLANNED_FAULT_NAMES.includes(name) ? "stop" : (LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect));
 
 /** The seed chooses a short fault's victims. The fault reaches a client only if one of them serves that client, or leads. */
 function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage): Attack {
   let hadEffect = false;
+  let victimsAgain = "";
   return {
     ...attack,
     perform: async (context) => {
       const leader = await context.masters.leader();
       const usedBefore = activity.usedMasters(nowMs());
+      const uses = activity.uses(nowMs());
+      // A master that a client has left a moment ago would blur the victim's role, but a client that takes turns still uses it.
+      const usedNow = uses.some((use) => activity.isSpread(use)) ? usedBefore : [...new Set(uses.map(({ master }) => master))];
       const victims = await attack.perform(context);
       const used = [...usedBefore, ...activity.usedMasters(nowMs())];
       hadEffect = used.length > 0 && victims.some((name) => name === leader || used.includes(name));
+      victimsAgain = describeVictims(victims, { names: context.masters.names, leader, used: usedNow });
       return victims;
     },
-    conclude: async () => ({ hadEffect, whyNot: "no client used those masters", targets: [] }),
+    conclude: async () => ({
+      hadEffect,
+      whyNot: "no client used those masters",
+      targets: [],
+      ...(AIMED_FAULT_NAMES.includes(attack.name) && { victimsAgain }),
+    }),
   };
 }
 
-/** Returns the attacks in a fixed order, so that a seed does not depend on the order of the names. */
-export function createAttacks(names: readonly string[], stage: Stage): readonly Attack[] {
+/** Returns the attacks in a fixed order, so that a seed does not depend on the order of the names. `victims` has those that the user named. */
+export function createAttacks(names: readonly string[], stage: Stage, victims: ReadonlyMap<string, string> = new Map()): readonly Attack[] {
+  const aim = (attack: Attack): Attack => {
+    const named = victims.get(attack.name);
+    return (named && AIMED_SHORT_ATTACKS.get(attack.name)?.(attack.name, attack.weight, chooseNamedVictims(named, stage))) || attack;
+  };
   const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
-  return [...MINORITY_ATTACKS.map((attack) => withOutcome(attack, stage)), ...longAttacks].filter(({ name }) =>
+  const planned = [createStopAttack(stage, chooseNamedVictims(victims.get("stop") ?? "used", stage)), createRollingRestart(stage)];
+  const observe = (attack: Attack): Attack => withOutcome(attack, stage);
+  return [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...planned.map(observe)].filter(({ name }) =>
     names.includes(toFlagName(name)),
   );
 }

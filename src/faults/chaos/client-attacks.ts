@@ -98,7 +98,12 @@ function expectNewWatches({ stage, client }: Scene): () => Promise<void> {
   const oldWatches = new Set(listWatches());
   const countNew = (): number =>
     listWatches().filter((watch) => !oldWatches.has(watch) && stage.nowMs() - watch.atMs >= ACCEPTED_MS).length;
-  return () => stage.waitUntil(() => countNew() >= oldWatches.size, RETURN_MS);
+  return () =>
+    stage.waitUntil(
+      () => countNew() >= oldWatches.size,
+      RETURN_MS,
+      () => "the watches to be opened again",
+    );
 }
 
 /** Nothing is really deleted, so the history still shows what the client missed. */
@@ -152,7 +157,11 @@ export const LEASE_LOSS: ClientScript = {
           .filter((lease) => toClientKey(lease.client) === toClientKey(client))
           .map(({ id }) => id);
       const ids = new Set(listIds());
-      await stage.waitUntil(() => !listIds().some((id) => ids.has(id)), LEASE_END_MS_MAX);
+      await stage.waitUntil(
+        () => !listIds().some((id) => ids.has(id)),
+        LEASE_END_MS_MAX,
+        () => "a lease to expire",
+      );
       const hasLostLease = listIds().filter((id) => ids.has(id)).length < ids.size;
       if (hasLostLease) await observeReaction(scene, "renewals-withheld");
       return hasLostLease;
@@ -166,7 +175,7 @@ export const LOST_RESPONSE: ClientScript = {
   play: async (scene) => {
     const { stage, client, startMs } = scene;
     const isHit = (): boolean => stage.observer.wasHit("write-timeout", client, startMs);
-    await withFault(scene, { kind: "write-timeout", times: 1 }, () => stage.waitUntil(isHit, NEXT_WRITE_MS_MAX));
+    await withFault(scene, { kind: "write-timeout", times: 1 }, () => stage.waitUntil(isHit, NEXT_WRITE_MS_MAX, () => "the next write"));
     await observeReaction(scene, "write-timeout");
   },
 };

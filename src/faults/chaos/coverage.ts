@@ -1,5 +1,5 @@
 import { type ClientId, toClientKey } from "../findings/index.js";
-import { FAULT_NAMES, SHORT_FAULT_NAMES, toFlagName } from "./catalog.js";
+import { FAULT_NAMES, LONG_FAULT_NAMES, toFlagName } from "./catalog.js";
 import type { FaultRecord } from "./nemesis.js";
 
 export interface UntriedFault {
@@ -25,7 +25,7 @@ export const listUntriedFaults = (run: Run): readonly UntriedFault[] => [
 
 function findGaps(name: string, { faults, endMs, isCovered }: Run): readonly UntriedFault[] {
   // A long fault that the command's exit cut short has not reached the client's timers.
-  const played = faults.filter((fault) => toFlagName(fault.name) === name && (fault.endMs < endMs || SHORT_FAULT_NAMES.includes(name)));
+  const played = faults.filter((fault) => toFlagName(fault.name) === name && (fault.endMs < endMs || !LONG_FAULT_NAMES.includes(name)));
   const outcomes = played.flatMap(({ outcome }) => outcome ?? []);
   const why = outcomes[0]?.whyNot ?? (isCovered ? "the command gave them no target" : "the command ended first, or gave them no target");
   if (!outcomes.some(({ hadEffect }) => hadEffect)) return [{ name, why }];

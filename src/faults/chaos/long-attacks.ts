@@ -1,4 +1,14 @@
-import { type FailoverCheck, type MasterState, RETURN_MS, toClientKey, toUseKey, type Use, WAKE_MS } from "../findings/index.js";
+import {
+  type FailoverCheck,
+  type MasterState,
+  RETURN_MS,
+  type RelayedCall,
+  toClientKey,
+  toUseKey,
+  type Use,
+  WAKE_MS,
+  type WaitCheck,
+} from "../findings/index.js";
 import type { Side } from "../table/index.js";
 import { type Attack, killAttack, partitionAttack, pauseAttack, toOutcome } from "./attacks.js";
 import { type Stage, Targets, waitFor } from "./stage.js";
@@ -27,6 +37,12 @@ function sortByUse(names: readonly string[], uses: readonly Use[]): readonly str
   return names.toSorted((a, b) => countUses(b) - countUses(a));
 }
 
+function describeWait(reason: RelayedCall | boolean, { waitingUses: [use] }: FailoverCheck): string {
+  if (typeof reason === "object") return `${reason.client.user} to give up its call of ${reason.method}`;
+  if (use === undefined) return "the clients to leave that master";
+  return `${use.client.user} to move its ${use.kind} to another master`;
+}
+
 /** Keeps the busiest master in this state until its clients have left it. */
 export function createFailoverAttack(stage: Stage, state: MasterState): LongAttack {
   const { observer } = stage;
@@ -34,6 +50,7 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
   const listUses = () => observer.activity.uses(stage.nowMs()).filter(({ client }) => !observer.hasFailed(client, "one endpoint"));
   const targets = new Targets(listUses, toUseKey);
   let check: FailoverCheck;
+  let waits: WaitCheck;
   let isCutShort = false;
   let uses: readonly Use[] = [];
   return {
@@ -44,30 +61,34 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
         return candidates.filter(({ master }) => master === busiest);
       });
       const startMs = stage.nowMs();
-      check = observer.beginFailover({ state, uses, startMs });
+      const [master = ""] = sortByUse(context.masters.names, uses);
+      ({ failover: check, waits } = observer.beginFailover({ state, uses, startMs, master, limitMs: FAILOVER_MS_MAX[state] }));
       const isOverdue = ({ client }: Use): boolean => stage.nowMs() - startMs >= FAILOVER_MS_MAX[state][client.side];
       const wait = async (shortMs: number): Promise<void> => {
         await waitFor(stage, shortMs);
-        await stage.waitUntil(() => check.waitingUses.every(isOverdue), Number.POSITIVE_INFINITY);
+        const isDecided = (): boolean => check.waitingUses.every(isOverdue) && waits.findReasonToHold(stage.nowMs()) === false;
+        await stage.waitUntil(isDecided, Number.POSITIVE_INFINITY, () => describeWait(waits.findReasonToHold(stage.nowMs()), check));
+        waits.end(stage.nowMs());
         isCutShort = stage.isOver();
         const revision = check.waitingUses.length > 0 && !isCutShort ? await stage.readRevision() : 0;
         check.end(stage.nowMs(), revision);
         observer.expectReturn(check.waitingUses, stage.nowMs());
       };
-      return SHORT_ATTACKS[state](state, 1, async ({ masters }) => sortByUse(masters.names, uses).slice(0, 1)).perform({
-        ...context,
-        wait,
-      });
+      return SHORT_ATTACKS[state](state, 1, async () => [master]).perform({ ...context, wait });
     },
     conclude: async () => {
       if (check.waitingUses.length > 0) {
-        await stage.waitUntil(() => check.hasAllEvidence, state === "down" ? COMEBACK_MS_MAX : WAKE_MS);
+        await stage.waitUntil(
+          () => check.hasAllEvidence,
+          state === "down" ? COMEBACK_MS_MAX : WAKE_MS,
+          () => "the clients to return",
+        );
         await waitFor(stage, WAKE_MS);
       }
       observer.concludeFailover({ isCutShort });
       const idleUses = new Set(check.idleUses);
       return toOutcome(
-        uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) })),
+        uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) || waits.hasStalled(use.client) })),
         "no call needed that master",
       );
     },
@@ -92,7 +113,11 @@ export function createOutageAttack(stage: Stage, extent: "majority" | "all"): Lo
     conclude: async () => {
       const healedMs = stage.nowMs();
       observer.expectReturn(uses, healedMs);
-      await stage.waitUntil(() => uses.every((use) => observer.activity.hasReturned(use, healedMs)), RETURN_MS);
+      await stage.waitUntil(
+        () => uses.every((use) => observer.activity.hasReturned(use, healedMs)),
+        RETURN_MS,
+        () => "the clients to return",
+      );
       // Masters that are down see no calls, so only a client's calls before and after the outage show that it was affected.
       const wasBusy = (use: Use): boolean => use.kind !== "calls" || use.isRegular || observer.activity.hasReturned(use, healedMs);
       return toOutcome(

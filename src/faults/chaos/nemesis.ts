@@ -52,6 +52,7 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   #isStopped = false;
   #isCovered = false;
+  #untried: Attack[] = [];
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -62,6 +63,7 @@ export class Nemesis {
   async run(): Promise<void> {
     const { attacks, random, meanIntervalMs, wait, beforeFault } = this.#options;
     const untried = shuffle(random, attacks);
+    this.#untried = untried;
     while (!this.#isStopped) {
       await wait(meanIntervalMs / 2 + random.below(meanIntervalMs));
       if (!this.#isStopped) await beforeFault?.();
@@ -70,6 +72,10 @@ export class Nemesis {
       await this.#attack(attack);
       if (this.#needsAnotherAttempt(attack)) untried.unshift(attack);
     }
+  }
+  /** Counts the attacks that have not been performed yet. */
+  get remaining(): number {
+    return this.#untried.length;
   }
   /** Makes `run` return once the current fault is healed. */
   stop(): void {

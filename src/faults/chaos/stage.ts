@@ -7,8 +7,13 @@ export interface Stage {
   nowMs(): number;
   /** Returns whether the command under test has exited. */
   isOver(): boolean;
-  /** Waits until the observer has the journals up to the present, and then until the condition holds, the time is up or the command exits. */
-  waitUntil(condition: () => boolean, limitMs: number): Promise<void>;
+  /**
+   * Waits until the observer has the journals up to the present, and then until the condition holds, the time is up or the command exits.
+   * `describe` tells the user what is awaited.
+   */
+  waitUntil(condition: () => boolean, limitMs: number, describe?: () => string): Promise<void>;
+  /** Stops a master with SIGTERM. Healing starts it again. */
+  stopMaster(name: string): Promise<void>;
   readRevision(): Promise<number>;
   /** These two act on the injectors of all masters. */
   setFault(id: string, fault: ClientFault): Promise<void>;

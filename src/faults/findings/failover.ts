@@ -2,20 +2,16 @@ import { formatShortDuration, isReplicaUser } from "../table/index.js";
 import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.js";
 import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.js";
 import type { ClientFinding } from "./kinds.js";
-import { FAILOVER_PROOF_MS, LATE_STALL_MS, STALLS_MIN, WAKE_MS } from "./limits.js";
-import { StallCounter } from "./stalls.js";
+import { FAILOVER_PROOF_MS } from "./limits.js";
+import type { MasterState } from "./waits.js";
 
 // Judges whether clients leave a master that stays down, paused or cut off while a majority serves. A silent client may be idle, so a
-// failure needs evidence from the master's return: a watch that then gets its overdue events, or a call that was waiting.
-
-export type MasterState = "down" | "paused" | "cut off";
+// failure needs evidence from the master's return: a watch that then gets its overdue events. How long calls waited is in `waits.ts`.
 
 interface Observation {
   readonly use: Use;
   /** The client called several masters before the fault, so a call that another one serves does not show that it has left. */
   readonly isSpread: boolean;
-  readonly stalls: StallCounter;
-  movedMs?: number;
   /** The client was served by another master, or closed its watch, before the fault ended. */
   answer?: "moved" | "closed";
   /** The client's first call or new watch after the fault. */
@@ -33,8 +29,6 @@ export interface FailoverOptions {
   readonly activity: ClientActivity;
 }
 
-const mayStillCall = ({ isSpread, stalls, movedMs = Number.POSITIVE_INFINITY }: Observation): boolean =>
-  isSpread || stalls.lastStallMs > movedMs;
 const mayBeSeveral = ({ isSpread, use }: Observation): boolean => isSpread && !isReplicaUser(use.client.user);
 
 type Diagnosis = readonly [kind: ClientFinding["kind"], isProven: boolean];
@@ -45,19 +39,18 @@ export class FailoverCheck {
   /** The key is that of a watch's scope, or of a use. Equal watches share a list, and are matched by count. */
   readonly #observations = new Map<string, Observation[]>();
   #end = { atMs: Number.POSITIVE_INFINITY, revision: 0 };
-  #wokeMs = Number.POSITIVE_INFINITY;
 
   constructor(options: FailoverOptions) {
     this.#options = options;
     for (const use of options.uses) {
       const key = use.kind === "watch" ? toScopeKey(use.opening) : toUseKey(use);
-      const observation = { use, isSpread: options.activity.isSpread(use), stalls: new StallCounter() };
+      const observation = { use, isSpread: options.activity.isSpread(use) };
       this.#observations.set(key, [...(this.#observations.get(key) ?? []), observation]);
     }
   }
 
   get waitingUses(): readonly Use[] {
-    return this.#all.filter((observation) => observation.answer === undefined || mayStillCall(observation)).map(({ use }) => use);
+    return this.#all.filter((observation) => observation.answer === undefined || observation.isSpread).map(({ use }) => use);
   }
   get movedCount(): number {
     return this.#all.filter((observation) => observation.answer === "moved" && !mayBeSeveral(observation)).length;
@@ -77,7 +70,6 @@ export class FailoverCheck {
 
   /** Call this before the entry is added to the activity. */
   add(entry: Entry): void {
-    if (entry.master === this.#options.uses[0]?.master && entry.atMs >= this.#end.atMs) this.#wokeMs = Math.min(this.#wokeMs, entry.atMs);
     if (entry.kind === "call") this.#addCall(entry);
     if (entry.kind === "watch opened") this.#addRequest(toScopeKey(entry), entry);
     if (entry.kind === "watch ended" || entry.kind === "sent") this.#addWatchEvent(entry);
@@ -86,12 +78,12 @@ export class FailoverCheck {
   /** If the command ended before the fault's limit, nothing is proven. */
   conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly ClientFinding[] {
     return this.#all.flatMap((observation) => {
-      if (observation.answer !== undefined) return this.#judgeRemainingCalls(observation, isCutShort) ?? [];
+      if (observation.answer !== undefined) return this.#judgeIdentity(observation) ?? [];
       const { use } = observation;
       const [kind, isProven]: Diagnosis = isCutShort ? ["not judged", false] : this.#diagnose(observation);
       const subject = use.kind === "watch" ? `watch of ${use.opening.resource}` : use.kind;
       const text = `did not move its ${subject} to another master while ${this.#describeFault(use)}`;
-      return { kind, client: use.client, level: isProven ? "failure" : "warning", text };
+      return { kind, client: use.client, level: isProven ? "failure" : "warning", text, atMs: this.#options.startMs };
     });
   }
 
@@ -106,26 +98,18 @@ export class FailoverCheck {
     return `${master} was ${this.#options.state} for ${formatShortDuration(this.#end.atMs - this.#options.startMs)}`;
   }
 
-  /** Judges a client that another master has served, but that may have gone on calling the faulty one too. */
-  #judgeRemainingCalls(observation: Observation, isCutShort: boolean): ClientFinding | undefined {
-    const { use, stalls } = observation;
-    if (mayStillCall(observation) && stalls.stalled >= STALLS_MIN) {
-      const isProven = !isCutShort && use.client.side === "store" && stalls.lastStallMs >= this.#options.startMs + LATE_STALL_MS;
-      const text = `had ${stalls.formatShare(use.kind)} stall while ${this.#describeFault(use)}`;
-      return { kind: "stalled calls", client: use.client, level: isProven ? "failure" : "warning", text };
-    }
+  #judgeIdentity(observation: Observation): ClientFinding | undefined {
+    const { use } = observation;
     if (!mayBeSeveral(observation)) return undefined;
     const text = `calls several masters, and may be several processes of which one was stuck while ${this.#describeFault(use)}`;
-    return { kind: "not told apart", client: use.client, level: "warning", text };
+    return { kind: "not told apart", client: use.client, level: "warning", text, atMs: this.#options.startMs };
   }
 
   #addCall(call: EntryOf<"call">): void {
     const key = toUseKey({ client: call, kind: toUseKind(call) });
     const [observation] = this.#observations.get(key) ?? [];
     if (observation === undefined || call.atMs < this.#options.startMs) return;
-    const isPaused = this.#options.state === "paused";
     observation.hasCalled = true;
-    observation.stalls.add(call, { name: observation.use.master, isPaused, endMs: this.#end.atMs, wokeMs: this.#wokeMs });
     this.#addRequest(key, call);
   }
 
@@ -134,10 +118,7 @@ export class FailoverCheck {
     if (observation === undefined) return;
     const isServed = request.kind === "watch opened" || (!request.isError && request.atMs >= this.#options.startMs + FAILOVER_PROOF_MS);
     if (request.atMs >= this.#end.atMs) observation.comeback = request;
-    else if (isServed && request.master !== observation.use.master) {
-      observation.answer = "moved";
-      observation.movedMs = request.atMs;
-    }
+    else if (isServed && request.master !== observation.use.master) observation.answer = "moved";
   }
 
   #addWatchEvent(entry: EntryOf<"watch ended" | "sent">): void {
@@ -169,12 +150,6 @@ export class FailoverCheck {
     // A watch that starts at the present may be a new one, whose client had finished with the old one while the master was down.
     const isResumption = comeback.kind === "watch opened" && comeback.after !== undefined && comeback.after < this.#end.revision;
     if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", isResumption];
-
-    const wasWaiting =
-      state === "paused" && comeback.kind === "call" && !comeback.hasDeadline && comeback.atMs - comeback.tookMs < this.#end.atMs + WAKE_MS;
-    // A renewal over HTTP is a request of its own, so pings would not help it.
-    if (!wasWaiting || (comeback.isOverHttp && use.kind === "renewals")) return ["no failover", false];
-    // An HTTP client need not send its deadline, and the shared address may have led its new connections to the paused master too.
-    return use.kind === "calls" ? ["no deadline", use.isRegular && comeback.side === "store" && !comeback.isOverHttp] : ["no pings", false];
+    return ["no failover", false];
   }
 }

@@ -6,6 +6,7 @@ import type { Side } from "../table/index.js";
 const ADVICE = {
   "one endpoint": { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
   "no deadline": "set a deadline on each call, and reconnect when it passes",
+  "long wait": "set a shorter deadline on each call, and move to the next endpoint when it passes",
   "no pings": { store: "turn on gRPC keep-alive pings", api: "turn on HTTP/2 pings, or reconnect when a watch outlives its timeout" },
   "no leader required": "require a leader (the metadata hasleader: true), and move to the next endpoint on an error",
   "no failover": "move to the next endpoint after an error or a timeout",
@@ -34,6 +35,7 @@ const ADVICE = {
 } as const satisfies Record<string, string | Record<Side, string>>;
 
 export type FindingKind = keyof typeof ADVICE;
+export const FINDING_KINDS: readonly string[] = Object.keys(ADVICE);
 
 /** Processes that share a user and a User-Agent count as one client. */
 export interface ClientId {
@@ -49,6 +51,8 @@ export interface ClientFinding {
   readonly level: "failure" | "warning";
   /** Describes what the client did, as a sentence without its subject. */
   readonly text: string;
+  /** This is absent if the finding rests on the whole run. */
+  readonly atMs?: number;
 }
 
 export function adviceFor({ kind, client }: ClientFinding): string {

@@ -30,7 +30,7 @@ export const STALL_MS = 1_000;
 export const STALLS_MIN = 3;
 /** A client has had time to notice a master without a leader if it still sends calls there this long after the fault began. */
 export const LATE_STALL_MS = 15_000;
-/** The calls that a master starts within this time after waking from a pause were waiting in its sockets. */
-export const BACKLOG_MS = 100;
+/** A call has waited out a fault after this share of the time that a client has to leave. Pings that take 40 s of 60 stay below it. */
+export const WAITED_OUT_SHARE = 0.75;
 /** At most this many expired locks are remembered until their holders release them. */
 export const LOST_LOCKS_MAX = 1_000;

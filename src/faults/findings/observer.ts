@@ -8,6 +8,7 @@ import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./
 import { RETURN_MS, STALE_MS } from "./limits.js";
 import { RetryChecks } from "./retries.js";
 import { TakeoverCheck } from "./takeovers.js";
+import { type RelayedCall, WaitCheck, type WaitOptions } from "./waits.js";
 
 /** The first of a client's most serious findings of one kind, and how often that kind was found. */
 export type CountedFinding = ClientFinding & { readonly count: number };
@@ -15,13 +16,15 @@ export type CountedFinding = ClientFinding & { readonly count: number };
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
 export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;
 
+const VAGUE_KINDS: readonly ClientFinding["kind"][] = ["no failover", "not told apart", "not judged"];
+
 const toFindingKey = ({ client, kind }: Pick<ClientFinding, "client" | "kind">): string => `${toClientKey(client)}\n${kind}`;
 
 /** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
 export class ClientObserver {
   readonly activity = new ClientActivity();
   readonly #findings = new Map<string, CountedFinding>();
-  readonly #report: Report = (finding) => this.#addFinding(finding);
+  readonly #report: Report = (finding) => this.addFinding({ atMs: this.#lastEntryMs, ...finding });
   readonly #leases = new LeaseCheck();
   readonly #fencing = new FencingCheck(this.#report);
   readonly #takeovers = new TakeoverCheck(this.#report);
@@ -29,7 +32,8 @@ export class ClientObserver {
   readonly #lastHitMs = new Map<string, number>();
   readonly #expectedCallers = new Map<string, { readonly use: Use; readonly sinceMs: number }>();
   readonly #estimateCommitMs: (revision: number) => number;
-  #failover: FailoverCheck | undefined;
+  #fault: { readonly failover: FailoverCheck; readonly waits: WaitCheck } | undefined;
+  #lastEntryMs = 0;
   #reactionCount = 0;
 
   constructor(estimateCommitMs: (revision: number) => number) {
@@ -60,7 +64,8 @@ export class ClientObserver {
   }
 
   add(entry: Entry): void {
-    this.#failover?.add(entry);
+    this.#lastEntryMs = entry.atMs;
+    this.#fault?.failover.add(entry);
     this.#checkRetries(entry);
     if (entry.kind === "serializable read") this.#checkStaleness(entry);
     if (entry.kind === "fault") this.#lastHitMs.set(entry.fault, entry.atMs);
@@ -68,6 +73,9 @@ export class ClientObserver {
     this.#fencing.add(entry);
     this.#takeovers.add(entry);
     this.activity.add(entry);
+  }
+  addRelayedCalls(ended: readonly RelayedCall[], waiting: readonly RelayedCall[]): void {
+    this.#fault?.waits.update(ended, waiting);
   }
   endJournal(source: string, atMs: number): void {
     this.activity.endJournal(source);
@@ -83,14 +91,19 @@ export class ClientObserver {
     this.#reactionCount++;
   }
 
-  beginFailover(options: Omit<FailoverOptions, "activity">): FailoverCheck {
-    this.#failover = new FailoverCheck({ ...options, activity: this.activity });
-    return this.#failover;
+  beginFailover(options: Omit<FailoverOptions, "activity"> & WaitOptions): { readonly failover: FailoverCheck; readonly waits: WaitCheck } {
+    this.#fault = { failover: new FailoverCheck({ ...options, activity: this.activity }), waits: new WaitCheck(options) };
+    return this.#fault;
   }
   concludeFailover(options: { readonly isCutShort: boolean }): void {
-    for (const finding of this.#failover?.conclude(options) ?? []) this.#report(finding);
-    this.#reactionCount += this.#failover?.movedCount ?? 0;
-    this.#failover = undefined;
+    const measured = this.#fault?.waits.conclude(options) ?? [];
+    const clients = new Set(measured.map(({ client }) => toClientKey(client)));
+    // A measured wait says more than a suspicion from the journals about the same client.
+    const isSuperseded = ({ kind, client }: ClientFinding): boolean => VAGUE_KINDS.includes(kind) && clients.has(toClientKey(client));
+    const inferred = this.#fault?.failover.conclude(options).filter((finding) => !isSuperseded(finding)) ?? [];
+    for (const finding of [...measured, ...inferred]) this.#report(finding);
+    this.#reactionCount += this.#fault?.failover.movedCount ?? 0;
+    this.#fault = undefined;
   }
   /** Expects the clients that called regularly before a fault to call again after its end at `sinceMs`. */
   expectReturn(uses: readonly Use[], sinceMs: number): void {
@@ -99,11 +112,11 @@ export class ClientObserver {
 
   /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
   finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
-    this.#leases.conclude(endMs, findFaults, this.#report);
+    this.#leases.conclude(endMs, findFaults, (finding) => this.addFinding(finding));
     for (const { use, sinceMs } of this.#expectedCallers.values()) {
       const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;
       if (this.activity.hasReturned(use, sinceMs)) this.countReaction();
-      else if (endMs - sinceMs >= RETURN_MS) this.#report({ kind: "gave up", level: "warning", client: use.client, text });
+      else if (endMs - sinceMs >= RETURN_MS) this.#report({ kind: "gave up", level: "warning", client: use.client, text, atMs: sinceMs });
     }
   }
 
@@ -128,7 +141,7 @@ export class ClientObserver {
     });
   }
 
-  #addFinding(finding: ClientFinding): void {
+  addFinding(finding: ClientFinding): void {
     const key = toFindingKey(finding);
     const existing = this.#findings.get(key);
     const example = existing === undefined || (existing.level === "warning" && finding.level === "failure") ? finding : existing;

@@ -58,6 +58,8 @@ export interface StoreFaultDependencies {
   readonly defaultUser?: string;
   /** If set, all calls come from this process of a chaos run, which has a port of its own. */
   readonly instance?: string;
+  /** @internal Returns true while the master sends its clients away. A watch that ends then was not closed by choice. */
+  readonly isLeaving?: () => boolean;
 }
 
 /** Stands for a caller whose authentication has failed or is still pending. No fault targets it, so the store handles the call as usual. */
@@ -66,7 +68,7 @@ const UNIDENTIFIED_USER = "";
 /** Returns the user of a call's token or certificate, if that can be determined without waiting. */
 export function identifyUser(deps: StoreFaultDependencies, context: CallContext): string {
   const user = authenticate(deps, context);
-  return deps.instance === undefined ? user : toInstanceUser(deps.instance, user === ANONYMOUS_USER ? undefined : user);
+  return !deps.instance ? user : toInstanceUser(deps.instance, user === ANONYMOUS_USER ? undefined : user);
 }
 
 function authenticate({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {

@@ -124,7 +124,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#source.resume();
   }
   close(): void {
-    this.#markClosed("by the client");
+    this.#markClosed(this.#deps.isLeaving?.() ? "cleanly" : "by the client");
     this.#source.close();
   }
 

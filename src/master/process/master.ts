@@ -368,7 +368,7 @@ function buildRpcOptions(spec: MasterSpec, dependencies: RpcDependencies, instan
   // `member.parts` exposes the dependencies and the configuration with which the member was opened.
   const { clock, log } = member.parts.host;
   // An injected fault applies to one user's requests. `member.gate` authenticates each request, and so determines its user.
-  const deps = { api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store };
+  const deps = { api: storeApi, authenticator: member.gate, clock, injector: faults.clients.store, isLeaving: () => departure.hasBegun };
   const withFaults = instance ? withInstanceUrls(withClientFaults({ ...deps, instance: instance.name }), instance) : withClientFaults(deps);
   const etcd = etcdMethods(withFaults, new ResponseQueue(getMemoryBudget()), () => member.isLearner);
   const methods = [...metrics.counted(departure.openEndedCalls.track(etcd)), ...admin];

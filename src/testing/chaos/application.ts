@@ -1,8 +1,9 @@
 import { once, setMaxListeners } from "node:events";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Child, waitForEnd } from "../../lib/host/programs/index.js";
 import { exitCodeOf, spawnCommand } from "../keeper/index.js";
-import { type Hook, type HookFailure, runUntilPassed } from "./hook.js";
+import { type Hook, type HookFailure, runOnce, runUntilPassed } from "./hook.js";
 import { type Cleanup, stopProcessTree } from "./process-tree.js";
 
 // Runs the user's command as a service manager would: it starts the replicas, restarts them, checks them and stops them.
@@ -12,6 +13,12 @@ const RESTART_DELAY_MS = 2_000;
 const RESTARTS_PER_FAULT_MAX = 60;
 const RESTARTS_BEFORE_FAULTS_MAX = 3;
 const STOP_GRACE_MS = 10_000;
+/** `--always` can fail before any fault, and this then takes the place of its name. */
+const NO_FAULT = "its start";
+const ALWAYS_INTERVAL_MS = 1_000;
+/** A longer run of `--always` would leave most of a fault unchecked. */
+const ALWAYS_MS_MAX = 10_000;
+const EXIT_RULE_BROKEN = 1;
 /** This is the default of `--patience`, as in `trimast try`. */
 export const PATIENCE_MS = 90_000;
 
@@ -20,6 +27,8 @@ export interface ApplicationOptions {
   /** Each replica has its own environment. */
   readonly replicaEnvs: readonly NodeJS.ProcessEnv[];
   readonly hooks: readonly Hook[];
+  /** This shell command checks a rule that must hold at all times, also during faults. */
+  readonly always: string | undefined;
   readonly hookEnv: NodeJS.ProcessEnv;
   readonly patienceMs: number;
   /** The run ends when each fault was tried. Until then, a replica that exits is started again. */
@@ -51,18 +60,24 @@ export interface ApplicationSummary {
   /** The hooks passed after this many faults. */
   readonly checkedFaults: number;
   readonly restarts: readonly Restart[];
+  /** This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. */
+  readonly always?: { readonly passed: number; readonly notJudged: number };
 }
 
 export class Application {
   /** Resolves when the outcome is decided. The replicas may still be running. */
   readonly ended: Promise<ApplicationEnd>;
   readonly endsWhenCovered: boolean;
+  /** While a hook runs, this says so. */
+  awaitedHook: string | undefined;
   onRestart: ((restart: Restart) => void) | undefined;
   readonly #options: ApplicationOptions;
   readonly #ending = new AbortController();
   readonly #restarts: Restart[] = [];
   readonly #supervisors: Promise<number>[] = [];
   readonly #faults: string[] = [];
+  readonly #always = { passed: 0, notJudged: 0 };
+  #alwaysRun: Promise<void> | undefined;
   #restartsBeforeFault = 0;
   /** This is undefined until the hooks have passed for the first time. */
   #checkedFaults: number | undefined;
@@ -102,18 +117,58 @@ export class Application {
     };
     for (const hook of hooks) {
       if (signal.aborted) return;
+      this.awaitedHook = `${hook.flag} to pass`;
       const failure = await runUntilPassed(hook, { env, patienceMs, cleanup, signal, onAttempt });
+      this.awaitedHook = undefined;
       if (failure !== undefined) return this.#fail(failure.text, failure.output);
     }
     this.#checkedFaults = this.#faults.length;
+  }
+
+  /** Call this once the application is ready. */
+  startAlwaysHook(): void {
+    const { always } = this.#options;
+    if (always === undefined) return;
+    this.#alwaysRun = this.#repeatAlwaysHook(always).catch(({ message }: Error) =>
+      this.end({ kind: "no verdict", text: message, output: "" }),
+    );
+  }
+
+  async #repeatAlwaysHook(commandLine: string): Promise<void> {
+    const { hookEnv, cleanup } = this.#options;
+    const { signal } = this.#ending;
+    while (!signal.aborted) {
+      const pause = sleep(ALWAYS_INTERVAL_MS, undefined, { signal }).catch(() => {});
+      // A hook's processes are recognized by KUBECACHEDIR, and `--check` may be running at the same time.
+      const env = {
+        ...hookEnv,
+        KUBECACHEDIR: join(hookEnv["KUBECACHEDIR"] ?? "", "..", "always-cache"),
+        TRIMAST_FAULT: this.#faults.at(-1) ?? "",
+      };
+      const failure = await runOnce({ flag: "--always", commandLine }, { env, patienceMs: ALWAYS_MS_MAX, cleanup, signal });
+      if (signal.aborted) return;
+      if (failure?.code === EXIT_RULE_BROKEN)
+        return this.end({ kind: "failed", fault: this.#faults.at(-1) ?? NO_FAULT, text: failure.text, output: failure.output });
+      this.#always[failure === undefined ? "passed" : "notJudged"]++;
+      await pause;
+    }
   }
 
   /** Resolves when the run has ended and all replicas have stopped. */
   async summarize(): Promise<ApplicationSummary> {
     const { replicaEnvs, hooks } = this.#options;
     const [end] = await Promise.all([this.ended, ...this.#supervisors]);
+    await this.#alwaysRun;
+    const always = this.#options.always === undefined ? {} : { always: this.#always };
     const flags = hooks.map(({ flag }) => flag);
-    return { end, replicas: replicaEnvs.length, hooks: flags, checkedFaults: this.#checkedFaults ?? 0, restarts: this.#restarts };
+    return {
+      end,
+      replicas: replicaEnvs.length,
+      hooks: flags,
+      checkedFaults: this.#checkedFaults ?? 0,
+      restarts: this.#restarts,
+      ...always,
+    };
   }
 
   /** A hook that is still failing might have passed within its patience, so the run has neither passed nor failed. */

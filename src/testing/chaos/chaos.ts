@@ -3,11 +3,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type AuditResult, createAttacks, type FaultRecord, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
 import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
 import { seededRandom } from "../../lib/base/index.js";
+import type { RelayProcess } from "../relay/index.js";
 import type { Application, ApplicationSummary } from "./application.js";
 import { ClientStats, type ClientSummary } from "./client.js";
+import { followLeader, type LeaderChange } from "./leaders.js";
 import { ClusterMasters } from "./masters.js";
+import { announceWaits, formatRemaining } from "./progress.js";
+import { RelayedCalls, type RelaySummary } from "./relayed.js";
 import { MEAN_INTERVAL_MS, Schedule } from "./schedule.js";
-import { createStage, pollLeases } from "./stage.js";
+import { createStage, pollLeases, type StageOptions } from "./stage.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no
@@ -28,6 +32,13 @@ export interface ChaosOptions {
   readonly seed: number;
   /** The faults to play, by their names on the command line. */
   readonly faultNames: readonly string[];
+  /** This maps the name of a fault to the victims that the user has named for it. */
+  readonly victims: ReadonlyMap<string, string>;
+  /** The command's calls pass through this relay. */
+  readonly relay: RelayProcess;
+  readonly maxWaitMs: number | undefined;
+  /** If true, the report says who led when. */
+  readonly followsLeader: boolean;
   /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
   readonly announce: ((text: string) => void) | undefined;
   /** This is set if the command runs with replicas, with checks, or until each fault was tried. */
@@ -50,62 +61,93 @@ export interface ChaosReport {
   /** If set, this explains why `client` and `audit` missed some events. */
   readonly journalProblem: string | undefined;
   readonly client: ClientSummary;
+  readonly relay: RelaySummary;
+  readonly masters: readonly string[];
+  readonly leaders: readonly LeaderChange[];
   readonly audit: AuditResult;
   /** Each fault was played for as long as it had new targets. */
   readonly isCovered: boolean;
   readonly application: ApplicationSummary | undefined;
 }
 
-/** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
-export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { dataDir, journalDir, seed, faultNames, commandExited, interrupted, application } = options;
-  const startMs = Date.now();
-  const masters = new ClusterMasters(dataDir);
+/** Everything that a run collects, and the means to wait for it. */
+function createObservers(options: ChaosOptions, signal: AbortSignal) {
+  const { dataDir, journalDir, relay, maxWaitMs, application } = options;
+  const masters = new ClusterMasters(dataDir, () => relay.sync());
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
   const reader = new JournalReader(journalDir);
-  const stopping = new AbortController();
-  // Each client under attack has a wait of its own.
-  setMaxListeners(0, stopping.signal);
-  let readUntilMs = startMs;
-  const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {});
   const faults: FaultRecord[] = [];
   const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
-  const stageOptions = { masters, observer: clientStats.observer, signal: stopping.signal, wait, readUntilMs: () => readUntilMs };
-  const schedule = new Schedule({ ...options, stage: stageOptions, clientStats, faults });
+  const relayed = new RelayedCalls(faults, clientStats.observer, maxWaitMs);
+  clientStats.onCall = (client) => relayed.addJournalClient(client);
+  relay.onBatch = (batch) => relayed.addBatch(batch);
   if (application) application.onRestart = ({ replica }) => clientStats.addRestart(replica);
 
-  // As in Jepsen, the nemesis injects the faults, one at a time.
-  const nemesis = new Nemesis({
+  let readUntilMs = 0;
+  const readJournals = (beforeMs: number): void => {
+    readUntilMs = beforeMs;
+    for (const entry of reader.read(beforeMs)) addEntry(entry, clientStats, audit);
+  };
+  const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal }).catch(() => {});
+  const stage: StageOptions = { masters, observer: clientStats.observer, signal, wait, readUntilMs: () => readUntilMs, waits: new Set() };
+  return { masters, audit, reader, faults, clientStats, relayed, stage, readJournals };
+}
+
+/** As in Jepsen, the nemesis injects the faults, one at a time. */
+function createNemesis(options: ChaosOptions, { masters, audit, faults, clientStats, stage }: ReturnType<typeof createObservers>) {
+  const { seed, faultNames, victims, announce } = options;
+  const onFault = (name: string): void => announce?.(`${name} (${formatRemaining(nemesis.remaining)})`);
+  const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault });
+  const nemesis: Nemesis = new Nemesis({
     masters,
     faults,
     ...schedule.nemesisOptions,
-    attacks: createAttacks(faultNames, createStage(stageOptions)),
+    attacks: createAttacks(faultNames, createStage(stage), victims),
     random: seededRandom(seed),
     baseFaultMs: BASE_FAULT_MS,
     meanIntervalMs: MEAN_INTERVAL_MS,
     nowMs: Date.now,
-    wait,
+    wait: stage.wait,
     beforeFault: async () => {
       await schedule.waitForStart();
       // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
       await masters.heal();
       await audit.check();
-      if (!stopping.signal.aborted) await clientStats.evaluateWatches(readUntilMs);
+      if (!stage.signal.aborted) await clientStats.evaluateWatches(stage.readUntilMs());
     },
   });
+  const describeWait = (): string | undefined =>
+    [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
+  if (announce) void announceWaits({ faults, countRemaining: () => nemesis.remaining, describeWait }, announce, stage.signal);
+  return { nemesis, schedule };
+}
 
-  const readJournals = (beforeMs: number): void => {
-    readUntilMs = beforeMs;
-    for (const entry of reader.read(beforeMs)) addEntry(entry, clientStats, audit);
-  };
+function describeDefaultWait(fault: FaultRecord | undefined): string | undefined {
+  if (fault === undefined || Number.isFinite(fault.healedMs)) return undefined;
+  return Number.isFinite(fault.endMs) ? "the masters to recover" : "its planned end";
+}
+
+/** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
+export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
+  const { seed, faultNames, commandExited, interrupted, application, relay } = options;
+  const startMs = Date.now();
+  const stopping = new AbortController();
+  // Each client under attack has a wait of its own.
+  setMaxListeners(0, stopping.signal);
+  const observers = createObservers(options, stopping.signal);
+  const { masters, audit, reader, faults, clientStats, relayed, stage, readJournals } = observers;
+  const { nemesis, schedule } = createNemesis(options, observers);
+
   readJournals(startMs);
   // The newest entries are left for the next read, because another master may still write an entry that precedes them.
   const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
 
   const masterProblems: string[] = [];
+  const leaders: LeaderChange[] = [];
   const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
   if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
-  void pollLeases(stageOptions);
+  void pollLeases(stage);
+  if (options.followsLeader) void followLeader(stage, leaders);
   await commandExited;
 
   const endMs = Date.now();
@@ -113,6 +155,9 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
+  await relay.sync();
+  if (relay.hasFailed) relayed.addProblem("the relay's process ended, which also cut the command's connections");
+  relayed.finish(endMs);
 
   const runFinalCheck = async (): Promise<void> => {
     await nemesisRun;
@@ -128,9 +173,11 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
   const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
-  const results = { masterProblems, journalProblem: reader.problem, client: clientStats.summary, audit: auditResult };
+  const { summary } = relayed;
+  const client = { ...clientStats.summary, refusals: [...new Set([...clientStats.summary.refusals, ...summary.refusals])] };
+  const results = { masterProblems, journalProblem: reader.problem, client, relay: summary, audit: auditResult };
   const progress = { isCovered: schedule.isCovered, application: await application?.summarize() };
-  return { seed, faultNames, startMs, endMs, faults, ...results, ...progress };
+  return { seed, faultNames, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
 }
 
 function addEntry(entry: JournalEntry, clientStats: ClientStats, audit: WriteAudit): void {

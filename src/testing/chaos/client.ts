@@ -44,6 +44,8 @@ export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startM
 /** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientStats {
   readonly observer = new ClientObserver((revision) => this.#watches.tracker.estimateCommitMs(revision));
+  /** This is called for each call that a master has recorded. */
+  onCall: (client: ClientId) => void = () => {};
   readonly #findMaster: FindMaster;
   readonly #faults: readonly FaultRecord[];
   readonly #misconductDetector = new MisconductDetector();
@@ -94,6 +96,7 @@ export class ClientStats {
     // Everything else ignores the cluster's own masters and nodes, and the user's check.
     if (entry.isOwn || isCheckUser(entry.user)) return;
     this.#users.add(entry.user);
+    if (entry.kind === "call" || entry.kind === "watch opened") this.onCall(entry);
     this.observer.add({ ...entry, master: this.#findMaster(entry.source) });
     if (isNote(entry)) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;

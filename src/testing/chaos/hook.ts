@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { type Cleanup, stopProcessTree } from "./process-tree.js";
 
-// Runs the user's `--ready` and `--check` shell commands.
+// Runs the user's `--ready`, `--check` and `--always` shell commands.
 
 const RETRY_MS = 1_000;
 const OUTPUT_CHARS_MAX = 4_000;
@@ -11,13 +11,15 @@ const OUTPUT_CHARS_MAX = 4_000;
 const OUTPUT_WAIT_MS = 1_000;
 
 export interface Hook {
-  readonly flag: "--ready" | "--check";
+  readonly flag: "--ready" | "--check" | "--always";
   readonly commandLine: string;
 }
 
 export interface HookFailure {
   readonly text: string;
   readonly output: string;
+  /** This is null if the hook was ended by a signal or did not end in time. */
+  readonly code: number | null;
 }
 
 interface HookOptions {
@@ -28,7 +30,10 @@ interface HookOptions {
   readonly onAttempt: (failure: HookFailure | undefined) => void;
 }
 
-async function runOnce({ flag, commandLine }: Hook, { env, patienceMs, cleanup, signal }: HookOptions): Promise<HookFailure | undefined> {
+export async function runOnce(
+  { flag, commandLine }: Hook,
+  { env, patienceMs, cleanup, signal }: Omit<HookOptions, "onAttempt">,
+): Promise<HookFailure | undefined> {
   const child = await startProgram("/bin/sh", ["-c", commandLine], { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
   cleanup.killOnExit(child, true);
   const closed = once(child, "close");
@@ -41,10 +46,11 @@ async function runOnce({ flag, commandLine }: Hook, { env, patienceMs, cleanup, 
 
   await Promise.race([waitForEnd(child), sleep(patienceMs, undefined, { signal }).catch(() => {})]);
   const how = hasEnded(child) ? `exited with ${child.exitCode ?? child.signalCode}` : "did not end";
+  const code = child.exitCode;
   await stopProcessTree(child, env, 0);
   await Promise.race([closed, sleep(OUTPUT_WAIT_MS, undefined, { ref: false })]);
   for (const stream of streams) stream?.destroy();
-  return child.exitCode === 0 ? undefined : { text: `${flag} ${how}`, output: output.trimEnd() };
+  return child.exitCode === 0 ? undefined : { text: `${flag} ${how}`, output: output.trimEnd(), code };
 }
 
 /** Repeats the hook until it passes, because the application may still be recovering. Returns its last failure if it never does. */

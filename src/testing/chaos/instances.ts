@@ -2,12 +2,15 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "../../cluster/processes/index.js";
 import { type ClusterSpec, MASTERS_MAX } from "../../cluster/settings/index.js";
-import { INSTANCES_VARIABLE, type InstancePorts, toInstanceUrls } from "../../faults/journal/index.js";
+import { COMMAND_INSTANCE, INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.js";
 import { CHECK_INSTANCE, toReplicaName } from "../../faults/table/index.js";
+import { endpointOf } from "../../lib/host/index.js";
+import { type Address, RelayProcess, type Route } from "../relay/index.js";
 import type { ApplicationOptions } from "./application.js";
-import { writeCommandKubeconfig } from "./files.js";
+import { COMMAND_USER, writeCommandKubeconfig } from "./files.js";
 
-// Gives each replica, and the user's check, an identity that needs nothing of the program: its own ports and its own kubeconfig.
+// Gives the command or each of its replicas, and the user's check, an identity that needs nothing of the program: its own ports and its own
+// kubeconfig. Except for the check, these addresses lead through the relay.
 
 export interface RunningCluster {
   readonly spec: ClusterSpec;
@@ -17,38 +20,81 @@ export interface RunningCluster {
   readonly env: NodeJS.ProcessEnv;
 }
 
+export interface ConnectedInstances extends Pick<ApplicationOptions, "replicaEnvs" | "hookEnv"> {
+  readonly relay: RelayProcess;
+}
+
 export interface Instances {
   /** These variables make the masters open the ports. */
   readonly mastersEnv: NodeJS.ProcessEnv;
-  prepareEnvironments(cluster: RunningCluster): Pick<ApplicationOptions, "replicaEnvs" | "hookEnv">;
+  /** Starts the relay, which the caller must stop. */
+  connect(cluster: RunningCluster): Promise<ConnectedInstances>;
 }
 
-function prepareEnvironment(instance: InstancePorts, { spec, dataDir, tempDir, env }: RunningCluster): NodeJS.ProcessEnv {
-  const directory = join(tempDir, instance.name);
-  mkdirSync(directory);
-  const endpoints = [...toInstanceUrls(instance, spec.masters).values()].join();
-  return {
-    ...env,
-    ...writeCommandKubeconfig(spec, dataDir, directory, instance.name),
-    KUBECACHEDIR: join(directory, "kubectl-cache"),
-    ETCD_ENDPOINTS: endpoints,
-    // `trimast kv` would otherwise take the shared ports from the data directory.
-    TRIMAST_ENDPOINTS: endpoints,
-  };
+interface Instance extends InstancePorts {
+  readonly apiRelayPort?: number;
+}
+interface Prepared {
+  readonly env: NodeJS.ProcessEnv;
+  readonly routes: readonly Route[];
 }
 
-/** Without `replicaCount`, the command may consist of several processes, so it keeps the cluster's usual ports and user. */
-export async function reserveInstances(replicaCount: number | undefined): Promise<Instances> {
-  // The ports are chosen before the cluster's size is known.
-  const reserve = async (name: string): Promise<InstancePorts> => ({ name, ports: await freePorts(MASTERS_MAX) });
-  const check = await reserve(CHECK_INSTANCE);
-  const replicas: InstancePorts[] = [];
-  for (let number = 1; number <= (replicaCount ?? 0); number++) replicas.push(await reserve(toReplicaName(number)));
+function toAddress(url: string): Address {
+  const endpoint = endpointOf(url);
+  if (endpoint.kind !== "tcp") throw new Error(`${url} has no port`);
+  return { host: endpoint.host, port: endpoint.port };
+}
+
+function prepareStore(instance: Instance, { masters }: ClusterSpec): Prepared {
+  const addresses = toInstanceAddresses(instance, masters);
+  const routes = masters.flatMap(({ name, serving }): readonly Route[] => {
+    const { url = "", clientUrl = "" } = addresses.get(name) ?? {};
+    const party = { side: "store", instance: instance.name, master: name, allowedUsers: serving?.allowedUsers ?? [] } as const;
+    return url === clientUrl ? [] : [{ ...party, listen: toAddress(clientUrl), target: toAddress(url) }];
+  });
+  if (addresses.size === 0) return { env: {}, routes };
+  const endpoints = [...addresses.values()].map(({ clientUrl }) => clientUrl).join();
+  // `trimast kv` would otherwise take the shared ports from the data directory.
+  return { env: { ETCD_ENDPOINTS: endpoints, TRIMAST_ENDPOINTS: endpoints }, routes };
+}
+
+function prepareApi({ name, apiRelayPort }: Instance, { spec, dataDir }: RunningCluster, directory: string): Prepared {
+  const written = writeCommandKubeconfig({ spec, dataDir, directory, user: name || COMMAND_USER, port: apiRelayPort });
+  if (written === undefined) return { env: {}, routes: [] };
+  const target = toAddress(written.server);
+  const route = { side: "api", instance: name, target, identity: written.identity } as const;
+  const env = { KUBECONFIG: written.path };
+  return { env, routes: apiRelayPort === undefined ? [] : [{ ...route, listen: { host: target.host, port: apiRelayPort } }] };
+}
+
+function prepareInstance(instance: Instance, cluster: RunningCluster): Prepared {
+  const directory = join(cluster.tempDir, instance.name);
+  mkdirSync(directory, { recursive: true });
+  const [store, api] = [prepareStore(instance, cluster.spec), prepareApi(instance, cluster, directory)];
+  // This variable also tells the processes of one instance from those of another, when they are stopped.
+  const marker = { KUBECACHEDIR: join(directory, "kubectl-cache") };
+  return { env: { ...cluster.env, ...store.env, ...api.env, ...marker }, routes: [...store.routes, ...api.routes] };
+}
+
+/** The ports are chosen before the cluster's size is known. */
+async function reserveRelayed(name: string): Promise<Instance> {
+  const [apiRelayPort = 0, ...ports] = await freePorts(1 + 2 * MASTERS_MAX);
+  return { name, ports: ports.slice(0, MASTERS_MAX), relayPorts: ports.slice(MASTERS_MAX), apiRelayPort };
+}
+
+/** Without `replicaCount`, the command may consist of several processes, so its calls get no name of a replica. */
+export async function reserveInstances(replicaCount: number | undefined, hasHooks: boolean): Promise<Instances> {
+  const names = replicaCount === undefined ? [COMMAND_INSTANCE] : Array.from({ length: replicaCount }, (_, i) => toReplicaName(i + 1));
+  const replicas: Instance[] = [];
+  for (const name of names) replicas.push(await reserveRelayed(name));
+  const checks = hasHooks ? [{ name: CHECK_INSTANCE, ports: await freePorts(MASTERS_MAX) }] : [];
   return {
-    mastersEnv: { [INSTANCES_VARIABLE]: JSON.stringify([check, ...replicas]) },
-    prepareEnvironments: (cluster) => {
-      const envs = replicaCount === undefined ? [cluster.env] : replicas.map((replica) => prepareEnvironment(replica, cluster));
-      return { replicaEnvs: envs.map((env, i) => ({ ...env, TRIMAST_REPLICA: `${i + 1}` })), hookEnv: prepareEnvironment(check, cluster) };
+    mastersEnv: { [INSTANCES_VARIABLE]: JSON.stringify([...checks, ...replicas]) },
+    connect: async (cluster) => {
+      const prepared = replicas.map((replica) => prepareInstance(replica, cluster));
+      const [hookEnv = cluster.env] = checks.map((check) => prepareInstance(check, cluster).env);
+      const relay = await RelayProcess.start({ dataDir: cluster.dataDir, routes: prepared.flatMap(({ routes }) => routes) });
+      return { relay, replicaEnvs: prepared.map(({ env }) => env), hookEnv };
     },
   };
 }

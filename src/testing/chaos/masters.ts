@@ -28,12 +28,15 @@ export class ClusterMasters implements Masters {
   /** The masters that were found down although this class had not killed them. */
   readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
+  readonly #onChange: () => Promise<void>;
   readonly #killed = new Set<string>();
   readonly #namesByPid = new Map<number, string>();
   readonly #paused = new Set<string>();
   #isHealingStopped = false;
 
-  constructor(dataDir: string) {
+  /** `onChange` is awaited after a master has exited or started. */
+  constructor(dataDir: string, onChange: () => Promise<void>) {
+    this.#onChange = onChange;
     this.#dataDir = dataDir;
     this.names = this.#readClusterFile().spec.masters.map(({ name }) => name);
   }
@@ -42,12 +45,13 @@ export class ClusterMasters implements Masters {
     return (await observeMembers(this.#dataDir, this.#readClusterFile())).quorum.leader ?? undefined;
   }
 
-  async kill(name: string): Promise<void> {
+  async kill(name: string, how: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
     const master = this.#findProcess(name);
     this.#killed.add(name);
-    signal(master, "SIGKILL");
+    signal(master, how);
     const hasExited = await pollUntil(EXIT_TIMEOUT_MS, () => (isAlive(master) ? undefined : true));
     if (!hasExited) throw new Error(`${name} did not exit`);
+    await this.#onChange();
   }
 
   pause(name: string): void {
@@ -133,6 +137,7 @@ export class ClusterMasters implements Masters {
     const isHealed = await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS);
     if (!isHealed) throw new Error(`the masters did not recover: ${lastError}`);
     this.#killed.clear();
+    await this.#onChange();
   }
 
   /** Prevents a `heal` that is still in progress from starting more masters. */

@@ -23,6 +23,7 @@ interface ScheduleOptions {
   readonly faultNames: readonly string[];
   readonly application: Application | undefined;
   readonly announce: ((text: string) => void) | undefined;
+  readonly onFault: (name: string) => void;
 }
 
 export class Schedule {
@@ -38,7 +39,7 @@ export class Schedule {
     const { application, announce } = this.#options;
     return {
       onFault: (name) => {
-        announce?.(name);
+        this.#options.onFault(name);
         application?.beginFault(toFlagName(name));
       },
       afterFault: async () => application?.check(),
@@ -53,8 +54,13 @@ export class Schedule {
     if (this.#startedMs !== undefined) return;
     const { stage, application } = this.#options;
     await application?.check();
+    application?.startAlwaysHook();
     if (!this.#hasClient) {
-      await createStage(stage).waitUntil(() => this.#hasClient, FIRST_REQUEST_WAIT_MS);
+      await createStage(stage).waitUntil(
+        () => this.#hasClient,
+        FIRST_REQUEST_WAIT_MS,
+        () => "the command's first request",
+      );
       // Most clients read first, and open their watches afterwards.
       await stage.wait(MEAN_INTERVAL_MS);
     }

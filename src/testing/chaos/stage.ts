@@ -13,18 +13,23 @@ export interface StageOptions {
   readonly wait: (ms: number) => Promise<void>;
   /** Returns the time up to which the observer has the journals. */
   readonly readUntilMs: () => number;
+  /** This holds a description of each wait in progress. */
+  readonly waits: Set<() => string>;
 }
 
 /** Connects the long faults to real masters and their journals. */
-export const createStage = ({ masters, observer, signal, wait, readUntilMs }: StageOptions): Stage => ({
+export const createStage = ({ masters, observer, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
   observer,
   nowMs: Date.now,
   isOver: () => signal.aborted,
-  waitUntil: async (condition, limitMs) => {
+  waitUntil: async (condition, limitMs, describe) => {
     const startMs = Date.now();
     const isDone = (): boolean => readUntilMs() >= startMs && (condition() || Date.now() - startMs >= limitMs);
+    if (describe !== undefined) waits.add(describe);
     while (!signal.aborted && !isDone()) await wait(CONDITION_POLL_MS);
+    if (describe !== undefined) waits.delete(describe);
   },
+  stopMaster: (name) => masters.kill(name, "SIGTERM"),
   readRevision: () => masters.readRevision(),
   setFault: (id, fault) => masters.setClientFault(id, fault),
   endFault: (id) => masters.endClientFault(id),

@@ -159,16 +159,20 @@ const withCheckedArguments = (store: EtcdApi): KvApi => ({
   openKeepAlive: (context, onEnd) => store.openKeepAlive?.(context, onEnd),
 });
 
-const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) =>
-  ({
+const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, injector: Injector, ports: Ports) => {
+  const aim = async <T>(target: string, act: (nameOrRole: string) => T | Promise<T>): Promise<T> => {
+    const nameOrRole = ports.used.resolve(target, masters.serving?.name);
+    return masters.afterElection(nameOrRole, () => act(nameOrRole));
+  };
+  return {
     leader: () => masters.leader?.name,
-    kill: (nameOrRole) => masters.afterElection(nameOrRole, () => advanceTimeUntilSettled(masters.kill(nameOrRole))),
+    kill: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole))),
     start: (name) => advanceTimeUntilSettled(masters.restart(name)),
     serving: () => masters.serving?.name,
-    pause: (nameOrRole) => masters.afterElection(nameOrRole, () => advanceTimeUntilSettled(masters.pause(nameOrRole))),
+    pause: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.pause(nameOrRole))),
     resume: (name) => advanceTimeUntilSettled(masters.resume(name)),
-    partition: (nameOrRole, duration) =>
-      masters.afterElection(nameOrRole, () => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration))),
+    partition: (target, duration) =>
+      aim(target, (nameOrRole) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration))),
     fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
@@ -176,7 +180,8 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
     },
     // The report is labeled with the name of the master that currently serves the clients.
     clients: () => reportClients(injector, masters.serving?.name ?? ""),
-  }) satisfies Partial<FailoverCluster>;
+  } satisfies Partial<FailoverCluster>;
+};
 
 async function captureSnapshot(masters: Masters, isPerMaster: boolean): Promise<ClusterSnapshot> {
   const source = masters.leader ?? masters.serving;

@@ -16,6 +16,7 @@ import type { Masters } from "./masters.js";
 import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.js";
 import { createStoreProxy, requireInstance, routeToMaster, routeToServing, type StoreRoute } from "./proxies.js";
 import { HOST } from "./relay.js";
+import { UsedMasters } from "./used-masters.js";
 import { toServerTls, type World } from "./world.js";
 
 // Opens the loopback ports through which programs outside this process reach the two sides of an in-process test cluster: the
@@ -64,6 +65,7 @@ const createRelayFilter = () => createLocalUserFilter([], createNodeLog({ level:
 
 /** Holds a cluster's listening ports and the kubeconfig files that point to them. Each is created on first use. */
 export class Ports {
+  readonly used = new UsedMasters();
   readonly #options: PortsOptions;
   /**
    * Caches the open ports. Each user gets its own store port, because the port is what identifies an etcd client
@@ -134,7 +136,7 @@ export class Ports {
       throw new TypeError("`outages` and `endpoints` apply only to shared addresses: a master's own address fails with kill() and pause()");
     const { masters } = this.#options;
     const openPort = async (name: string): Promise<Endpoints> => {
-      const server = await this.#openStore(user, routeToMaster(masters, name));
+      const server = await this.#openStore(user, this.used.follow(routeToMaster(masters, name), user, name));
       return openMasterPort(server, { masters, name, findRejectionReason: createRelayFilter() });
     };
     const listNames = () => (master === undefined ? masters.namesFromLeader : [masters.nameOf(master)]);

@@ -52,7 +52,7 @@ type SelectApi<T> = (instance: MasterInstance) => T;
 export interface StoreRoute {
   findInstance(): MasterInstance | undefined;
   /** Returns a function that unregisters the callback. */
-  onLost(instance: MasterInstance, callback: () => void): () => void;
+  onLost(instance: MasterInstance, callback: () => void, isWatch?: boolean): () => void;
 }
 
 export const routeToServing = (masters: Masters): StoreRoute => ({
@@ -120,10 +120,14 @@ function openWatch(route: StoreRoute, context: CallContext, sink: WatchSink): Wa
     },
   });
   // This comes after `watch`, which throws if the client requires a leader and there is none.
-  unregister = route.onLost(instance, () => {
-    stream.close();
-    sink.closed(new EtcdError("stopped"));
-  });
+  unregister = route.onLost(
+    instance,
+    () => {
+      stream.close();
+      sink.closed(new EtcdError("stopped"));
+    },
+    true,
+  );
   return {
     create: (request) => stream.create(request),
     cancel: (id) => stream.cancel(id),

@@ -49,8 +49,9 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   /** Returns the name of the Raft leader, or undefined while there is none. */
   leader(): string | undefined;
   /**
-   * Kills a master, given by name or as "leader" or "follower". Resolves to its name once the remaining masters serve requests again,
-   * or immediately if they have no quorum.
+   * Kills a master, given by name or as "leader", "follower", "used" or "used:USER". The used master is the one that has a client's
+   * newest watch, or else its last call. Resolves to its name once the remaining masters serve requests again, or immediately if they
+   * have no quorum.
    */
   kill(master: string): Promise<string>;
   /** Restarts a killed master with its existing data. */

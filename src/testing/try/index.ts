@@ -1,6 +1,6 @@
 export { runWithCachedBaseline } from "./cached-replay.js";
 export { isIgnoreRule } from "./ci/ignore.js";
-export { saveFindings, saveJunitReport } from "./ci/report-files.js";
+export { saveFindings, saveReport } from "./ci/report-files.js";
 export { assignShard } from "./ci/shards.js";
 export { AcceptedFindings } from "./ci/symptoms.js";
 export { BASELINE_RUNS, EXTENDED_WAIT_MS } from "./limits.js";

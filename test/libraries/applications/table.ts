@@ -11,7 +11,7 @@ export interface RealApplication {
 /** Each worker appends its number to a file once a second while it believes that it holds the lock. */
 const WORKERS_TAKE_TURNS = /^1\n2\n1\n2$/m;
 /** Returns a pattern for a line that the application logged between the start of this fault and the start of the next. */
-const during = (fault: string, line: string): RegExp => new RegExp(`chaos: ${fault}\\n(?:(?!.*chaos: ).*\\n)*?.*(?:${line})`);
+const during = (fault: string, line: string): RegExp => new RegExp(`chaos: ${fault} \\(.*\\n(?:(?!.*chaos: \\S).*\\n)*?.*(?:${line})`);
 
 export const APPLICATIONS: readonly RealApplication[] = [
   {

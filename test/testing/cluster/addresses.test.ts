@@ -166,6 +166,29 @@ test("a stall of the test's process does not count as time, so it causes no elec
   expect(cluster.leader()).toBe(leader);
 });
 
+test("a fault can aim at the master that a client uses, and a watch counts more than a later call", async () => {
+  await using cluster = await startCluster({ masters: 3, addresses: "per-master" });
+  const [watched, called, other] = await Promise.all([
+    cluster.grpc({ user: "app", master: "m2" }),
+    cluster.grpc({ user: "app", master: "m3" }),
+    cluster.grpc({ user: "other", master: "m1" }),
+  ]);
+  await expect(cluster.kill("used")).rejects.toThrow("no such client has called");
+  const seen = await openWatch(watched);
+  await nameAt(called);
+  await nameAt(other);
+  await expect(cluster.pause("used")).rejects.toThrow('choose one of "used:app", "used:other"');
+  expect(await cluster.kill("used:app")).toBe("m2");
+  await until("the watch is broken", () => seen.isBroken);
+  expect(await cluster.partition("used:app")).toBe("m3");
+});
+
+test("with a shared address, the used master is the one that serves", async () => {
+  await using cluster = await startCluster({ masters: 3, time: "virtual" });
+  const leader = cluster.leader();
+  expect(await cluster.kill("used")).toBe(leader);
+});
+
 test("wrong masters, states and options are refused", async () => {
   await using cluster = await start();
   await expect(cluster.grpc({ master: "m4" })).rejects.toThrow("there are m1, m2, m3");

@@ -1,6 +1,6 @@
 export type { Http2Handlers, Http2Options } from "./connection.js";
 export { Http2Connection } from "./connection.js";
-export { ERROR, PREFACE } from "./constants.js";
+export { ERROR, FLAG, FRAME, FRAME_HEADER_BYTES, PREFACE } from "./constants.js";
 export type { HeaderList } from "./hpack.js";
 export { encodeHeaders, HpackDecoder, heapBytesOf } from "./hpack.js";
 export { HpackEncoder, type RepeatedBlock, repeatedBlock } from "./hpack-encoder.js";

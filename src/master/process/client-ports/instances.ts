@@ -1,12 +1,12 @@
 import type { ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
-import { readInstancePorts, toInstanceUrls } from "../../../faults/journal/index.js";
+import { readInstancePorts, toInstanceAddresses } from "../../../faults/journal/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 
 // Under `trimast run --chaos`, a master serves each replica of the application, and the user's check, on a port of its own.
 
 export interface Instance {
   readonly name: string;
-  /** Maps each master's name to the URL at which it serves this instance. */
+  /** Maps each master's name to the URL at which this instance reaches it. */
   readonly urls: ReadonlyMap<string, string>;
   /** This is the master's spec with the instance's port as its only address for clients. */
   readonly spec: MasterSpec;
@@ -15,13 +15,14 @@ export interface Instance {
 /** The list is empty outside a chaos run. */
 export function listInstances({ masters }: ClusterSpec, master: MasterSpec): readonly Instance[] {
   return readInstancePorts().flatMap((instance) => {
-    const urls = toInstanceUrls(instance, masters);
-    const url = urls.get(master.name);
+    const addresses = toInstanceAddresses(instance, masters);
+    const urls = new Map([...addresses].map(([name, { clientUrl }]) => [name, clientUrl]));
+    const url = addresses.get(master.name)?.url;
     return url === undefined ? [] : { name: instance.name, urls, spec: { ...master, clientUrls: [url], httpUrls: [], metricsUrls: [] } };
   });
 }
 
-/** Clients such as Patroni take their endpoints from the member list, and would otherwise leave the ports that identify them. */
+/** Clients such as Patroni take their endpoints from the member list, and would otherwise leave the relay and the ports that identify them. */
 export const withInstanceUrls = (api: EtcdApi, { urls }: Instance): EtcdApi => ({
   ...api,
   memberList: async (context, request) => {

@@ -5,7 +5,7 @@ import { toAcceptFileLines } from "./symptoms.js";
 
 // Writes the result files that CI jobs collect from `trimast try`, which tests a controller by injecting faults.
 
-export function saveJunitReport(file: string, text: string): void {
+export function saveReport(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }

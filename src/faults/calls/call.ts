@@ -1,0 +1,62 @@
+import type { Side } from "../table/index.js";
+
+/** Says whose connection this is. */
+export interface Party {
+  readonly side: Side;
+  /** The replica's name, or "" for a command without replicas. */
+  readonly instance: string;
+}
+
+/** "failed" is a server's error or a lost connection. "cancelled" means that the client gave up, usually at its deadline. */
+export type Outcome = "answered" | "failed" | "cancelled" | "waiting";
+
+export type Expectation =
+  /** The whole response is due at once. */
+  | "response"
+  /** The first response is due at once, and the stream then stays open. */
+  | "opening"
+  /** This is one request on a keep-alive stream. */
+  | "renewal"
+  /** Nothing is due, as for a lock that another client holds. */
+  | "nothing";
+
+export interface Call extends Party {
+  readonly agent: string;
+  /** A gRPC method such as "Put", or an HTTP method with its resource. */
+  readonly method: string;
+  readonly isGrpc: boolean;
+  readonly expects: Expectation;
+  /** This is "" if the system does not tell which master has the connection. */
+  readonly master: string;
+  readonly startMs: number;
+  readonly firstResponseMs: number | undefined;
+  /** For a call that is still waiting, this is the time of the report. */
+  readonly endMs: number;
+  readonly outcome: Outcome;
+}
+
+/** Returns how long the client waited for something that was due. */
+export const waitOf = ({ expects, startMs, endMs }: Call): number => (expects === "nothing" ? 0 : endMs - startMs);
+
+export const toPartyKey = ({ side, instance }: Party): string => `${side}\n${instance}`;
+export const toCallerKey = (call: Party & Pick<Call, "agent">): string => `${toPartyKey(call)}\n${call.agent}`;
+
+/** A connection begins when its master first responds. It is "lost" if the master closed or reset it. */
+export interface ConnectionEvent extends Party {
+  readonly kind: "opened" | "closed" | "lost";
+  readonly atMs: number;
+  /** The User-Agent of its last call, or "" if it had none. */
+  readonly agent: string;
+}
+
+/** The relay reports this several times a second. */
+export interface RelayBatch {
+  readonly atMs: number;
+  readonly ended: readonly Call[];
+  readonly waiting: readonly Call[];
+  readonly connections: readonly ConnectionEvent[];
+  /** Each text says why some traffic was not recorded. */
+  readonly notSeen: readonly string[];
+  /** Each text says why a local user's connection was refused. */
+  readonly refusals: readonly string[];
+}

@@ -1,0 +1,69 @@
+import { PREFACE } from "../../lib/wire/http2/index.js";
+import type { Call } from "./call.js";
+import { Http1Follower } from "./http1.js";
+import { Http2Follower } from "./http2.js";
+import { type CallContext, OpenCalls, type ProtocolFollower } from "./open-calls.js";
+
+/** "PRI" is no method of HTTP/1.1, so these bytes tell the protocols apart. */
+const DECIDING_BYTES = 3;
+
+export interface FollowerOptions extends CallContext {
+  /** Called once, if the connection's bytes cannot be followed. */
+  readonly onLostTrack: () => void;
+}
+
+/** Follows the calls of one connection, in whichever protocol its client speaks. */
+export class ConnectionFollower {
+  readonly #calls: OpenCalls;
+  readonly #onLostTrack: () => void;
+  #protocol: ProtocolFollower | "undecided" | "lost" = "undecided";
+  #firstBytes: number[] = [];
+  /** A server of HTTP/2 may send its settings before the client has said anything. */
+  #earlyResponses: Uint8Array[] = [];
+
+  constructor(options: FollowerOptions) {
+    this.#calls = new OpenCalls(options);
+    this.#onLostTrack = options.onLostTrack;
+  }
+
+  get lastAgent(): string {
+    return this.#calls.lastAgent;
+  }
+
+  fromClient(bytes: Uint8Array, nowMs: number): void {
+    if (this.#protocol === "undecided") this.#decide(bytes, nowMs);
+    else if (this.#protocol !== "lost") this.#check(this.#protocol.fromClient(bytes, nowMs));
+  }
+
+  fromServer(bytes: Uint8Array, nowMs: number): void {
+    if (this.#protocol === "undecided") this.#earlyResponses.push(bytes);
+    else if (this.#protocol !== "lost") this.#check(this.#protocol.fromServer(bytes, nowMs));
+  }
+
+  close(by: "client" | "server", nowMs: number): void {
+    if (by === "server" && typeof this.#protocol !== "string") this.#protocol.serverEnded?.(nowMs);
+    this.#calls.endAll(by === "client" ? "cancelled" : "failed", nowMs);
+    this.#protocol = "lost";
+  }
+
+  listWaiting(nowMs: number): readonly Call[] {
+    return this.#calls.listWaiting(nowMs);
+  }
+
+  #decide(bytes: Uint8Array, nowMs: number): void {
+    const earlier = Uint8Array.from(this.#firstBytes);
+    this.#firstBytes.push(...bytes.subarray(0, DECIDING_BYTES - earlier.length));
+    if (this.#firstBytes.length < DECIDING_BYTES) return;
+    const isHttp2 = PREFACE.startsWith(String.fromCharCode(...this.#firstBytes));
+    this.#protocol = isHttp2 ? new Http2Follower(this.#calls) : new Http1Follower(this.#calls);
+    for (const piece of [earlier, bytes]) this.fromClient(piece, nowMs);
+    for (const piece of this.#earlyResponses.splice(0)) this.fromServer(piece, nowMs);
+  }
+
+  #check(isFollowed: boolean): void {
+    if (isFollowed && !this.#calls.isFull) return;
+    this.#protocol = "lost";
+    this.#calls.dropAll();
+    this.#onLostTrack();
+  }
+}

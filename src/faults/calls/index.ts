@@ -1,0 +1,2 @@
+export { type Call, type ConnectionEvent, type Outcome, type Party, type RelayBatch, toCallerKey, toPartyKey, waitOf } from "./call.js";
+export { ConnectionFollower } from "./connection.js";

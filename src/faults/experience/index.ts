@@ -1,0 +1,2 @@
+export { type Disconnection, Experience, type FaultExperience } from "./experience.js";
+export { type Mark, SLOW_CALL_MS } from "./marks.js";

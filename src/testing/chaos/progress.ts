@@ -1,0 +1,41 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type FaultRecord, toFlagName } from "../../faults/chaos/index.js";
+import { formatShortDuration } from "../../faults/table/index.js";
+
+// A long fault stalls the command for minutes, so the user needs to see what the run is waiting for.
+
+const POLL_MS = 1_000;
+/** A wait is first mentioned after this time, so that short faults take one line each. */
+const FIRST_NOTICE_MS = 5_000;
+const REPEAT_MS = 15_000;
+
+export interface ProgressSource {
+  readonly faults: readonly FaultRecord[];
+  /** Counts the faults that have not been played yet. */
+  countRemaining(): number;
+  /** Describes what the run waits for, or returns undefined. */
+  describeWait(): string | undefined;
+}
+
+export const formatRemaining = (count: number): string => (count === 1 ? "1 fault remains" : `${count} faults remain`);
+
+/** Prints whole lines instead of redrawing one, because the command writes to the same terminal. */
+export async function announceWaits(source: ProgressSource, announce: (text: string) => void, signal: AbortSignal): Promise<void> {
+  let last = { faultCount: 0, dueMs: Date.now() + FIRST_NOTICE_MS };
+  while (!signal.aborted) {
+    await sleep(POLL_MS, undefined, { signal }).catch(() => {});
+    const fault = source.faults.at(-1);
+    if (fault !== undefined && source.faults.length > last.faultCount)
+      last = { faultCount: source.faults.length, dueMs: fault.startMs + FIRST_NOTICE_MS };
+    const wait = source.describeWait();
+    if (wait === undefined || Date.now() < last.dueMs || signal.aborted) continue;
+    last = { ...last, dueMs: Date.now() + REPEAT_MS };
+    announce(`  ${describeFault(fault)}: waiting for ${wait}; ${formatRemaining(source.countRemaining())}`);
+  }
+}
+
+function describeFault(fault: FaultRecord | undefined): string {
+  if (fault === undefined) return "before the first fault";
+  const subject = fault.victims.length === 0 ? toFlagName(fault.name) : `${toFlagName(fault.name)} of ${fault.victims.join(",")}`;
+  return Number.isFinite(fault.endMs) ? `after ${subject}` : `${subject}, for ${formatShortDuration(Date.now() - fault.startMs)} now`;
+}

@@ -1,0 +1,112 @@
+import { type Call, type RelayBatch, toCallerKey, waitOf } from "../../faults/calls/index.js";
+import { effectOf, type FaultRecord, faultsDuring } from "../../faults/chaos/index.js";
+import { type Disconnection, Experience, type FaultExperience, type Mark } from "../../faults/experience/index.js";
+import type { ClientId, ClientObserver, RelayedCall } from "../../faults/findings/index.js";
+import { ANONYMOUS_USER, formatShortDuration, isReplicaUser, toInstance } from "../../faults/table/index.js";
+import { COMMAND_USER } from "./files.js";
+
+// Takes in the relay's record of the command's calls, and matches it with the clients that the masters' journals know.
+
+/** The relay and the journals shorten a User-Agent to different lengths. */
+const COMPARED_AGENT_CHARS = 60;
+
+export interface RelaySummary {
+  readonly callCount: number;
+  /** This has an entry for each fault. */
+  readonly byFault: readonly FaultExperience[];
+  readonly marks: readonly Mark[];
+  readonly disconnections: readonly Disconnection[];
+  /** These clients reached a master at an address that the relay does not have, so their waits are unknown. */
+  readonly bypassers: readonly ClientId[];
+  /** Each text says why some calls were not recorded. */
+  readonly notSeen: readonly string[];
+  readonly refusals: readonly string[];
+}
+
+const toMatchKey = (call: Pick<Call, "side" | "instance" | "agent">): string =>
+  toCallerKey({ side: call.side, instance: call.instance, agent: call.agent.slice(0, COMPARED_AGENT_CHARS) });
+
+export class RelayedCalls {
+  readonly #faults: readonly FaultRecord[];
+  readonly #observer: ClientObserver;
+  readonly #maxWaitMs: number;
+  readonly #experience: Experience;
+  readonly #journalClients = new Map<string, ClientId>();
+  readonly #relayedClients = new Set<string>();
+  readonly #problems: string[] = [];
+  #last: Pick<RelayBatch, "waiting" | "notSeen" | "refusals"> = { waiting: [], notSeen: [], refusals: [] };
+  #isFinished = false;
+
+  constructor(faults: readonly FaultRecord[], observer: ClientObserver, maxWaitMs = Number.POSITIVE_INFINITY) {
+    this.#faults = faults;
+    this.#observer = observer;
+    this.#maxWaitMs = maxWaitMs;
+    this.#experience = new Experience(faults);
+  }
+
+  get summary(): RelaySummary {
+    const experience = this.#experience;
+    return {
+      callCount: experience.callCount,
+      byFault: this.#faults.map((fault) => experience.of(fault)),
+      marks: experience.marks.all,
+      disconnections: experience.disconnections,
+      bypassers: [...this.#journalClients].flatMap(([key, client]) => (this.#relayedClients.has(key) ? [] : client)),
+      notSeen: [...this.#last.notSeen, ...this.#problems],
+      refusals: this.#last.refusals,
+    };
+  }
+
+  /** The relay reads no credentials, so only a journal knows under which name a client has logged in. */
+  addJournalClient({ side, user, agent = "" }: ClientId): void {
+    const key = toMatchKey({ side, instance: isReplicaUser(user) ? toInstance(user) : "", agent });
+    if (this.#journalClients.get(key)?.user !== user) this.#journalClients.set(key, { side, user, agent });
+  }
+
+  addProblem(text: string): void {
+    this.#problems.push(text);
+  }
+
+  addBatch(batch: RelayBatch): void {
+    if (this.#isFinished) return;
+    this.#last = batch;
+    const [ended, waiting] = [batch.ended.map(this.#identify), batch.waiting.map(this.#identify)];
+    const events = [...ended, ...batch.connections].sort((a, b) => ("atMs" in a ? a.atMs : a.endMs) - ("atMs" in b ? b.atMs : b.endMs));
+    for (const event of events) {
+      if ("atMs" in event) this.#experience.addConnectionEvent(event);
+      else this.#addCall(event);
+    }
+    this.#observer.addRelayedCalls(ended, waiting);
+  }
+
+  /** Counts the calls that were still waiting when the command ended. Later batches are ignored. */
+  finish(endMs: number): void {
+    this.#isFinished = true;
+    for (const call of this.#last.waiting) this.#addCall(this.#identify(call));
+    this.#experience.finish(endMs);
+  }
+
+  readonly #identify = (call: Call): RelayedCall => {
+    const { side, instance, agent } = call;
+    const key = toMatchKey(call);
+    this.#relayedClients.add(key);
+    const defaultUser = instance || (side === "api" ? COMMAND_USER : ANONYMOUS_USER);
+    return { ...call, client: this.#journalClients.get(key) ?? { side, user: defaultUser, agent } };
+  };
+
+  #addCall(call: RelayedCall): void {
+    this.#experience.addCall(call);
+    if (waitOf(call) <= this.#maxWaitMs) return;
+    // No client can be blamed for the time in which there was no quorum, or in which all responses to renewals were withheld.
+    const excusedMs = faultsDuring(this.#faults, call)
+      .filter((fault) => effectOf(fault) === "outage" || (effectOf(fault) === "renewals" && isRenewal(call)))
+      .reduce((sum, fault) => sum + Math.min(call.endMs, fault.healedMs) - Math.max(call.startMs, fault.startMs), 0);
+    if (waitOf(call) - excusedMs <= this.#maxWaitMs) return;
+    const where = call.master === "" ? "" : ` at ${call.master}`;
+    const text = `waited ${formatShortDuration(waitOf(call))} for ${call.method}${where}, and --max-wait is ${formatShortDuration(this.#maxWaitMs)}`;
+    const atMs = Math.max(call.startMs, faultsDuring(this.#faults, call)[0]?.startMs ?? 0);
+    this.#observer.addFinding({ kind: "long wait", level: "failure", client: call.client, text, atMs });
+  }
+}
+
+const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);

@@ -1,0 +1,2 @@
+export { RelayProcess } from "./handle.js";
+export type { Address, Route } from "./messages.js";

@@ -1,0 +1,59 @@
+import type { Socket } from "node:net";
+import { ConnectionFollower, type Party } from "../../faults/calls/index.js";
+import type { Recorder } from "./recorder.js";
+
+/** `stream` carries the plain bytes. With TLS, only `tcp` can be reset. */
+export interface End {
+  readonly stream: Socket;
+  readonly tcp: Socket;
+}
+
+export interface LinkOptions extends Party {
+  readonly client: End;
+  readonly server: End;
+  readonly master: () => string;
+  readonly recorder: Recorder;
+}
+
+/** A socket that is connecting or shutting down cannot be reset. */
+export function reset({ stream, tcp }: End): void {
+  if (!tcp.destroyed && !tcp.connecting && !stream.writableEnded) tcp.resetAndDestroy();
+  stream.destroy();
+}
+
+/** Passes the bytes of one connection on in both directions, and records its calls. */
+export function link({ side, instance, client, server, master, recorder }: LinkOptions): void {
+  const onLostTrack = (): void =>
+    void recorder.notSeen.add(`a connection to the ${side === "api" ? "API" : "store"} could not be followed`);
+  const follower = new ConnectionFollower({ side, instance, master, onCall: recorder.addCall, onLostTrack });
+  const report = (kind: "opened" | "closed" | "lost"): void =>
+    recorder.addConnectionEvent({ side, instance, kind, atMs: Date.now(), agent: follower.lastAgent });
+  // The kernel accepts connections for a paused master, so only a response shows that the client is connected.
+  let isOpen = false;
+  const close = (by: "client" | "server"): void => {
+    if (!recorder.followers.delete(follower)) return;
+    follower.close(by, Date.now());
+    if (isOpen) report(by === "client" ? "closed" : "lost");
+  };
+  recorder.followers.add(follower);
+  client.stream.on("data", (bytes: Buffer) => follower.fromClient(bytes, Date.now()));
+  server.stream.on("data", (bytes: Buffer) => {
+    if (!isOpen && recorder.followers.has(follower)) report("opened");
+    isOpen = true;
+    follower.fromServer(bytes, Date.now());
+  });
+  forward(client, server, () => close("client"));
+  forward(server, client, () => close("server"));
+}
+
+function forward(from: End, to: End, onEnd: () => void): void {
+  from.stream.pipe(to.stream);
+  from.stream.on("end", onEnd);
+  from.stream.on("error", () => {});
+  from.stream.on("close", (hadError) => {
+    onEnd();
+    // After an orderly close, the other side must still get the bytes that wait for it.
+    if (hadError || !from.stream.readableEnded) reset(to);
+    else to.stream.destroySoon();
+  });
+}

@@ -1,0 +1,40 @@
+import type { Party, RelayBatch } from "../../faults/calls/index.js";
+import type { AllowedUsers } from "../../lib/host/node/index.js";
+import type { Issued } from "../../lib/pki/index.js";
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface StoreRoute extends Party {
+  readonly side: "store";
+  readonly listen: Address;
+  readonly target: Address;
+  readonly master: string;
+  readonly allowedUsers: AllowedUsers;
+}
+export interface ApiRoute extends Party {
+  readonly side: "api";
+  readonly listen: Address;
+  /** This is the address that all masters share. */
+  readonly target: Address;
+  /** This is the certificate in the instance's kubeconfig. */
+  readonly identity: Issued;
+}
+export type Route = StoreRoute | ApiRoute;
+
+export interface RelayConfig {
+  readonly dataDir: string;
+  readonly routes: readonly Route[];
+}
+
+export type RelayCommand =
+  | ({ readonly kind: "start" } & RelayConfig)
+  /** A master has been stopped or started. The relay responds when its ports refuse or accept accordingly, with a batch up to the present. */
+  | { readonly kind: "sync"; readonly serial: number };
+
+export type RelayEvent =
+  | { readonly kind: "ready" }
+  | { readonly kind: "failed"; readonly message: string }
+  | { readonly kind: "batch"; readonly batch: RelayBatch; readonly serial: number | undefined };

@@ -1,0 +1,72 @@
+import { once } from "node:events";
+import { connect, createServer, type Socket } from "node:net";
+import type { Address } from "./messages.js";
+
+const CONNECTIONS_MAX = 16_384;
+/** While its master is down, a port looks this often whether it is back. */
+const PROBE_INTERVAL_MS = 20;
+/** A paused master whose backlog is full neither accepts nor refuses. */
+const PROBE_MS_MAX = 200;
+
+/** A listener that refuses connections for as long as its target does. */
+export class RelayPort {
+  readonly #listen: Address;
+  readonly #target: Address;
+  readonly #onError: (error: Error) => void;
+  readonly #server = createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true });
+  #lastProbe: Promise<void> = Promise.resolve();
+  #isProbeDue = false;
+  #isClosed = false;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor({ listen, target }: Record<"listen" | "target", Address>, onError: (error: Error) => void) {
+    this.#listen = listen;
+    this.#target = target;
+    this.#onError = onError;
+    this.#server.maxConnections = CONNECTIONS_MAX;
+  }
+
+  async open(onClient: (client: Socket) => void): Promise<void> {
+    this.#server.on("connection", (client) => onClient(client.on("error", () => {})));
+    await once(this.#server.listen(this.#listen), "listening");
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#retry);
+    this.#server.close();
+  }
+
+  /** Connects to the target. If the target closes or refuses the connection, it may be going down, and the port follows. */
+  connect(): Socket {
+    const socket = connect({ ...this.#target, noDelay: true, allowHalfOpen: true });
+    const check = (): void => void (socket.writableEnded || this.sync());
+    return socket.on("error", check).on("end", check);
+  }
+
+  /** Resolves when the port is in the state of its target. Calls that come while a probe is due share it. */
+  sync(): Promise<void> {
+    if (this.#isProbeDue) return this.#lastProbe;
+    this.#isProbeDue = true;
+    this.#lastProbe = this.#lastProbe.then(() => this.#follow()).catch(this.#onError);
+    return this.#lastProbe;
+  }
+
+  async #follow(): Promise<void> {
+    this.#isProbeDue = false;
+    clearTimeout(this.#retry);
+    const isRefused = await this.#isTargetRefusing();
+    if (this.#isClosed) return;
+    if (isRefused) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
+    if (isRefused && this.#server.listening) this.#server.close();
+    if (!isRefused && !this.#server.listening) await once(this.#server.listen(this.#listen), "listening");
+  }
+
+  #isTargetRefusing(): Promise<boolean> {
+    const probe = connect({ ...this.#target, timeout: PROBE_MS_MAX });
+    return new Promise<boolean>((resolve) => {
+      for (const event of ["connect", "timeout"]) probe.once(event, () => resolve(false));
+      probe.on("error", () => resolve(true));
+    }).finally(() => probe.destroy());
+  }
+}

@@ -1,0 +1,44 @@
+import type { Call, ConnectionEvent, ConnectionFollower, RelayBatch } from "../../faults/calls/index.js";
+
+/** If the parent process does not read, as while it is suspended, later records are dropped. */
+const UNSENT_RECORDS_MAX = 500_000;
+/** A batch lists only the oldest of the waiting calls. */
+const WAITING_CALLS_MAX = 10_000;
+
+/** Collects what the relay has seen since its last batch. */
+export class Recorder {
+  readonly followers = new Set<ConnectionFollower>();
+  readonly notSeen = new Set<string>();
+  readonly refusals = new Set<string>();
+  #ended: Call[] = [];
+  #connections: ConnectionEvent[] = [];
+
+  readonly addCall = (call: Call): void => {
+    if (this.#hasRoom()) this.#ended.push(call);
+  };
+
+  addConnectionEvent(event: ConnectionEvent): void {
+    if (this.#hasRoom()) this.#connections.push(event);
+  }
+
+  takeBatch(atMs: number): RelayBatch {
+    const waiting = [...this.followers].flatMap((follower) => follower.listWaiting(atMs)).sort((a, b) => a.startMs - b.startMs);
+    const [ended, connections] = [this.#ended, this.#connections];
+    this.#ended = [];
+    this.#connections = [];
+    return {
+      atMs,
+      ended,
+      connections,
+      waiting: waiting.slice(0, WAITING_CALLS_MAX),
+      notSeen: [...this.notSeen],
+      refusals: [...this.refusals],
+    };
+  }
+
+  #hasRoom(): boolean {
+    if (this.#ended.length + this.#connections.length < UNSENT_RECORDS_MAX) return true;
+    this.notSeen.add("calls came faster than they could be counted");
+    return false;
+  }
+}

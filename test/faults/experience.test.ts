@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import type { Call } from "../../src/faults/calls/index.js";
+import { Experience } from "../../src/faults/experience/index.js";
+
+const FAULT = { startMs: 10_000, healedMs: 20_000 };
+const PARTY = { side: "store", instance: "", agent: "a" } as const;
+const call = (fromSecond: number, toSecond: number, more: Partial<Call> = {}): Call => ({
+  ...{ ...PARTY, method: "Put", isGrpc: true, expects: "response", master: "m1", outcome: "answered", firstResponseMs: undefined },
+  ...{ startMs: fromSecond * 1_000, endMs: toSecond * 1_000, ...more },
+});
+
+test.each([
+  ["is not disturbed", [call(1, 1), call(11, 11), call(30, 30)], { calls: 1, failed: 0, servedAgainMs: undefined }],
+  ["waits for the master", [call(9, 19)], { calls: 1, longestWait: { endMs: 19_000 }, servedAgainMs: 9_000 }],
+  ["fails, and is served after the fault", [call(11, 11, { outcome: "failed" }), call(25, 25)], { failed: 1, servedAgainMs: 15_000 }],
+  ["gives up for good", [call(11, 13, { outcome: "cancelled" })], { cancelled: 1, servedAgainMs: Number.POSITIVE_INFINITY }],
+  [
+    "fails beside another client",
+    [call(11, 11, { outcome: "failed" }), call(12, 12, { agent: "b" }), call(14, 14)],
+    { servedAgainMs: 4_000 },
+  ],
+  ["waits for a lock", [call(1, 19, { expects: "nothing" })], { calls: 1, longestWait: undefined, servedAgainMs: undefined }],
+])("a client that %s", (_, calls, expected) => {
+  const experience = new Experience([FAULT]);
+  for (const one of calls) experience.addCall(one);
+  expect(experience.of(FAULT)).toMatchObject(expected);
+});
+
+test.each([
+  ["lost", 3_000],
+  ["closed", undefined],
+] as const)("the time without a connection counts if the last one was %s", (kind, noConnectionMs) => {
+  const experience = new Experience([FAULT]);
+  experience.addConnectionEvent({ ...PARTY, kind: "opened", atMs: 0 });
+  experience.addConnectionEvent({ ...PARTY, kind, atMs: 11_000 });
+  experience.addConnectionEvent({ ...PARTY, kind: "opened", atMs: 14_000 });
+  expect(experience.of(FAULT).noConnectionMs).toBe(noConnectionMs);
+});
+
+test("quick calls take one mark for each second, and a slow one keeps its own", () => {
+  const experience = new Experience([FAULT]);
+  for (let i = 0; i < 100_000; i++) experience.addCall(call(i / 1_000, i / 1_000));
+  experience.addCall(call(50, 101, { method: "Range" }));
+  const { all } = experience.marks;
+  expect([all.length, all.reduce((sum, { count }) => sum + count, 0)]).toEqual([101, 100_001]);
+  expect(all.at(-1)).toMatchObject({ method: "Range", count: 1, waitMs: 51_000 });
+});

@@ -1,0 +1,91 @@
+import { mkdtempSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import type { ChaosJson } from "../../src/cli/try/chaos-json.js";
+import { clientProgram } from "../kit/clients.js";
+import { Workshop } from "../kit/command-line.js";
+import { IS_LONG_RUN } from "../kit/long.js";
+import { missingLinux, missingUnless } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+
+const at = new Workshop();
+afterAll(() => at.close());
+
+const CLIENT = [process.execPath, join(import.meta.dirname, "logging-client.mjs")];
+const KUBECTL = clientProgram("kubectl", "1.35");
+const STORE = ["--roles", "store", "--until-covered"];
+
+async function run(flags: readonly string[], command: readonly string[]) {
+  const state = mkdtempSync(join(at.directory, "state-"));
+  const files = ["--report", join(state, "out", "run.html"), "--junit", join(state, "run.xml")];
+  const args = ["run", "--no-recording", "--chaos", "1", "-o", "json", ...files, ...flags, "--", ...command];
+  const ended = await at.run(args, { env: { TMPDIR: at.directory, STATE: state } });
+  expect(ended.stdout, ended.stderr).not.toBe("");
+  return { ...ended, report: JSON.parse(ended.stdout) as ChaosJson, read: (file: string) => readFileSync(join(state, file), "utf8") };
+}
+
+describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () => {
+  test("its figures agree with the client's own log, and --max-wait fails the pause in each form of the report", async () => {
+    const { code, stderr, report, read } = await run([...STORE, "--faults", "pause@used,kill@used", "--max-wait", "700ms"], CLIENT);
+    const logged = read("calls")
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    const [pause, kill] = ["pause", "kill"].map((name) => report.faults.find((fault) => fault.name === name));
+    const answered = logged.filter(({ error }) => error === undefined).length;
+    // The last call may have been cut off before it was logged, and an attempt without a connection never reaches the relay.
+    expect(report.relay.calls, stderr).toBeGreaterThanOrEqual(answered);
+    expect(report.relay.calls).toBeLessThanOrEqual(logged.length + 1);
+    expect(pause?.experience, stderr).toMatchObject({ wasDisturbed: true, longestWait: { method: "Put", master: pause?.masters[0] } });
+    expect(pause?.experience?.longestWait?.ms).toBeLessThanOrEqual(1 + Math.max(...logged.map(({ startMs, endMs }) => endMs - startMs)));
+    expect(kill?.experience, stderr).toMatchObject({ noConnectionMs: expect.any(Number), servedAgainMs: expect.any(Number) });
+    expect(pause?.replayCommand).toContain("--faults pause@used ");
+    expect([code, report.relay.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "long wait"]);
+    expect(stderr).toMatch(/FAULT +MASTERS +CALLS.*\n.* Put, at m\d/);
+    expect(read("run.xml")).toMatch(/<testcase classname="chaos" name="fault \d: pause of m\d".*<failure type="long wait"/s);
+    expect(read("out/run.html")).toMatch(/<svg.*long wait \(fails the run\)/s);
+    expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);
+  });
+
+  test("--always runs beside --check, fails the run with exit code 1, and counts other codes as not judged", async () => {
+    const always = 'test -e "$STATE/checked" || exit 2; echo two primaries; exit 1';
+    // The check outlasts several runs of --always, and must survive their ends.
+    const check = 'test -z "$TRIMAST_FAULT" || { sleep 3; touch "$STATE/checked"; sleep 600; }';
+    const { code, stderr, report } = await run([...STORE, "--faults", "slow", "--always", always, "--check", check], CLIENT);
+    expect([code, report.application?.always?.passed], stderr).toEqual([1, 0]);
+    expect(report.application?.always?.notJudged).toBeGreaterThan(0);
+    expect(stderr).toMatch(/--always exited with 1.*\n +\| two primaries\n/);
+  });
+
+  test.skipIf(lacks(missingUnless(KUBECTL, "kubectl")))(
+    "kubectl keeps its user, and no call of it fails in a rolling restart",
+    async () => {
+      const script = `"${KUBECTL}" auth whoami >"$STATE/user"; while "${KUBECTL}" get --raw /api/v1/namespaces/default >/dev/null; do :; done`;
+      const flags = ["--roles", "store,apiserver", "--until-covered", "--faults", "rolling-restart"];
+      const { code, stderr, report, read } = await run(flags, ["sh", "-c", script]);
+      expect([code, report.application?.restarts, report.relay.notJudged], stderr).toEqual([0, [], []]);
+      expect(read("user")).toContain("trimast-run");
+      expect(report.faults[0]?.experience, stderr).toMatchObject({ failed: 0, longestWait: { master: expect.stringMatching(/^m\d$/) } });
+    },
+  );
+
+  test.runIf(IS_LONG_RUN)(
+    "a call that waits out a long pause fails --strict, although another master serves its client",
+    async () => {
+      const { code, stderr, report } = await run([...STORE, "--faults", "long-pause", "--strict"], [...CLIENT, "--heartbeat"]);
+      expect([code, report.findings.filter(({ fails }) => fails).map(({ kind }) => kind)], stderr).toEqual([1, ["no deadline"]]);
+    },
+    600_000,
+  );
+
+  test.each([
+    [["--fail-on", "two-holders"], /--fail-on requires --chaos/],
+    [["--chaos", "--fail-on", "two holders"], /unknown kind.*no-deadline.*two-holders/s],
+    [["--chaos", "--allow", "lost-write"], /cannot be allowed/],
+    [["--chaos", "--allow", "no-pings", "--fail-on", "no-pings"], /contradicts --fail-on/],
+    [["--chaos", "--faults", "overload@m1"], /cannot name its victims/],
+    [["--chaos", "--report", "/dev/null/run.html"], /--report: .*name a file that you can write/s],
+  ])("refuses %j", async (flags, words) => {
+    expect(await at.run(["run", ...flags, "--", "echo", "ran"])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });
+  });
+});

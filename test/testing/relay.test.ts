@@ -1,0 +1,59 @@
+import { once } from "node:events";
+import { connect, createServer, type Socket } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../src/cluster/processes/index.js";
+import { Recorder } from "../../src/testing/relay/recorder.js";
+import { openRelay } from "../../src/testing/relay/relay.js";
+
+const host = "127.0.0.1";
+
+async function start(onSocket: (socket: Socket) => void) {
+  const [port = 0, target = 0] = await freePorts(2);
+  const master = createServer({ allowHalfOpen: true }, (socket) => onSocket(socket.on("error", () => {})));
+  const listen = () => once(master.listen(target, host), "listening");
+  await listen();
+  const recorder = new Recorder();
+  const route = {
+    side: "store",
+    instance: "",
+    master: "m1",
+    allowedUsers: [],
+    listen: { host, port },
+    target: { host, port: target },
+  } as const;
+  const relay = await openRelay({ dataDir: "", routes: [route] }, recorder);
+  onTestFinished(() => {
+    relay.close();
+    master.close();
+  });
+  return { master, listen, recorder, relay, open: () => connect({ host, port, allowHalfOpen: true }) };
+}
+
+test("bytes that it cannot follow pass unchanged, also after the client has closed its side", async () => {
+  const { open, recorder } = await start(async (socket) => {
+    const pieces: Buffer[] = [];
+    socket.on("data", (piece: Buffer) => pieces.push(piece)).on("end", () => socket.end(Buffer.concat(pieces)));
+  });
+  const sent = Buffer.alloc(8 * 1_024 * 1_024, "no protocol ");
+  expect((await buffer(open().end(sent))).equals(sent)).toBe(true);
+  expect([...recorder.notSeen]).toEqual(["a connection to the store could not be followed"]);
+});
+
+test("a reset stays a reset, and fails the open call", async () => {
+  const { open, recorder } = await start((socket) => socket.once("data", () => socket.resetAndDestroy()));
+  const client = open().resume();
+  client.write("GET /version HTTP/1.1\r\n\r\n");
+  expect(await once(client, "error")).toMatchObject([{ code: "ECONNRESET" }]);
+  expect(recorder.takeBatch(0).ended).toMatchObject([{ method: "/version", master: "m1", outcome: "failed" }]);
+});
+
+test("its port refuses connections for as long as the master's does", async () => {
+  const { open, master, listen, relay } = await start((socket) => socket.end("hello"));
+  master.close();
+  await relay.sync();
+  await expect(once(open(), "connect")).rejects.toMatchObject({ code: "ECONNREFUSED" });
+  await listen();
+  await relay.sync();
+  expect(`${await buffer(open().end())}`).toBe("hello");
+});
