@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
-import { createRequire } from "node:module";
+// Users who bundle the library declare `createRequire` in a banner, so that name must stay free.
+import * as nodeModule from "node:module";
 import { dirname, extname, join } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { findCwdReplacement } from "../../lib/host/programs/index.js";
@@ -58,7 +59,7 @@ function readDependencies(manifest: string): readonly string[] {
 }
 
 function isLibraryInstalled(name: string, from: string): boolean {
-  const { resolve } = createRequire(from);
+  const { resolve } = nodeModule.createRequire(from);
   // `resolve` remembers where a library once was, so the folders are searched first. It is needed for Yarn, which has no such folders.
   if (resolve.paths(name)?.some((folder) => existsSync(join(folder, name, "package.json")))) return true;
   try {

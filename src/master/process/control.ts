@@ -96,19 +96,8 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf({
-  member,
-  name,
-  isWaiting,
-  guard,
-  faults,
-  links,
-  metrics,
-  service,
-  backups,
-  front,
-  departure,
-}: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
+export function statusOf(watched: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
+  const { member, name, isWaiting, guard, faults, links, metrics, service, backups, front, departure } = watched;
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
   const { syncMs } = metrics;
