@@ -5,7 +5,16 @@ import { Experience } from "../../src/faults/experience/index.js";
 const FAULT = { startMs: 10_000, healedMs: 20_000 };
 const PARTY = { side: "store", instance: "", agent: "a" } as const;
 const call = (fromSecond: number, toSecond: number, more: Partial<Call> = {}): Call => ({
-  ...{ ...PARTY, method: "Put", isGrpc: true, expects: "response", master: "m1", outcome: "answered", firstResponseMs: undefined },
+  ...{
+    ...PARTY,
+    method: "Put",
+    isGrpc: true,
+    hasDeadline: false,
+    expects: "response",
+    master: "m1",
+    outcome: "answered",
+    firstResponseMs: undefined,
+  },
   ...{ startMs: fromSecond * 1_000, endMs: toSecond * 1_000, ...more },
 });
 

@@ -105,6 +105,7 @@ describe("a long fault", () => {
     ["long-pause", "calls move", [...CALLS, call(15, "m2")], ""],
     ["long-pause", "a call waits", [...CALLS, relayed(10, 71, "m1"), call(71, "m1")], "failure: no deadline"],
     ["long-pause", "a call waits while another is served", [...CALLS, relayed(10, 71, "m1"), call(15, "m2")], "failure: no deadline"],
+    ["long-pause", "a deadline outlasts it", [call(9, "m1"), relayed(10, 80, "m1", { hasDeadline: true })], "failure: long wait"],
     ["long-pause", "a rare call waits", [call(9, "m1"), relayed(12, 99, "m1")], "failure: no deadline"],
     ["long-pause", "a call is given up", [...CALLS, relayed(10, 15, "m1", { outcome: "cancelled" }), call(15, "m2")], ""],
     ["long-pause", "a call waits for a lock", [...CALLS, relayed(10, 99, "m1", { expects: "nothing" }), call(15, "m2")], ""],

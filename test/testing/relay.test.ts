@@ -57,3 +57,17 @@ test("its port refuses connections for as long as the master's does", async () =
   await relay.sync();
   expect(`${await buffer(open().end())}`).toBe("hello");
 });
+
+test("a handshake without a response is a waiting call, unless the client has another connection", async () => {
+  const sockets: Socket[] = [];
+  const { open, recorder } = await start((socket) => void sockets.push(socket.resume()));
+  const listWaiting = () => recorder.takeBatch(Date.now() + 60_000).waiting;
+  const clients = [open(), open()];
+  onTestFinished(() => [...clients, ...sockets].forEach((socket) => void socket.on("error", () => {}).destroy()));
+  for (const client of clients) client.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+  await expect
+    .poll(() => [sockets.length, listWaiting()], { timeout: 60_000 })
+    .toMatchObject([2, [{ method: "a connection", master: "m1" }]]);
+  sockets[0]?.write(Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]));
+  await expect.poll(listWaiting, { timeout: 60_000 }).toEqual([]);
+});

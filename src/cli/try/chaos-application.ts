@@ -37,9 +37,11 @@ function verdictLines(style: Style, { end, hooks, checkedFaults, always }: Appli
 
 function alwaysLines(style: Style, { always, end }: ApplicationSummary): readonly string[] {
   if (always === undefined || end.kind === "failed") return [];
-  const unjudged = always.notJudged === 0 ? "" : `; ${pluralize(always.notJudged, "run")} not judged, for another exit code or a timeout`;
+  const unjudged =
+    always.notJudged === 0 ? "" : `; ${pluralize(always.notJudged, "run")} not judged; the last time, ${always.lastNotJudged?.text}`;
   return [
     (always.passed > 0 && always.notJudged === 0 ? ok : warn)(style, `--always passed ${pluralize(always.passed, "time")}${unjudged}`),
+    ...quoteOutput(always.lastNotJudged?.output ?? ""),
   ];
 }
 

@@ -22,7 +22,7 @@ function formatLongestWait({ longestWait: call }: FaultExperience): string {
 
 function formatTime(ms: number | undefined): string {
   if (ms === undefined) return EMPTY_CELL;
-  return Number.isFinite(ms) ? formatShortDuration(ms) : "never";
+  return Number.isFinite(ms) ? formatShortDuration(ms) : "not in this run";
 }
 
 /** Returns one row for each fault. A call that its client gave up counts as failed. */
@@ -42,7 +42,7 @@ export function listExperienceRows({ faults, relay }: ChaosReport): readonly (re
 export function listUnmeasured({ relay: { bypassers, notSeen } }: ChaosReport): readonly string[] {
   const names = [...new Set(bypassers.map(formatClient))];
   const shown = [...names.slice(0, BYPASSERS_SHOWN_MAX), ...(names.length > BYPASSERS_SHOWN_MAX ? ["others"] : [])].join(", ");
-  const bypassed = `the calls of ${shown} did not pass the relay; fix: use ETCD_ENDPOINTS or KUBECONFIG, and a store without TLS`;
+  const bypassed = `calls of ${shown} did not pass the relay; fix: use ETCD_ENDPOINTS or KUBECONFIG, and a store without TLS`;
   return [...(names.length === 0 ? [] : [bypassed]), ...notSeen].map((why) => `waits not judged: ${why}`);
 }
 

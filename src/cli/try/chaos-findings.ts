@@ -46,8 +46,6 @@ function parseKinds(list: string | undefined, flag: "--fail-on" | "--allow"): re
 export function parsePolicy(flags: { strict?: boolean; failOn?: string; allow?: string; maxWait?: string }): FailurePolicy {
   const named = parseKinds(flags.failOn, "--fail-on");
   const allow = parseKinds(flags.allow, "--allow");
-  if (flags.maxWait === undefined && named.includes("long-wait"))
-    throw new CliError("TE0001", "--fail-on long-wait requires --max-wait", { fix: "add --max-wait 10s" });
   const failOn = flags.maxWait === undefined ? named : [...named, "long-wait"];
   const both = allow.find((kind) => failOn.includes(kind));
   if (both !== undefined)

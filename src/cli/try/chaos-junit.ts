@@ -1,5 +1,6 @@
 import { toFlagName } from "../../faults/chaos/index.js";
 import { EXPERIENCE_COLUMNS, listExperienceRows } from "./chaos-experience.js";
+import { listProblems } from "./chaos-json.js";
 import { formatClient } from "./chaos-report.js";
 import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
 import { escapeXml, junitSuite, seconds } from "./report-junit.js";
@@ -62,7 +63,7 @@ function toRunCase(result: ChaosResult, isExplained: boolean): TestCase {
     tookMs: report.endMs - report.startMs,
     failures: [...losses, ...failures, ...exits],
     skipped: undefined,
-    notes,
+    notes: [...notes, ...listProblems(report)],
   };
 }
 

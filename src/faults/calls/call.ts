@@ -25,6 +25,8 @@ export interface Call extends Party {
   /** A gRPC method such as "Put", or an HTTP method with its resource. */
   readonly method: string;
   readonly isGrpc: boolean;
+  /** Only gRPC tells the server of a deadline. */
+  readonly hasDeadline: boolean;
   readonly expects: Expectation;
   /** This is "" if the system does not tell which master has the connection. */
   readonly master: string;

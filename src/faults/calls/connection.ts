@@ -30,6 +30,11 @@ export class ConnectionFollower {
     return this.#calls.lastAgent;
   }
 
+  /** This is true while a client of HTTP/2 has sent its preface, but no request yet. */
+  get isShakingHands(): boolean {
+    return this.#protocol instanceof Http2Follower && !this.#calls.hasBegunAny;
+  }
+
   fromClient(bytes: Uint8Array, nowMs: number): void {
     if (this.#protocol === "undecided") this.#decide(bytes, nowMs);
     else if (this.#protocol !== "lost") this.#check(this.#protocol.fromClient(bytes, nowMs));

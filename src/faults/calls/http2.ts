@@ -107,7 +107,7 @@ export class Http2Follower implements ProtocolFollower {
     const stream = this.#streams.get(id);
     const status = Number(findField(fields, ":status") ?? HTTP_FINAL_STATUS_MIN);
     if (stream === undefined || status < HTTP_FINAL_STATUS_MIN) return;
-    stream.isFailure ||= isHttpFailure(status) || isGrpcFailure(findField(fields, "grpc-status"));
+    stream.isFailure ||= isHttpFailure(status) || isGrpcFailure(findField(fields, "grpc-status"), findField(fields, "grpc-message"));
     const [call] = stream.calls;
     if (call !== undefined) call.firstResponseMs ??= this.#nowMs;
     // The headers of a gRPC stream say nothing yet about its request.
@@ -127,6 +127,7 @@ export class Http2Follower implements ProtocolFollower {
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
     this.#streams.delete(id);
+    if (stream.awaitsFirstRequest && stream.isFailure) stream.calls.push(this.#calls.begin(stream.kind, this.#nowMs));
     const isFailure = stream.isFailure || stream.renewals !== undefined;
     for (const call of stream.calls) this.#calls.end(call, outcome ?? (isFailure ? "failed" : "answered"), this.#nowMs);
   }

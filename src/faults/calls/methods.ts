@@ -31,12 +31,18 @@ export interface RequestHead {
   readonly target: string;
   readonly header: (name: string) => string | undefined;
 }
-export type CallKind = Pick<Call, "agent" | "method" | "isGrpc" | "expects">;
+export type CallKind = Pick<Call, "agent" | "method" | "isGrpc" | "hasDeadline" | "expects">;
 
 export function classifyRequest(side: Side, head: RequestHead): CallKind {
   const isGrpc = head.header("content-type")?.startsWith("application/grpc") === true;
   const { method, expects } = side === "api" ? classifyApiRequest(head) : classifyStoreRequest(head.target, isGrpc);
-  return { agent: (head.header("user-agent") ?? "").slice(0, TEXT_CHARS_MAX), method: method.slice(0, TEXT_CHARS_MAX), isGrpc, expects };
+  return {
+    agent: (head.header("user-agent") ?? "").slice(0, TEXT_CHARS_MAX),
+    method: method.slice(0, TEXT_CHARS_MAX),
+    isGrpc,
+    hasDeadline: head.header("grpc-timeout") !== undefined,
+    expects,
+  };
 }
 
 function classifyStoreRequest(target: string, isGrpc: boolean): Pick<Call, "method" | "expects"> {
@@ -59,4 +65,6 @@ function classifyApiRequest({ method, target }: RequestHead): Pick<Call, "method
 }
 
 export const isHttpFailure = (status: number): boolean => status === HTTP_TOO_MANY_REQUESTS || status >= HTTP_SERVER_ERROR_MIN;
-export const isGrpcFailure = (status: string | undefined): boolean => status !== undefined && GRPC_SERVER_ERRORS.includes(status);
+/** An overloaded store refuses some calls with the status UNKNOWN. */
+export const isGrpcFailure = (status: string | undefined, message: string | undefined): boolean =>
+  status !== undefined && (GRPC_SERVER_ERRORS.includes(status) || /too(%20| )many(%20| )requests/.test(message ?? ""));

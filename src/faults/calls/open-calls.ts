@@ -30,6 +30,7 @@ export class OpenCalls {
   readonly context: CallContext;
   readonly #open = new Set<OpenCall>();
   lastAgent = "";
+  hasBegunAny = false;
 
   constructor(context: CallContext) {
     this.context = context;
@@ -42,6 +43,7 @@ export class OpenCalls {
   begin(kind: CallKind, startMs: number): OpenCall {
     const call = { kind, startMs, firstResponseMs: undefined };
     this.lastAgent = kind.agent;
+    this.hasBegunAny = true;
     this.#open.add(call);
     return call;
   }
@@ -63,8 +65,12 @@ export class OpenCalls {
     return [...this.#open].map((call) => this.#describe(call, "waiting", nowMs));
   }
 
-  #describe({ kind: { agent, method, isGrpc, expects }, startMs, firstResponseMs }: OpenCall, outcome: Outcome, endMs: number): Call {
+  #describe(
+    { kind: { agent, method, isGrpc, hasDeadline, expects }, startMs, firstResponseMs }: OpenCall,
+    outcome: Outcome,
+    endMs: number,
+  ): Call {
     const { side, instance, master } = this.context;
-    return { side, instance, agent, method, isGrpc, expects, master: master(), startMs, firstResponseMs, endMs, outcome };
+    return { side, instance, agent, method, isGrpc, hasDeadline, expects, master: master(), startMs, firstResponseMs, endMs, outcome };
   }
 }

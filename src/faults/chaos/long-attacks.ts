@@ -38,7 +38,7 @@ function sortByUse(names: readonly string[], uses: readonly Use[]): readonly str
 }
 
 function describeWait(reason: RelayedCall | boolean, { waitingUses: [use] }: FailoverCheck): string {
-  if (typeof reason === "object") return `${reason.client.user} to give up its call of ${reason.method}`;
+  if (typeof reason === "object") return `${reason.client.user} to stop waiting for ${reason.method}`;
   if (use === undefined) return "the clients to leave that master";
   return `${use.client.user} to move its ${use.kind} to another master`;
 }

@@ -141,8 +141,9 @@ export class ClientObserver {
     });
   }
 
-  addFinding(finding: ClientFinding): void {
-    const key = toFindingKey(finding);
+  /** Findings of different occasions are not counted together. */
+  addFinding(finding: ClientFinding, occasion = ""): void {
+    const key = toFindingKey(finding) + occasion;
     const existing = this.#findings.get(key);
     const example = existing === undefined || (existing.level === "warning" && finding.level === "failure") ? finding : existing;
     this.#findings.set(key, { ...example, client: toClientId(finding.client), count: (existing?.count ?? 0) + 1 });

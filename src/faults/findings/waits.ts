@@ -97,10 +97,11 @@ export class WaitCheck {
 
   /** An HTTP client may have a longer timeout on purpose, and no deadline would end a stream that is meant to stay open. */
   #judgeWait(call: RelayedCall): ClientFinding {
-    const { client, method, isGrpc, expects, startMs } = call;
+    const { client, method, isGrpc, hasDeadline, expects, startMs } = call;
     const text = `waited ${formatShortDuration(waitOf(call))} for ${method} while ${this.#faultText} and the others served`;
-    const kind = expects === "response" ? "no deadline" : "no pings";
-    const isProven = kind === "no deadline" && isGrpc && client.side === "store";
+    const unaryKind = hasDeadline ? "long wait" : "no deadline";
+    const kind = expects === "response" ? unaryKind : "no pings";
+    const isProven = expects === "response" && isGrpc && client.side === "store";
     return { kind, client, level: isProven ? "failure" : "warning", text, atMs: Math.max(startMs, this.#options.startMs) };
   }
 

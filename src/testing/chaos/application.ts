@@ -14,7 +14,7 @@ const RESTARTS_PER_FAULT_MAX = 60;
 const RESTARTS_BEFORE_FAULTS_MAX = 3;
 const STOP_GRACE_MS = 10_000;
 /** `--always` can fail before any fault, and this then takes the place of its name. */
-const NO_FAULT = "its start";
+const NO_FAULT = "the start";
 const ALWAYS_INTERVAL_MS = 1_000;
 /** A longer run of `--always` would leave most of a fault unchecked. */
 const ALWAYS_MS_MAX = 10_000;
@@ -61,7 +61,7 @@ export interface ApplicationSummary {
   readonly checkedFaults: number;
   readonly restarts: readonly Restart[];
   /** This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. */
-  readonly always?: { readonly passed: number; readonly notJudged: number };
+  readonly always?: { readonly passed: number; readonly notJudged: number; readonly lastNotJudged?: HookFailure };
 }
 
 export class Application {
@@ -76,7 +76,7 @@ export class Application {
   readonly #restarts: Restart[] = [];
   readonly #supervisors: Promise<number>[] = [];
   readonly #faults: string[] = [];
-  readonly #always = { passed: 0, notJudged: 0 };
+  readonly #always: { passed: number; notJudged: number; lastNotJudged?: HookFailure } = { passed: 0, notJudged: 0 };
   #alwaysRun: Promise<void> | undefined;
   #restartsBeforeFault = 0;
   /** This is undefined until the hooks have passed for the first time. */
@@ -150,6 +150,7 @@ export class Application {
       if (failure?.code === EXIT_RULE_BROKEN)
         return this.end({ kind: "failed", fault: this.#faults.at(-1) ?? NO_FAULT, text: failure.text, output: failure.output });
       this.#always[failure === undefined ? "passed" : "notJudged"]++;
+      if (failure !== undefined) this.#always.lastNotJudged = failure;
       await pause;
     }
   }

@@ -45,7 +45,7 @@ export const gapDurationMs = ({ startMs, endMs }: Gap): number => endMs - startM
 export class ClientStats {
   readonly observer = new ClientObserver((revision) => this.#watches.tracker.estimateCommitMs(revision));
   /** This is called for each call that a master has recorded. */
-  onCall: (client: ClientId) => void = () => {};
+  onCall: (entry: ClientId & { readonly kind: string }) => void = () => {};
   readonly #findMaster: FindMaster;
   readonly #faults: readonly FaultRecord[];
   readonly #misconductDetector = new MisconductDetector();

@@ -10,6 +10,11 @@ import { COMMAND_USER } from "./files.js";
 /** The relay and the journals shorten a User-Agent to different lengths. */
 const COMPARED_AGENT_CHARS = 60;
 
+/** The journals also have the calls after the command's end, and may note several for one request. */
+const BYPASS_FACTOR = 2;
+
+const increment = (counts: Map<string, number>, key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
+
 export interface RelaySummary {
   readonly callCount: number;
   /** This has an entry for each fault. */
@@ -32,7 +37,8 @@ export class RelayedCalls {
   readonly #maxWaitMs: number;
   readonly #experience: Experience;
   readonly #journalClients = new Map<string, ClientId>();
-  readonly #relayedClients = new Set<string>();
+  readonly #journalCounts = new Map<string, number>();
+  readonly #relayedCounts = new Map<string, number>();
   readonly #problems: string[] = [];
   #last: Pick<RelayBatch, "waiting" | "notSeen" | "refusals"> = { waiting: [], notSeen: [], refusals: [] };
   #isFinished = false;
@@ -51,15 +57,16 @@ export class RelayedCalls {
       byFault: this.#faults.map((fault) => experience.of(fault)),
       marks: experience.marks.all,
       disconnections: experience.disconnections,
-      bypassers: [...this.#journalClients].flatMap(([key, client]) => (this.#relayedClients.has(key) ? [] : client)),
+      bypassers: [...this.#journalClients].flatMap(([key, client]) => (this.#hasBypassed(key, client) ? client : [])),
       notSeen: [...this.#last.notSeen, ...this.#problems],
       refusals: this.#last.refusals,
     };
   }
 
   /** The relay reads no credentials, so only a journal knows under which name a client has logged in. */
-  addJournalClient({ side, user, agent = "" }: ClientId): void {
+  addJournalClient({ side, user, agent = "", kind }: ClientId & { readonly kind: string }): void {
     const key = toMatchKey({ side, instance: isReplicaUser(user) ? toInstance(user) : "", agent });
+    if (kind === "call") increment(this.#journalCounts, key);
     if (this.#journalClients.get(key)?.user !== user) this.#journalClients.set(key, { side, user, agent });
   }
 
@@ -86,16 +93,23 @@ export class RelayedCalls {
     this.#experience.finish(endMs);
   }
 
+  /** The user cannot change how Trimast's own commands, such as `status`, reach the masters. */
+  #hasBypassed(key: string, { user, agent }: ClientId): boolean {
+    if (user === "kubernetes-admin" && agent === "trimast") return false;
+    const relayedCount = this.#relayedCounts.get(key) ?? 0;
+    return relayedCount === 0 || (this.#journalCounts.get(key) ?? 0) > BYPASS_FACTOR * relayedCount;
+  }
+
   readonly #identify = (call: Call): RelayedCall => {
     const { side, instance, agent } = call;
     const key = toMatchKey(call);
-    this.#relayedClients.add(key);
     const defaultUser = instance || (side === "api" ? COMMAND_USER : ANONYMOUS_USER);
     return { ...call, client: this.#journalClients.get(key) ?? { side, user: defaultUser, agent } };
   };
 
   #addCall(call: RelayedCall): void {
     this.#experience.addCall(call);
+    increment(this.#relayedCounts, toMatchKey(call));
     if (waitOf(call) <= this.#maxWaitMs) return;
     // No client can be blamed for the time in which there was no quorum, or in which all responses to renewals were withheld.
     const excusedMs = faultsDuring(this.#faults, call)
@@ -104,8 +118,9 @@ export class RelayedCalls {
     if (waitOf(call) - excusedMs <= this.#maxWaitMs) return;
     const where = call.master === "" ? "" : ` at ${call.master}`;
     const text = `waited ${formatShortDuration(waitOf(call))} for ${call.method}${where}, and --max-wait is ${formatShortDuration(this.#maxWaitMs)}`;
-    const atMs = Math.max(call.startMs, faultsDuring(this.#faults, call)[0]?.startMs ?? 0);
-    this.#observer.addFinding({ kind: "long wait", level: "failure", client: call.client, text, atMs });
+    const faultStartMs = faultsDuring(this.#faults, call)[0]?.startMs ?? 0;
+    const atMs = Math.max(call.startMs, faultStartMs);
+    this.#observer.addFinding({ kind: "long wait", level: "failure", client: call.client, text, atMs }, ` ${faultStartMs}`);
   }
 }
 

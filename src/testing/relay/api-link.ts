@@ -57,8 +57,11 @@ export class ApiLinks {
     const closed = new AbortController();
     const abandon = (): void => closed.abort();
     tcp.once("close", abandon);
+    const attempt = { ...this.#route, isGrpc: false, master: () => "" };
+    this.#recorder.connecting.begin(attempt, Date.now());
     try {
       await once(server.stream, "secureConnect", closed);
+      this.#recorder.connecting.end(attempt, "answered", Date.now());
       const client = { tcp, stream: await this.#shakeHands(tcp, closed.signal) };
       const terms = this.#readTerms(client.stream);
       if (terms.identity !== expected.identity || terms.protocol !== expected.protocol) {
@@ -71,6 +74,7 @@ export class ApiLinks {
       const master = this.#findMaster(server.tcp);
       link({ ...this.#route, client, server, master: () => master, recorder: this.#recorder });
     } catch {
+      this.#recorder.connecting.end(attempt, closed.signal.aborted ? "cancelled" : "failed", Date.now());
       reset(server);
       reset({ tcp, stream: tcp });
     }

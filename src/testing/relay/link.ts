@@ -30,15 +30,24 @@ export function link({ side, instance, client, server, master, recorder }: LinkO
     recorder.addConnectionEvent({ side, instance, kind, atMs: Date.now(), agent: follower.lastAgent });
   // The kernel accepts connections for a paused master, so only a response shows that the client is connected.
   let isOpen = false;
+  const attempt = { side, instance, master, isGrpc: side === "store" };
   const close = (by: "client" | "server"): void => {
     if (!recorder.followers.delete(follower)) return;
     follower.close(by, Date.now());
+    recorder.connecting.end(attempt, by === "client" ? "cancelled" : "failed", Date.now());
     if (isOpen) report(by === "client" ? "closed" : "lost");
   };
   recorder.followers.add(follower);
-  client.stream.on("data", (bytes: Buffer) => follower.fromClient(bytes, Date.now()));
+  client.stream.on("data", (bytes: Buffer) => {
+    follower.fromClient(bytes, Date.now());
+    if (isOpen) return;
+    // A request that has been sent is a call of its own.
+    if (follower.isShakingHands) recorder.connecting.begin(attempt, Date.now());
+    else recorder.connecting.end(attempt, "answered", Date.now());
+  });
   server.stream.on("data", (bytes: Buffer) => {
     if (!isOpen && recorder.followers.has(follower)) report("opened");
+    if (!isOpen) recorder.connecting.end(attempt, "answered", Date.now());
     isOpen = true;
     follower.fromServer(bytes, Date.now());
   });

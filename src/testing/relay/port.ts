@@ -8,6 +8,9 @@ const PROBE_INTERVAL_MS = 20;
 /** A paused master whose backlog is full neither accepts nor refuses. */
 const PROBE_MS_MAX = 200;
 
+/** The listener of a killed master stays open until its last thread has ended, so a port keeps looking for this long. */
+const DYING_MS_MAX = 1_000;
+
 /** A listener that refuses connections for as long as its target does. */
 export class RelayPort {
   readonly #listen: Address;
@@ -17,6 +20,7 @@ export class RelayPort {
   #lastProbe: Promise<void> = Promise.resolve();
   #isProbeDue = false;
   #isClosed = false;
+  #watchUntilMs = 0;
   #retry: NodeJS.Timeout | undefined;
 
   constructor({ listen, target }: Record<"listen" | "target", Address>, onError: (error: Error) => void) {
@@ -44,6 +48,12 @@ export class RelayPort {
     return socket.on("error", check).on("end", check);
   }
 
+  /** Call this when a master has been stopped or started. */
+  noteChange(): Promise<void> {
+    this.#watchUntilMs = performance.now() + DYING_MS_MAX;
+    return this.sync();
+  }
+
   /** Resolves when the port is in the state of its target. Calls that come while a probe is due share it. */
   sync(): Promise<void> {
     if (this.#isProbeDue) return this.#lastProbe;
@@ -57,7 +67,7 @@ export class RelayPort {
     clearTimeout(this.#retry);
     const isRefused = await this.#isTargetRefusing();
     if (this.#isClosed) return;
-    if (isRefused) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
+    if (isRefused || performance.now() < this.#watchUntilMs) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
     if (isRefused && this.#server.listening) this.#server.close();
     if (!isRefused && !this.#server.listening) await once(this.#server.listen(this.#listen), "listening");
   }

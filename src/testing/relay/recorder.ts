@@ -1,4 +1,4 @@
-import type { Call, ConnectionEvent, ConnectionFollower, RelayBatch } from "../../faults/calls/index.js";
+import { type Call, type ConnectionEvent, type ConnectionFollower, ConnectionWaits, type RelayBatch } from "../../faults/calls/index.js";
 
 /** If the parent process does not read, as while it is suspended, later records are dropped. */
 const UNSENT_RECORDS_MAX = 500_000;
@@ -17,12 +17,17 @@ export class Recorder {
     if (this.#hasRoom()) this.#ended.push(call);
   };
 
+  readonly connecting = new ConnectionWaits(this.addCall);
+
   addConnectionEvent(event: ConnectionEvent): void {
+    this.connecting.countEstablished(event, event.kind === "opened" ? 1 : -1, event.atMs);
     if (this.#hasRoom()) this.#connections.push(event);
   }
 
   takeBatch(atMs: number): RelayBatch {
-    const waiting = [...this.followers].flatMap((follower) => follower.listWaiting(atMs)).sort((a, b) => a.startMs - b.startMs);
+    const waiting = [...this.followers, this.connecting]
+      .flatMap((follower) => follower.listWaiting(atMs))
+      .sort((a, b) => a.startMs - b.startMs);
     const [ended, connections] = [this.#ended, this.#connections];
     this.#ended = [];
     this.#connections = [];

@@ -22,7 +22,7 @@ export async function openRelay({ dataDir, routes }: RelayConfig, recorder: Reco
     ports.push(port);
   }
   return {
-    sync: () => Promise.all(ports.map((port) => port.sync())),
+    sync: () => Promise.all(ports.map((port) => port.noteChange())),
     close: () => {
       for (const port of ports) port.close();
     },
