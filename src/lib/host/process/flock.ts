@@ -38,7 +38,8 @@ export function flock(fd: number, mode: "exclusive" | "shared"): FlockResult {
 }
 
 function findProgram(): string | undefined {
-  const { permission } = process as { readonly permission?: { has(scope: string): boolean } };
+  // Node.js defines this only if it was started with its permission model.
+  const permission: typeof process.permission | undefined = process.permission;
   const mayStartPrograms = permission === undefined || permission.has("child");
   return process.platform === "linux" && mayStartPrograms ? PROGRAMS.find((path) => existsSync(path)) : undefined;
 }

@@ -410,7 +410,7 @@ export class StoreMember {
     this.#linkObservers.add(run);
     return { stop: () => this.#linkObservers.delete(run) };
   }
-  /** @internal Called when the member learns that it was removed, a moment before it asks to be stopped. */
+  /** @internal Called when the member applies its own removal, a moment before it asks to be stopped. */
   onRemoved(run: () => void): void {
     this.#removal.observe(run);
   }
@@ -605,7 +605,7 @@ export class StoreMember {
     const list = members.length > 0 || this.parts.config.waitsForPeers ? members : this.parts.config.seeds;
     this.peers.setMembers(list.map((m) => ({ id: m.id, urls: m.peerUrls })));
     if (members.length > 0) this.#starts.membersChanged(this.state.members, this.id);
-    if (this.state.members.wasRemoved(this.id)) this.#removal.learn();
+    if (this.state.members.wasRemoved(this.id)) this.#removal.learnFromLog();
   }
 
   #stateReplaced(): void {

@@ -20,12 +20,17 @@ export class Removal {
     this.#observers.push(run);
   }
 
+  /** Only the log proves a removal. A member that one peer refuses may go on serving, as beside a cluster that was forced. */
+  learnFromLog(): void {
+    this.learn();
+    for (const run of this.#observers.splice(0)) run();
+  }
+
   learn(): void {
     if (this.#isKnown) return;
     this.#isKnown = true;
     // The message is etcd's, without the advice to delete the directory: one peer's report does not prove that another copy exists.
     this.#log.warn("server error", { error: "the member has been permanently removed from the cluster" });
-    for (const run of this.#observers) run();
     if (this.#stop !== undefined) this.#clock.after(REMOVED_STOP_MS, this.#stop);
   }
 }
