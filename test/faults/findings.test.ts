@@ -192,7 +192,7 @@ describe("a client whose calls alternate between masters", () => {
     ["long-cut", "stalls only at first", asReplica(1, [...TURNS, ...fail([19, 20, 21], 7_000)]), "warning: stalled calls"],
     ["long-cut", "requires a leader", asReplica(1, [...TURNS, ...fail([21, 28, 35], 0)]), ""],
     ["long-pause", "stalls until its pings fail", asReplica(1, [...TURNS, ...fail([20, 25, 30], 5_000)]), "warning: stalled calls"],
-    ["long-pause", "stalls to the end", asReplica(1, [...TURNS, ...fail([20, 40, 69], 5_000)]), "failure: stalled calls"],
+    ["long-pause", "may be probing to the end", asReplica(1, [...TURNS, ...fail([20, 40, 69], 5_000)]), "warning: stalled calls"],
     ["long-kill", "may be two processes", TURNS, "warning: not told apart"],
     ["long-kill", "is one replica", asReplica(1, TURNS), ""],
   ])("%s: %s", async (name, _, journal, findings) => {

@@ -108,15 +108,14 @@ export class WaitCheck {
   /** Judges a client that other masters served, but that went on calling the faulty one too. */
   #judgeStalls({ client, stalled, servedElsewhere, lastStall }: Counts, isCutShort: boolean): ClientFinding | undefined {
     if (lastStall === undefined || stalled < STALLS_MIN || servedElsewhere === 0) return undefined;
-    const { state, startMs, limitMs } = this.#options;
-    // Only pings reveal a paused master, and they take longer than an error from one without a leader.
-    const lateMs = state === "paused" ? WAITED_OUT_SHARE * limitMs[client.side] : LATE_STALL_MS;
-    const isLate = lastStall.startMs >= startMs + lateMs;
+    const { state, startMs } = this.#options;
+    const isLate = lastStall.startMs >= startMs + LATE_STALL_MS;
     // Calls that were all sent before the client could notice the fault are no habit.
     if (lastStall.startMs < startMs + WAKE_MS) return undefined;
     const total = stalled + servedElsewhere;
     const text = `had ${stalled} of ${total} calls (${Math.ceil((100 * stalled) / total)}%) stall while ${this.#faultText}`;
-    const isProven = isLate && !isCutShort && client.side === "store" && (lastStall.isGrpc || state !== "paused");
+    // A correct client may probe a paused master with calls for which nothing waits.
+    const isProven = isLate && !isCutShort && client.side === "store" && state !== "paused";
     return { kind: "stalled calls", client, level: isProven ? "failure" : "warning", text, atMs: lastStall.startMs };
   }
 }
