@@ -88,7 +88,7 @@ test("heal does not blame the disk that it has just repaired", async () => {
 });
 
 test("up with another number of masters advises what works", async () => {
-  expect(await run("up", "--detach", "--masters", "3")).toMatchObject({ code: 0, stderr: expect.stringContaining("trimast reset") });
+  expect(await run("up", "--detach", "--masters", "3")).toMatchObject({ code: 0, stderr: expect.stringContaining("trimast resize 3") });
 });
 
 test("kv watch outlasts the loss of all masters", async () => {
