@@ -67,7 +67,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       if (socket.destroyed) return;
       if (speaks === "http2") grpc.take(socket, commonName, refusal);
       else if (refusal === undefined) serveCounted(http, socket);
-      else socket.end(`HTTP/1.1 403 Forbidden\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}\n`);
+      else refuseHttp1(socket, refusal);
       // This connection was accepted just before the port began to drain.
       if (drainer.isLasting) grpc.sendAway?.();
     };
@@ -120,6 +120,12 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       await closed;
     },
   };
+}
+
+/** The request must be read and discarded, or the client's close behind it is never noticed, and a planned stop waits for it. */
+function refuseHttp1(socket: Socket, refusal: string): void {
+  socket.end(`HTTP/1.1 403 Forbidden\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}\n`);
+  socket.resume().setTimeout(FIRST_REQUEST_MS_MAX, () => socket.destroy());
 }
 
 function createHttp1Server({ http: listener, upgrade }: ClientPortOptions): HttpServer {
