@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { type ClusterFile, type SpareMaster, updateClusterFile } from "../../cluster/directory/index.js";
 import { findPortsInUse, freePorts } from "../../cluster/processes/index.js";
 import { type ClusterSpec, defaultClusterSpec, type MasterSpec, type SettingsLayer } from "../../cluster/settings/index.js";
@@ -14,6 +15,16 @@ function withPort(url: string | undefined, port: number | string | undefined): s
 }
 const portOf = (url: string | undefined): string | undefined => url && new URL(url).port;
 
+const WORD_CHARACTER = /[a-z\d]/i;
+
+function replaceName(path: string, oldName: string, newName: string): string {
+  const folderStart = dirname(dirname(path)).length;
+  return path.replaceAll(oldName, (_, at: number) => {
+    const neighbors = path.charAt(at - 1) + path.charAt(at + oldName.length);
+    return at >= folderStart && !WORD_CHARACTER.test(neighbors) ? newName : oldName;
+  });
+}
+
 /**
  * The stored settings no longer show where a path had "{name}". That is assumed wherever the first master's name is a word in the name of
  * a file or of its folder, unless another master has the same path.
@@ -21,10 +32,10 @@ const portOf = (url: string | undefined): string | undefined => url && new URL(u
 function deriveTls(spec: ClusterSpec, name: string): MasterSpec["tls"] {
   const { name: firstName, tls } = firstMasterOf(spec);
   const othersText = JSON.stringify(spec.masters.slice(1).map((master) => master.tls));
-  const escapedName = firstName.replace(/\W/g, "\\$&");
-  const ownName = new RegExp(`(?<![a-z\\d])${escapedName}(?![a-z\\d])(?=[^/\\\\]*([/\\\\][^/\\\\]*)?$)`, "gi");
   const rename = (key: string, value: unknown): unknown =>
-    key.endsWith("File") && typeof value === "string" && !othersText.includes(JSON.stringify(value)) ? value.replace(ownName, name) : value;
+    key.endsWith("File") && typeof value === "string" && !othersText.includes(JSON.stringify(value))
+      ? replaceName(value, firstName, name)
+      : value;
   return tls && (JSON.parse(JSON.stringify(tls), rename) as MasterSpec["tls"]);
 }
 
