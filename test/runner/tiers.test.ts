@@ -28,7 +28,7 @@ test("the long run has the files of its tier, and every file with long cases", (
   // A helper that marked cases would hide them from the long run, which looks only at the test files' own imports.
   const marking = sources.map((name) => `test/${name.replaceAll("\\", "/")}`).filter((file) => /\/long\.js";$/m.test(sourceOf(file)));
   expect(filesOf("long").sort()).toEqual([...new Set([...ONLY_LONG, ...marking])].sort());
-  expect(marking).toContain("test/promises/upgrade.test.ts");
+  expect(marking).toContain("test/promises/in-place.test.ts");
 });
 
 test("the quick tier has tests of every group, and the record names no file that is gone", () => {
