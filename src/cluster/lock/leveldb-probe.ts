@@ -24,7 +24,7 @@ async function isLockFileHeld(lockFile: string): Promise<boolean> {
     return await database.open().then(
       () => database.close().then(() => false),
       (error: { readonly cause?: { readonly code?: string; readonly message?: string } }) =>
-        // LevelDB gives this code to every failure of the call, also on a file system without locks.
+        // LevelDB gives this code to every failure of the call, so the system's message identifies a file system without locks.
         error.cause?.code === "LEVEL_LOCKED" && !/No locks available|not supported|not implemented/i.test(error.cause.message ?? ""),
     );
   } finally {

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
-// Users who bundle the library declare `createRequire` in a banner, so that name must stay free.
+// An ES bundle of the library declares `createRequire` in its banner, so this import must not use that name.
 import * as nodeModule from "node:module";
 import { dirname, extname, join } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";

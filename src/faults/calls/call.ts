@@ -25,10 +25,10 @@ export interface Call extends Party {
   /** A gRPC method such as "Put", or an HTTP method with its resource. */
   readonly method: string;
   readonly isGrpc: boolean;
-  /** Only gRPC tells the server of a deadline. */
+  /** This is true if the request has a `grpc-timeout` header. Plain HTTP requests carry no deadline. */
   readonly hasDeadline: boolean;
   readonly expects: Expectation;
-  /** This is "" if the system does not tell which master has the connection. */
+  /** This is "" if the master that accepted the connection is unknown. */
   readonly master: string;
   readonly startMs: number;
   readonly firstResponseMs: number | undefined;

@@ -4,7 +4,7 @@ import { Http1Follower } from "./http1.js";
 import { Http2Follower } from "./http2.js";
 import { type CallContext, OpenCalls, type ProtocolFollower } from "./open-calls.js";
 
-/** "PRI" is no method of HTTP/1.1, so these bytes tell the protocols apart. */
+/** The preface of HTTP/2 begins with "PRI", which no HTTP/1.1 request does, so three bytes identify the protocol. */
 const DECIDING_BYTES = 3;
 
 export interface FollowerOptions extends CallContext {

@@ -29,7 +29,7 @@ interface Tally {
   cancelled: number;
   longestWait: Call | undefined;
   noConnectionMs: number | undefined;
-  /** For each disturbed client, this has the time of its next answer. */
+  /** For each disturbed client, this has the time of its next successful response. */
   readonly servedAtMs: Map<string, number>;
 }
 
@@ -51,7 +51,7 @@ export class Experience {
   readonly disconnections: Disconnection[] = [];
   readonly #faults: readonly FaultWindow[];
   readonly #tallies = new Map<FaultWindow, Tally>();
-  /** For each client, these faults wait for its next answer. */
+  /** For each client, these are the faults after which it has had no successful response yet. */
   readonly #unserved = new Map<string, Set<Tally>>();
   readonly #connections = new Map<string, Connections & Party>();
   callCount = 0;

@@ -1,6 +1,6 @@
 import { majority } from "../../lib/base/index.js";
 
-/** What `resize` knows about one master, whether it is part of the cluster or a spare. */
+/** Describes the state of one master, which is either part of the cluster or a spare. */
 export interface MasterFacts {
   readonly name: string;
   /** True if the master is in the cluster's settings, so that `up` starts it. */

@@ -37,7 +37,7 @@ export interface ChaosOptions {
   /** The command's calls pass through this relay. */
   readonly relay: RelayProcess;
   readonly maxWaitMs: number | undefined;
-  /** If true, the report says who led when. */
+  /** If true, the report includes each change of the leader. */
   readonly followsLeader: boolean;
   /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
   readonly announce: ((text: string) => void) | undefined;

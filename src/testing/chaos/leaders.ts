@@ -9,7 +9,7 @@ export interface LeaderChange {
   readonly leader: string | undefined;
 }
 
-/** Records who leads, for the report's timeline, until the command has exited. */
+/** Records each change of the leader, for the report's timeline, until the command has exited. */
 export async function followLeader({ masters, signal, wait }: StageOptions, changes: LeaderChange[]): Promise<void> {
   while (!signal.aborted && changes.length < CHANGES_MAX) {
     const leader = await masters.leader().catch(() => undefined);

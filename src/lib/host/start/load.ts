@@ -132,7 +132,7 @@ function showSource(error: unknown): void {
 }
 
 let parts: Parts | undefined;
-/** What the small files in `dist` call. A worker thread passes the descriptor of its process's archive. */
+/** The entry files in `dist` call this function. A worker thread passes the descriptor of its process's archive. */
 export function run(program: string, build: string, fd?: number): void {
   ensureHome();
   parts ??= openParts(new Archive(__dirname, build, fd), build);

@@ -8,7 +8,7 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** What the rules need to know of a request, collected in one pass over its headers. */
+/** Holds the request headers that the rules check, which are collected in one pass. */
 interface Facts {
   readonly method: string;
   authorities: number;

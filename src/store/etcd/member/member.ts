@@ -410,7 +410,7 @@ export class StoreMember {
     this.#linkObservers.add(run);
     return { stop: () => this.#linkObservers.delete(run) };
   }
-  /** @internal Called when the member applies its own removal, a moment before it asks to be stopped. */
+  /** @internal Calls `run` when the member applies its own removal from the log, shortly before it stops. */
   onRemoved(run: () => void): void {
     this.#removal.observe(run);
   }
