@@ -69,14 +69,11 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     },
   );
 
-  test.runIf(IS_LONG_RUN)(
-    "a call that waits out a long pause fails --strict, although another master serves its client",
-    async () => {
+  if (IS_LONG_RUN)
+    test("a call that waits out a long pause fails --strict, although another master serves its client", async () => {
       const { code, stderr, report } = await run([...STORE, "--faults", "long-pause", "--strict"], [...CLIENT, "--heartbeat"]);
       expect([code, report.findings.filter(({ fails }) => fails).map(({ kind }) => kind)], stderr).toEqual([1, ["no deadline"]]);
-    },
-    600_000,
-  );
+    }, 600_000);
 
   test.each([
     [["--fail-on", "two-holders"], /--fail-on requires --chaos/],
