@@ -16,6 +16,8 @@ const spoken = JSON.parse(
 );
 const help = (...args) => spoken[args.join(" ")];
 const cell = (text) => text.replaceAll("|", "\\|").replace(/\s+/g, " ").trim();
+/** Outside a code span, Markdown would take `<name>` for a tag and `*` for emphasis. */
+const prose = (text) => cell(text).replace(/[<*]/g, "\\$&");
 const table = (head, rows) =>
   rows.length === 0 ? "" : `\n${[head, head.map(() => "---"), ...rows].map((r) => `| ${r.join(" | ")} |`).join("\n")}\n`;
 
@@ -35,40 +37,55 @@ const code = (value) => `\`${value}\``;
 const flagsOf = (...path) => entries(help(...path, "--help"), "Options").filter(([name]) => !name.includes("--help"));
 const flagTable = (flags) =>
   table(
-    ["flag", "description"],
-    flags.map(([name, does]) => [code(name), cell(does)]),
+    ["flag", "description and default"],
+    flags.map(([name, does]) => [code(cell(name)), prose(does)]),
   );
 const CLUSTER_FLAGS = flagsOf("down");
 const CONNECTION_FLAGS = flagsOf("kv", "lease", "list").filter(([name]) => !name.includes("--output"));
 const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
 
-const longName = ([flag]) => /--[\w-]+/.exec(flag)[0];
-const FOREIGN_FLAGS = { etcd: "[etcd's](../store/replacing-etcd.md)", "kube-apiserver": "[kube-apiserver's](../testing/envtest.md#flags)" };
+const FOREIGN_FLAGS = {
+  etcd: "It takes [etcd's flags](../store/replacing-etcd.md), which `trimast etcd --help` lists.",
+  "kube-apiserver": "It takes [kube-apiserver's flags](../testing/envtest.md#flags).",
+};
+const SHARED_FLAGS = [
+  ["connection flags", CONNECTION_FLAGS],
+  ["cluster flags", CLUSTER_FLAGS],
+];
+const isSameFlag = (a, b) => a[0] === b[0] && cell(a[1]) === cell(b[1]);
+const toSentence = (text) => `${text[0].toUpperCase()}${prose(text.slice(1))}.`;
 
-function commandRows(path, about) {
-  if (Object.hasOwn(FOREIGN_FLAGS, path[0])) return [[code(path[0]), cell(about), FOREIGN_FLAGS[path[0]]]];
+/** A shared set of flags is linked only if the command has all of them with the same descriptions, so that no other default is hidden. */
+function describeFlags(path) {
+  const flags = flagsOf(...path);
+  const [title, shared = []] = SHARED_FLAGS.find(([, set]) => set.every((flag) => flags.some((other) => isSameFlag(flag, other)))) ?? [];
+  const own = flags.filter((flag) => !shared.some((other) => isSameFlag(flag, other)));
+  if (title === undefined) return flagTable(own);
+  return own.length === 0 ? `\nIt takes the ${link(title)}.\n` : `\nIt takes the ${link(title)}, and these:\n${flagTable(own)}`;
+}
+
+/** Returns the sections of a command and of its subcommands. */
+function commandSections(path, about) {
+  const head = `### ${path.join(" ")}\n\n${toSentence(about)}`;
+  if (Object.hasOwn(FOREIGN_FLAGS, path[0])) return [`${head} ${FOREIGN_FLAGS[path[0]]}\n`];
   const text = help(...path, "--help");
   const inner = entries(text, "Commands").filter(([name]) => !name.startsWith("help"));
-  const nested = inner.flatMap(([name, does]) => commandRows([...path, name.split(" ")[0]], does));
+  const nested = inner.flatMap(([name, does]) => commandSections([...path, name.split(" ")[0]], does));
+  const examples = entries(text, "Examples").map((example) => example.join(" ").trim());
   // A command without examples only groups others.
-  if (entries(text, "Examples").length === 0) return nested;
-  const usage = /^Usage: trimast (.*)$/m.exec(text)[1].replace(" [options]", "");
-  const flags = flagsOf(...path).map(longName);
-  const connects = CONNECTION_FLAGS.every((flag) => flags.includes(longName(flag)));
-  const shared = (connects ? CONNECTION_FLAGS : CLUSTER_FLAGS).map(longName);
-  const own = flags.filter((flag) => !shared.includes(flag)).map(code);
-  return [[code(cell(usage)), cell(about), [...(connects ? ["[connection](#connection-flags)"] : []), ...own].join(", ")], ...nested];
+  if (examples.length === 0) return nested;
+  const usage = /^Usage: (.*)$/m.exec(text)[1];
+  const argumentRows = entries(text, "Arguments").map(([name, meaning]) => [code(name), prose(meaning)]);
+  const synopsis = `Usage: ${code(usage)}\n\n\`\`\`sh\n${examples.join("\n")}\n\`\`\`\n`;
+  return [`${head}\n\n${synopsis}${table(["argument", "description"], argumentRows)}${describeFlags(path)}`, ...nested];
 }
 
 const GROUPS = [...help("--help").matchAll(/^(.* commands):$/gm)].map(([, title]) => [
   title,
-  entries(help("--help"), title).map(([usage, about]) => [usage.split(" ")[0], about]),
+  entries(help("--help"), title).flatMap(([usage, about]) => commandSections([usage.split(" ")[0]], about)),
 ]);
-const groupPage = ([title, commands]) =>
-  `## ${title}\n${table(
-    ["command", "effect", "flags"],
-    commands.flatMap(([name, about]) => commandRows([name], about)),
-  )}`;
+const groupPage = ([title, sections]) => `## ${title}\n\n${sections.join("\n")}`;
+const indexRow = ([title, sections]) => [title, sections.map((section) => link(/^### (.*)/.exec(section)[1])).join(", ")];
 
 const VARIABLES = [
   ["TRIMAST_DATA_DIR TRIMAST_NAME", "the cluster flags"],
@@ -106,16 +123,17 @@ function errorRows() {
 
 const cli = () => `# The command line
 
-\`npx trimast COMMAND --help\` explains each flag with its default, and has examples. This index is generated from it.
-See also ${link("environment variables")} and ${link("errors")}.
-
+This page lists every command with its flags and their defaults. It is generated from what \`npx trimast COMMAND --help\` prints.
+The ${link("environment variables")} and ${link("errors")} are at its end.
+${table(["group", "commands"], GROUPS.map(indexRow))}
 ${GROUPS.map(groupPage).join("\n")}
 ## Cluster flags
 
-Most commands take these. In commands that set up a machine, member or image, \`--name\` is its name instead.
-The default directory is \`/var/lib/trimast\` for machines of \`init\`, and \`.trimast-replay\` for \`replay\`.
+These flags choose the cluster on which a command acts. If there is no \`.trimast\`, commands use \`/var/lib/trimast\`, the directory of \`init\` and \`join\`.
 ${flagTable(CLUSTER_FLAGS)}
 ## Connection flags
+
+These flags tell a command how to reach the store.
 ${flagTable(CONNECTION_FLAGS)}
 ## Environment variables
 
@@ -123,8 +141,8 @@ A flag overrides its variable, and a variable overrides the configuration file. 
 ${table(["variable", "meaning"], VARIABLES)}
 ## Errors
 
-\`trimast explain CODE\` gives the cause and the fix. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not ready in time, 4 no quorum, 5 the data directory is locked,
-130 interrupted.
+\`trimast explain CODE\` prints the cause of an error and its fix. A command exits with 0 if it is done, 1 if it failed, 2 after wrong usage,
+3 if something was not ready in time, 4 if there is no quorum, 5 if the data directory is locked, and 130 if it was interrupted.
 ${table(["code", "error", "exit code"], errorRows())}`;
 
 /** A module of the source, bundled: Node 20 reads no TypeScript. */

@@ -25,7 +25,7 @@ function addUpkeep(program: Command, out: Out, done: Done): void {
     .addOption(output())
     .action(async (flags) => done(await (await import("../status/verify.js")).verify(flags, out)));
   withConnection(program.command("finish-upgrade"), { timeout: "60s" })
-    .option("-y, --yes", "do not ask")
+    .option("-y, --yes", "do not ask for confirmation")
     .addOption(output())
     .action(async (flags) => done(await (await import("../verbs/finish-upgrade.js")).finishUpgrade(flags, out)));
 }
@@ -58,11 +58,11 @@ const ranged = (command: Command): Command =>
 
 function addKeys(store: Command, out: Out, done: Done): void {
   ranged(store.command("get <key> [rangeEnd]"))
-    .option("--rev <revision>", "as of this revision")
+    .option("--rev <revision>", "read the keys as they were at this revision")
     .option("--limit <n>", "maximum number of keys")
-    .option("--keys-only", "without values")
+    .option("--keys-only", "print the keys without their values")
     .option("--count-only", "print only the number of keys")
-    .option("--serializable", "this member's own view, also without a quorum")
+    .option("--serializable", "read the member's own copy, which may be stale but needs no quorum")
     .action(async (key, end, flags) => done(await (await kv()).get(key, end, flags, out)));
   connected(store.command("put <key> [value]"))
     .option("--lease <id>", "attach to a lease (hexadecimal)")
@@ -72,14 +72,14 @@ function addKeys(store: Command, out: Out, done: Done): void {
     .option("--prev-kv", "print the previous value")
     .action(async (key, end, flags) => done(await (await kv()).del(key, end, flags, out)));
   ranged(store.command("watch <key> [rangeEnd]"))
-    .option("--rev <revision>", "from this revision on")
+    .option("--rev <revision>", "start at this revision")
     .option("--prev-kv", "print previous values too")
     .option("--resync", "after a compaction, print RESET and the current keys and go on, instead of failing")
     .action(async (key, end, flags) => done(await (await kv()).watch(key, end, flags, out)));
   connected(store.command("txn"))
-    .option("--if <compare>", 'such as version(a)=0, mod(a)>5, value(a)="x"', many)
-    .option("--then <operation>", "put KEY VALUE, get KEY or del KEY", many)
-    .option("--else <operation>", "the same when a comparison fails", many)
+    .option("--if <compare>", 'a comparison, such as version(a)=0, mod(a)>5, value(a)="x"', many)
+    .option("--then <operation>", "the operation to run if all comparisons hold: put KEY VALUE, get KEY or del KEY", many)
+    .option("--else <operation>", "the operation to run if a comparison fails", many)
     .action(async (flags) => done(await (await kv()).txn(flags, out)));
 }
 
@@ -87,24 +87,27 @@ function addLeases(lease: Command, out: Out, done: Done): void {
   connected(lease.command("grant <ttl>")).action(async (ttl, flags) => done(await (await kv()).leaseGrant(ttl, flags, out)));
   connected(lease.command("revoke <id>")).action(async (id, flags) => done(await (await kv()).leaseRevoke(id, flags, out)));
   connected(lease.command("keep-alive <id>"))
-    .option("--once", "one time only")
+    .option("--once", "renew the lease once, and exit")
     .action(async (id, flags) => done(await (await kv()).leaseKeepAlive(id, flags, out)));
   connected(lease.command("ttl <id>"))
-    .option("--keys", "with the keys attached")
+    .option("--keys", "also list the keys that are attached to the lease")
     .action(async (id, flags) => done(await (await kv()).leaseTtl(id, flags, out)));
   connected(lease.command("list")).action(async (flags) => done(await (await kv()).leaseList(flags, out)));
 }
 
 function addSnapshots(command: Command, out: Out, done: Done): void {
   connected(command.command("save <file>"))
-    .option("--volumes", "the files of PVCs too, into FILE.volumes")
+    .option("--volumes", "also save the files of PVCs, into FILE.volumes")
     .action(async (file, flags) => done(await (await snapshot()).saveSnapshot(file, flags, out)));
   command
     .command("status <file>")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]))
     .action(async (file, flags) => done(await (await snapshot()).printSnapshotStatus(file, flags, out)));
-  newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "where `up --data-dir` will find it"))
-    .option("--from <path>", "roles, nodes, ports and keys: a data directory, or a file FILE.cluster (default: the one beside the backup)")
+  newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "directory of the restored cluster, for up --data-dir"))
+    .option(
+      "--from <path>",
+      "take roles, nodes, ports and keys from this data directory or FILE.cluster (default: the one beside the backup)",
+    )
     .option(
       "--bump-revision <n>",
       "raise the revision by this amount, for clients that saw newer ones (default: 1000000000 for Kubernetes; 0: none)",
@@ -116,9 +119,9 @@ function addSnapshots(command: Command, out: Out, done: Done): void {
 function newCluster(command: Command): Command {
   return command
     .option("--config <file>", "the configuration of the new cluster")
-    .option("--masters <n>", "1, 3 or 5")
+    .option("--masters <n>", "number of masters: 1, 3 or 5")
     .option("--ports <auto>", "auto: free ports instead of those that the cluster had")
-    .option("--name <name>", "only this member (the others are restored elsewhere, from the same file)");
+    .option("--name <name>", "create only this member; create the others on their machines, from the same file");
 }
 
 function addImport(program: Command, out: Out, done: Done): void {

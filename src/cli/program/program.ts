@@ -75,7 +75,7 @@ const ROLES_HELP = `components of each master, separated by commas; store is req
 
 const describesCluster = (command: Command): Command =>
   command
-    .option("--masters <n>", "1, 3 or 5 (default: 3)")
+    .option("--masters <n>", "number of masters: 1, 3 or 5 (default: 3)")
     .option("--roles <roles>", ROLES_HELP)
     .option("--nodes <n>", "hollow nodes that start with the masters (default: 3 with all roles)")
     .option("--runtime <containers>", "containers: a node on this machine that runs pods, without a container engine")
@@ -87,34 +87,34 @@ const describesCluster = (command: Command): Command =>
 
 function addRunning(program: Command, out: Out, done: Done): void {
   describesCluster(addClusterSelectionFlags(program.command("up")))
-    .option("--ports <auto>", "auto: free ports, remembered in the data directory")
+    .option("--ports <auto>", "auto: use free ports instead of the default ones, and remember them in the data directory")
     .option("--listen <address>", "address of this machine on which the API listens (default: 127.0.0.1)")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
-    .option("--no-context", "leave your kubeconfig alone: no context trimast-NAME")
+    .option("--no-context", "do not add the context trimast-NAME to your kubeconfig")
     .option("--detach", "return when ready; masters keep running as daemons")
     .option("--restart", "restart masters that die")
     .option("--json", "print one JSON object per event")
     .action(async (flags) => done(await (await import("../up/up.js")).up(flags, out)));
   dataDir(program.command("master"))
-    .requiredOption("--name <name>", "which of the configuration's masters")
+    .requiredOption("--name <name>", "name of the master to run, as in the configuration")
     .option("--config <file>", "the cluster configuration")
     .option("--roles <roles>", ROLES_HELP)
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
     .addOption(
-      new Option("--initial-cluster-state <state>", "existing: it joins a cluster that knows it")
+      new Option("--initial-cluster-state <state>", "new founds a cluster; existing joins one that has already added this member")
         .choices(["new", "existing"])
         .default("new"),
     )
-    .option("--force-new-cluster", "the quorum is lost for good: continue alone with this member's data; acts once")
+    .option("--force-new-cluster", "after the quorum is lost for good, continue alone with this member's data; takes effect only once")
     .action(async (flags) => done(await (await import("../verbs/master.js")).master(flags, out)));
 }
 
 function addCertificates(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("certs"))
     .requiredOption("--config <file>", "the cluster configuration")
-    .requiredOption("--out <dir>", "where the folders go; keep it: later machines get theirs from the same CAs")
+    .requiredOption("--out <dir>", "directory for the certificates; keep it, because machines that you add later need the same CAs")
     .action(async (flags) => done(await (await import("../verbs/certs.js")).certs(flags, out)));
 }
 
@@ -141,17 +141,17 @@ function addApi(program: Command, out: Out, done: Done): void {
 function addNodes(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("why <pod>"))
     .option("-n, --namespace <namespace>", "namespace of the pod (default: default)")
-    .option("--json", "as one JSON object")
+    .option("--json", "print one JSON object")
     .action(async (pod, flags) => done(await (await import("../status/why.js")).why(pod, flags, out)));
   addClusterSelectionFlags(program.command("dashboard"))
     .option("--open", "open it in the browser")
     .action(async (flags) => done(await (await import("../verbs/dashboard.js")).dashboard(flags, out)));
   addClusterSelectionFlags(program.command("record [file]"))
     .option("--for <duration>", "stop after this time, such as 10m (default: when it is interrupted)")
-    .option("--with-secrets", "the values of Secrets too")
+    .option("--with-secrets", "also record the values of Secrets")
     .action(async (file, flags) => done(await (await import("../restore/record.js")).record(file, flags, out)));
-  addClusterSelectionFlags(program.command("replay <file>"), "where it is made; must be new (default: .trimast-replay)")
-    .option("--to-revision <revision>", "default: the last one")
+  addClusterSelectionFlags(program.command("replay <file>"), "directory for the replayed cluster; must be new (default: .trimast-replay)")
+    .option("--to-revision <revision>", "show the cluster as it was at this revision (default: the last one)")
     .option("--detach", "return when it is ready")
     .action(async (file, flags) => done(await (await import("../restore/replay.js")).replay(file, flags, out)));
   addClusterSelectionFlags(program.command("open <service>"))
@@ -176,12 +176,15 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--root-dir <dir>", "directory for the node's state", "/var/lib/trimast")
     .option("--cni-conf-dir <dir>", "CNI configuration of containerd or CRI-O; written if it is empty", "/etc/cni/net.d")
     .option("--no-services", "with containerd or CRI-O: leave Services and DNS to kube-proxy and CoreDNS")
-    .option("--disable <addons>", "what this node leaves to other programs, with commas: volumes, load-balancer, ingress, metrics")
+    .option("--disable <addons>", "add-ons that this node does not run, separated by commas: volumes, load-balancer, ingress, metrics")
     .option("--seccomp-default", "containers that name no seccomp profile get the runtime's default one")
-    .option("--pod-logs-dir <dir>", "logs of pods (default: /var/log/pods as root, else in the root directory, as with off)")
+    .option(
+      "--pod-logs-dir <dir>",
+      "directory for the logs of pods; off keeps them in --root-dir (default: /var/log/pods as root, else off)",
+    )
     .option(
       "--container-logs-dir <dir>",
-      "links to them for log collectors (default: /var/log/containers as root, else in the root directory; off: none)",
+      "directory for links to the pods' logs, for log collectors (default: /var/log/containers as root, else in the root directory; off: none)",
     )
     .option("--enable-system-log-query", "serve this machine's service logs through the node log API")
     .option("--image-credential-provider-config <path>", "a CredentialProviderConfig: plugins that supply registry credentials")
@@ -191,17 +194,17 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .action(async (flags) => done(await (await import("../nodes/node-run.js")).runNode(flags, out)));
   addClusterSelectionFlags(node.command("add"))
     .requiredOption("--hollow <n>", "number of nodes; they share one process")
-    .option("--stages <files...>", "what becomes of pods (kind: Stage), before the default: they run and are ready")
+    .option("--stages <files...>", "Stage files that decide the status of matching pods; other pods run and become ready")
     .option(
       "--heartbeat-factor <n>",
-      "renew the nodes' Leases n times less often than a kubelet, and find them dead as much later (default: 1)",
+      "renew the nodes' Leases n times less often than a kubelet; a dead node is noticed n times later (default: 1)",
     )
     .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
     .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
     .action(async (flags) => done(await (await import("../nodes/node.js")).addNodes(flags, out)));
   addClusterSelectionFlags(node.command("token"))
     .option("--ttl <duration>", "how long machines may join with it", "24h")
-    .option("--command", "the command for a machine without a kubelet, instead of a file")
+    .option("--command", "print a trimast node command for the joining machine, instead of a kubeconfig")
     .action(async (flags) => done(await (await import("../machines/token.js")).nodeToken(flags, out)));
   addRuntime(node, out, done);
 }
@@ -210,7 +213,7 @@ function addRuntime(node: Command, out: Out, done: Done): void {
   node
     .command("runtime")
     .option("--listen <address>", "socket of the runtime", "unix:///run/trimast/cri.sock")
-    .option("--root-dir <dir>", "images, containers and pods", "/var/lib/trimast/runtime")
+    .option("--root-dir <dir>", "directory for images, containers and pods", "/var/lib/trimast/runtime")
     .option("--pod-cidr <range>", "addresses of pods, until a kubelet sets another range", "10.88.0.0/16")
     .option("--images <files...>", "image archives or OCI layouts that pods may use")
     .option("--mirror <urls...>", "registry mirrors, tried for every image, before its own")
@@ -246,10 +249,10 @@ function addImages(program: Command, out: Out, done: Done): void {
 function addLife(program: Command, out: Out, done: Done): void {
   const life = () => import("../verbs/lifecycle.js");
   addClusterSelectionFlags(program.command("start [names...]"))
-    .option("--all", "all that are down")
+    .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
   addClusterSelectionFlags(program.command("restart [names...]"))
-    .option("--rolling", "one at a time, the leader last: the quorum holds")
+    .option("--rolling", "restart one master at a time, the leader last, so that the quorum holds")
     .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));
   withStoreCredentials(addClusterSelectionFlags(program.command("resize <masters>"))).action(async (masters, flags) =>
     done(await (await import("../verbs/resize.js")).resize(masters, flags, out)),
@@ -259,7 +262,7 @@ function addLife(program: Command, out: Out, done: Done): void {
     .action(async (name, flags) => done(await (await import("../verbs/rejoin.js")).rejoin(name, flags, out)));
   addClusterSelectionFlags(program.command("down")).action(async (flags) => done(await (await life()).down(flags, out)));
   addClusterSelectionFlags(program.command("reset"))
-    .option("-y, --yes", "do not ask")
+    .option("-y, --yes", "do not ask for confirmation")
     .action(async (flags) => done(await (await life()).reset(flags, out)));
 }
 
@@ -284,7 +287,7 @@ function addFaults(program: Command, out: Out, done: Done): void {
   const timed = (usage: string): Command =>
     addClusterSelectionFlags(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
   timed("cut <from> <to>")
-    .option("--one-way", "only what the first sends to the second is lost")
+    .option("--one-way", "drop only what the first master sends to the second")
     .action(async (from, to, flags) => done(await (await faults()).cut([from, to], flags, out)));
   timed("disk <name>")
     .option("--slow <delay>", "each sync of its log and state is delayed by this time, such as 300ms")
@@ -324,7 +327,7 @@ function addLooking(program: Command, out: Out, done: Done): void {
 
 function addOthers(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("config").command("print"))
-    .option("--masters <n>", "1, 3 or 5")
+    .option("--masters <n>", "number of masters: 1, 3 or 5")
     .option("--config <file>", "a cluster configuration")
     .option("--show-origin", "show where each value comes from")
     .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
