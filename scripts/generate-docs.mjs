@@ -185,7 +185,7 @@ function keyRows() {
 const configuration = () => `# Configuration
 
 A cluster's file lists its masters and their settings: [cluster-configs](../../cluster-configs/README.md) has examples.
-\`npx trimast up --config FILE\` takes it, and \`npx trimast config print --show-origin\` shows the effective values. Editors complete the keys by
+\`npx trimast up --config FILE\` takes it, and \`npx trimast config print --show-origin\` shows the effective values. Editors can complete the keys with the schema
 \`cluster-configs/cluster.schema.json\`.
 
 ## Precedence
@@ -202,14 +202,14 @@ trimast up --config c.yaml              # with that line deleted: still 7 nodes,
 \`\`\`
 
 \`spec.unset: [nodes]\` returns a key to its default, whatever set it. Deleting \`encryptionConfig\` or \`tls\` is refused unless \`unset\` lists it. \`dualStack\` and
-automatic ports always stay. \`trimast master\` remembers no flags and follows its file.
+\`--ports auto\` cannot be undone. \`trimast master\` remembers no flags and follows its file.
 TLS between masters [changes only through a restore](../security/access.md#on-one-machine).
 
-Only your own file can weaken a protection: encryption, TLS, admission, auditing, authentication, authorization, seccomp and the \`allowed...\` keys. A start or an
-operation that would take weaker settings from a backup or from the defaults keeps the protection, or refuses before it changes the machine's settings or data.
+The settings for encryption, TLS, admission, auditing, authentication, authorization and seccomp, and the \`allowed...\` keys, are *protections*. Only your own file can weaken one.
+If a backup or the defaults have a weaker setting, a command either keeps the protection, or refuses before it changes any setting or data.
 
 On machines of \`init\`, the file is [\`settings.yaml\`](../operations/across-machines.md#change-settings), without \`masters\` and \`tls\`.
-A key that you take out is again as at the founding, or as in the backup after \`recover\`; \`unset: [KEY]\` gives it its default.
+If you delete a key there, it returns to the value that it had at \`init\`. After \`recover --from\`, it returns to the backup's value. To get the default, use \`unset: [KEY]\`.
 
 ## Keys
 
