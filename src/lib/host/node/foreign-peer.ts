@@ -4,13 +4,28 @@ import type { Socket } from "node:net";
 const HTTP1 = /^(GET|HEAD|POST|PUT) \S+ HTTP\/1\.[01]\r\n/;
 const BYTES_MAX = 4_096;
 const OUR_NAME = "User-Agent: trimast\r\n";
+const ETCD_PEER_PATH = /^\/(raft|members|version|leases|downgrade)\b/;
+
+export const PEER_PROTOCOL_ADVICE = "Trimast's peers need TCP or HTTP/2 end to end";
 
 /** What an etcd member reveals in requests to its peers. */
 export interface EtcdCaller {
   readonly path: string;
   /** "" when the request has no version. */
   readonly version: string;
+  /** If false, etcd's members have no such request: it came through a proxy that speaks HTTP/1.1, or from another program. */
+  readonly isEtcd: boolean;
 }
+
+/** Returns why a connection to a peer cannot work, if the first bytes that it received are a response in HTTP/1. */
+export const explainHttp1Response = (firstChunk: Buffer): string | undefined =>
+  firstChunk.toString("latin1", 0, "HTTP/1.".length) === "HTTP/1."
+    ? `the address responds in HTTP/1, as a proxy or an etcd does: ${PEER_PROTOCOL_ADVICE}`
+    : undefined;
+
+/** A server that offers only HTTP/1.1 over TLS ends the handshake with this alert. */
+export const explainDialError = ({ code, message }: NodeJS.ErrnoException): string =>
+  /no.application.protocol/i.test(`${code} ${message}`) ? `the address does not offer HTTP/2 over TLS: ${PEER_PROTOCOL_ADVICE}` : message;
 
 /** Refuses a request from an etcd member. Returns undefined when it is not such a request, and "ours" when it came from `etcdVersionAt`. */
 export function refuseHttp1(socket: Socket, chunk: Buffer): EtcdCaller | "ours" | undefined {
@@ -20,8 +35,10 @@ export function refuseHttp1(socket: Socket, chunk: Buffer): EtcdCaller | "ours" 
   socket.end(
     `HTTP/1.1 412 Precondition Failed\r\nContent-Type: text/plain\r\nContent-Length: ${text.length}\r\nConnection: close\r\n\r\n${text}`,
   );
-  if (head.includes(OUR_NAME)) return "ours";
-  return { path: head.split(" ", 2)[1] as string, version: /\r\nX-Server-Version: ([\w.+-]{1,40})\r\n/i.exec(head)?.[1] ?? "" };
+  // A proxy may have changed the case of the header's name.
+  if (head.toLowerCase().includes(OUR_NAME.toLowerCase())) return "ours";
+  const path = head.split(" ", 2)[1] as string;
+  return { path, version: /\r\nX-Server-Version: ([\w.+-]{1,40})\r\n/i.exec(head)?.[1] ?? "", isEtcd: ETCD_PEER_PATH.test(path) };
 }
 
 /** Returns the version of the etcd that listens at a peer port; undefined when there is none, or no answer in time. */

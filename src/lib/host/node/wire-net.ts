@@ -5,7 +5,7 @@ import { UNHEARD } from "../../wire/http/index.js";
 import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
 import { lookup } from "../lookup/index.js";
-import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
+import { type EtcdCaller, etcdVersionAt, explainDialError, explainHttp1Response, refuseHttp1 } from "./foreign-peer.js";
 import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.js";
 import type { NetLimits, PeerPortCalls } from "./net.js";
 import { openPeerPort } from "./peer-port.js";
@@ -127,12 +127,13 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
     heard(ADMISSION_MS_MAX);
     handlers.onQueued?.(ADMISSION_MS_MAX);
   });
+  onHttp1Response(socket, closed);
   socket.on("data", (chunk: Buffer) => {
     heard();
     isWaiting = false;
     session.connection.receive(chunk);
   });
-  socket.on("error", (error) => isWaiting || closed(error.message));
+  socket.on("error", (error) => isWaiting || closed(explainDialError(error)));
   socket.on("close", () => {
     // Go's name for it: Node's TLS cannot tell the other side why it refuses a certificate, it can only hang up.
     if (isWaiting) closed("the peer hung up after the handshake, remote error: tls: bad certificate");
@@ -151,6 +152,14 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
       socket.destroy();
     },
   );
+}
+
+/** Call this before the session gets the socket's data, because it would report such a response as a malformed frame. */
+function onHttp1Response(socket: Socket, report: (why: string) => void): void {
+  socket.once("data", (chunk: Buffer) => {
+    const why = explainHttp1Response(chunk);
+    if (why !== undefined) report(why);
+  });
 }
 
 const PING_PAYLOAD = new Uint8Array(8);
@@ -216,8 +225,9 @@ export function callPeerPort(address: string, question: PeerQuestion): Promise<B
     });
     // grpc-js handles a unary call only when its request has ended.
     stream?.send(question.request, true);
+    onHttp1Response(socket, (why) => done({ why }));
     socket.on("data", (chunk: Buffer) => session.connection.receive(chunk));
-    socket.on("error", (error) => done({ why: error.message }));
+    socket.on("error", (error) => done({ why: explainDialError(error) }));
     const hint = endpoint.secure ? ", perhaps because it refuses this member's certificate" : "";
     socket.on("close", () => done({ why: `the peer closed the connection${hint}` }));
   });
