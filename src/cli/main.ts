@@ -6,20 +6,24 @@ import { typedDataDir } from "./hints.js";
 import { errorText, processOut } from "./out.js";
 import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
-import { hideSecrets } from "./terminal/index.js";
+import { hideSecrets, isNamedEtcd, showAsEtcd } from "./terminal/index.js";
 
 /** These commands run a master in their own process. */
 const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
 
 /** Verbs load when they are used: a start must not wait for what it does not need. */
 async function main(): Promise<void> {
-  if (SERVER_COMMANDS.has(process.argv[2])) {
+  const isEtcd = isNamedEtcd();
+  if (isEtcd || SERVER_COMMANDS.has(process.argv[2])) {
     const { restartWithEngineSettings } = await import("../cluster/processes/index.js");
     await handlePendingSignals();
     restartWithEngineSettings();
   }
   replaceNodeLookup();
-  hideSecrets();
+  if (isEtcd) {
+    showAsEtcd();
+    process.argv.splice(2, 0, "etcd");
+  } else hideSecrets();
   const out = processOut();
   // stdout may close early (`trimast up | head`); `up` must survive that.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {

@@ -26,6 +26,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   Inspection: {
     status: ["show the masters, the leader and how many failures the cluster can tolerate", "status -o wide"],
+    health: ["the image's health check: exit with 0 if a master of this container serves with a quorum", "health"],
     logs: ["print the local masters' logs, merged by time", "logs m1 m2 --follow"],
     top: ["show each master's memory, CPU and log entries per second", "top --watch"],
     dashboard: ["print a single-use link to the dashboard", "dashboard --open"],

@@ -88,7 +88,8 @@ const describesCluster = (command: Command): Command =>
 function addRunning(program: Command, out: Out, done: Done): void {
   describesCluster(addClusterSelectionFlags(program.command("up")))
     .option("--ports <auto>", "auto: use free ports instead of the default ones, and remember them in the data directory")
-    .option("--listen <address>", "address of this machine on which the API listens (default: 127.0.0.1)")
+    .option("--listen <address>", "address of this machine on which the API listens; 0.0.0.0 for all (default: 127.0.0.1)")
+    .option("--open-store <address>", "open the store's client ports on this address, or 0.0.0.0; whoever reaches them has every right")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--no-context", "do not add the context trimast-NAME to your kubeconfig")
@@ -313,6 +314,7 @@ function addLooking(program: Command, out: Out, done: Done): void {
     .addOption(new Option("--for <condition>", "condition to wait for").choices(["quorum", "leader", "ready"]).default("ready"))
     .option("--timeout <duration>", "exit with code 3 after this time (default: 30s)")
     .action(async (flags) => done(await (await import("../status/wait.js")).wait(flags, out)));
+  program.command("health").action(async () => done(await (await import("../status/health.js")).health(out)));
   addClusterSelectionFlags(program.command("top"))
     .option("--watch", "refresh every second")
     .action(async (flags) => done(await (await import("../status/top.js")).top(flags, out)));

@@ -1,4 +1,6 @@
-// Hides passwords and tokens in this process's title, because `ps` shows command lines to every user of the machine.
+// Sets this process's title. Passwords and tokens are hidden, because `ps` shows command lines to every user of the machine.
+import { writeFileSync } from "node:fs";
+import { basename } from "node:path";
 
 /** The values of these flags are secret. */
 const SECRET_FLAGS: ReadonlySet<string> = new Set(["--token", "--creds", "--password", "--user"]);
@@ -28,4 +30,18 @@ export function hideSecrets(): void {
   const redacted = withoutSecrets(process.argv);
   // The title overwrites the original command line, which is longer.
   if (redacted.some((arg, i) => arg !== process.argv[i])) process.title = redacted.join(" ");
+}
+
+/** Returns true if the program was started through a link with the name `etcd`. */
+export const isNamedEtcd = (): boolean => basename(process.argv[1] ?? "") === "etcd";
+
+/** Start scripts find etcd by its command line (`pgrep -f "^etcd"`) or by its name (`pgrep -x etcd`, `pidof etcd`). */
+export function showAsEtcd(): void {
+  process.title = ["etcd", ...withoutSecrets(process.argv.slice(2))].join(" ");
+  try {
+    // Setting the title has made its first 15 characters the name.
+    if (process.platform === "linux") writeFileSync("/proc/self/comm", "etcd");
+  } catch {
+    // Without /proc no program can list processes either.
+  }
 }

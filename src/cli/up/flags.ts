@@ -9,8 +9,10 @@ export interface UpFlags extends SettingFlags {
   readonly json?: boolean;
   /** The only valid value is "auto", which picks free ports. */
   readonly ports?: string;
-  /** An IP address of this machine at which other machines can reach the Kubernetes API. */
+  /** An IP address of this machine at which other machines can reach the Kubernetes API, or a wildcard address. */
   readonly listen?: string;
+  /** The same for the store's client ports. It has no environment variable, so that nothing inherited can open the store. */
+  readonly openStore?: string;
   /** If true, `up` restarts masters that exit. */
   readonly restart?: boolean;
   /** If false, no context is added to the user's kubeconfig. */
@@ -32,5 +34,6 @@ export const readUpSettings = (flags: UpFlags): UpSettings => ({
   specifiesMasters: hasConfigOrMastersOption(flags),
   wantsAutoPorts: isAutoPorts(readFlagOrEnv(flags.ports, "ports", process.env)),
   listen: readFlagOrEnv(flags.listen, "listen", process.env),
+  openStore: flags.openStore,
   overrides: readSettingFlags(flags),
 });

@@ -70,7 +70,8 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
   const { front } = plan.spec;
   const api = front === undefined ? {} : { api: { url: front, kubeconfig: resolve(kubeconfigPath(plan.dataDir)) } };
   const link = dashboardLink(plan.dataDir);
-  const isOpen = isOpenToAll(plan.spec.masters, process.platform);
+  const isOpenedInPlainText = plan.spec.storeBindHost !== undefined && clientUrls.some((url) => url.startsWith("http:"));
+  const isOpen = isOpenedInPlainText || isOpenToAll(plan.spec.masters, process.platform);
   const facts = {
     version: VERSION,
     dataDir: plan.dataDir,

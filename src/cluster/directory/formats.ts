@@ -18,7 +18,7 @@ const NEED_SECOND_FORMAT = [
 /** The oldest format will do as long as earlier releases can start the cluster. */
 export const formatFor = (spec: ClusterSpec): ClusterFormat => (NEED_SECOND_FORMAT.some((key) => spec[key] !== undefined) ? 2 : 1);
 
-const SPEC_KEYS = new Set(["name", "loops", "masters", "store", ...Object.keys(CLUSTER_WIDE_SETTINGS)]);
+const SPEC_KEYS = new Set(["name", "loops", "masters", "store", "apiBindHost", "storeBindHost", ...Object.keys(CLUSTER_WIDE_SETTINGS)]);
 const STORE_KEYS = new Set(Object.keys(STORE));
 
 /** Why a file of a later release cannot be used; undefined when it can. A setting that is not known is never ignored. */

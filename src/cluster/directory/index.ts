@@ -37,7 +37,7 @@ export {
   readMachineFile,
   writeMachineFile,
 } from "./machine-file.js";
-export { hasRemoteMasters, isEverywhere, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.js";
+export { hasRemoteMasters, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.js";
 export {
   adviseSetAside,
   CONVERSION_FOLDER,

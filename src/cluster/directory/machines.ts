@@ -1,12 +1,9 @@
 import { networkInterfaces } from "node:os";
 import { endpointOf } from "../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isLoopback } from "../settings/index.js";
+import { isEverywhere, isLoopback } from "../settings/index.js";
 import { hasTrimastWal } from "./member-layout.js";
 import { masterDirectory } from "./paths.js";
-
-/** 0.0.0.0 and ::, on which a server can listen but to which no client can connect. */
-export const isEverywhere = (host: string): boolean => host === "0.0.0.0" || host === "::";
 
 /** Names and addresses by which a master is reached. */
 export function listMasterHosts(master: MasterSpec): readonly string[] {

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { endpointOf } from "../../lib/host/index.js";
 import { type Issued, issue, type Lifetime } from "../../lib/pki/index.js";
 import {
-  isEverywhere,
   isMachineDirectory,
   listMasterHosts,
   pkiDirectory,
@@ -15,7 +14,7 @@ import {
 } from "../directory/index.js";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isLoopback } from "../settings/index.js";
+import { isEverywhere, isLoopback } from "../settings/index.js";
 import { type Access, contextName } from "./kubeconfig.js";
 import { ensurePki, withPkiLock } from "./pki.js";
 import { keptAuthority, keptLeaf } from "./pki-files.js";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { listLiveMasters, readClusterFile } from "../directory/index.js";
 import { FRONT_RETRY_MS, SOCKET_RELEASE_MS_MAX } from "../limits/index.js";
-import type { ClusterSpec } from "../settings/index.js";
+import { type ClusterSpec, toApiBindUrl } from "../settings/index.js";
 import { openDashboard } from "./dashboard.js";
 import { bindSharedSocket, type SharedSockets } from "./shared-sockets.js";
 
@@ -20,7 +20,8 @@ export function hasLiveMasters(dataDir: string): boolean {
 export async function openSharedAddresses(dataDir: string, cluster: ClusterSpec): Promise<SharedAddresses> {
   const othersRun = hasLiveMasters(dataDir);
   const known = readClusterFile(dataDir)?.dashboard;
-  const bound = cluster.front === undefined ? undefined : await bindWithin(cluster.front, othersRun ? 0 : SOCKET_RELEASE_MS_MAX);
+  const frontUrl = cluster.front && toApiBindUrl(cluster, cluster.front);
+  const bound = frontUrl === undefined ? undefined : await bindWithin(frontUrl, othersRun ? 0 : SOCKET_RELEASE_MS_MAX);
   const front = bound === "inUse" ? undefined : bound;
   try {
     const dashboard = await openDashboard(cluster, { known, othersRun });

@@ -44,8 +44,11 @@ export function specToLayer({ name: _name, loops: _loops, unset: _unset, masters
   };
 }
 
-/** Converts the spec that was stored when the cluster last started to a layer, and reconstructs `roles` from it. */
-export function storedSpecToLayer(spec: ClusterSpec): SettingsLayer {
+/**
+ * Converts the spec that was stored when the cluster last started to a layer, and reconstructs `roles` from it. `--open-store` is left
+ * out, so that no later `up`, `master` or restore opens the store by accident.
+ */
+export function storedSpecToLayer({ storeBindHost: _storeBindHost, ...spec }: ClusterSpec): SettingsLayer {
   const roles = deriveRoles(spec);
   // Version 0.1.0 dropped `loops` when it restored a backup, so the roles of such a cluster cannot be reconstructed.
   const hasLostLoops = roles.includes("apiserver") && spec.loops === undefined;

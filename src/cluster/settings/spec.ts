@@ -56,6 +56,10 @@ export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE_SETTIN
   readonly loops?: readonly Loop[];
   /** Only a parsed file has this. No start stores it. */
   readonly unset?: readonly string[];
+  /** The wildcard address of `up --listen`, which all API listeners bind instead of the hosts in their URLs. */
+  readonly apiBindHost?: string;
+  /** The address of `up --open-store`, which the store's client ports bind too. */
+  readonly storeBindHost?: string;
   readonly masters: readonly MasterSpec[];
   readonly store: StoreSettings;
 }

@@ -20,7 +20,7 @@ export interface HttpResponse {
 }
 export type HandleHttp = (request: HttpRequest) => Promise<HttpResponse>;
 
-interface Served {
+export interface Served {
   readonly member: StoreMember;
   readonly api: EtcdApi;
   readonly metrics: Metrics;
@@ -111,7 +111,8 @@ async function health(at: Served, query: URLSearchParams): Promise<HttpResponse>
   return reason === "" ? answer(200, body) : failure(503, body);
 }
 
-async function unhealthy(at: Served, query: URLSearchParams): Promise<string> {
+/** Returns the reason that /health reports, which is empty for a healthy member. */
+export async function unhealthy(at: Served, query: URLSearchParams): Promise<string> {
   const { member, api } = at;
   const excluded = new Set(query.getAll("exclude"));
   for (const { alarm } of member.mvcc.alarms()) if (!excluded.has(alarm.toUpperCase())) return `ALARM ${alarm.toUpperCase()}`;

@@ -6,7 +6,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { lockStoreFolder } from "../../cluster/lock/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { configuredDashboardUrl, waitForEphemeralPorts } from "../../cluster/processes/index.js";
-import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
+import { type ClusterSpec, type MasterArguments, type MasterSpec, toClientBindUrls } from "../../cluster/settings/index.js";
 import { noteRefusedUser, withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, omitUndefined } from "../../lib/base/index.js";
 import { Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
@@ -41,9 +41,10 @@ import { createAuth } from "./auth/index.js";
 import { createBackupScheduler } from "./backup-setup.js";
 import { type Instance, listInstances, withInstanceUrls } from "./client-ports/instances.js";
 import { openClientPorts, type ServeClients, toServerOptions } from "./client-ports/ports.js";
+import { serveContainerHealth } from "./container-health.js";
 import { statusOf, type WatchedMember } from "./control.js";
 import { Departure, type DepartureParts } from "./departure.js";
-import { handleHttp } from "./http.js";
+import { handleHttp, type Served } from "./http.js";
 import { startKeyMaintenance } from "./key-maintenance.js";
 import { MasterApi } from "./master-api.js";
 import { Metrics, sumTraffic } from "./metrics.js";
@@ -246,7 +247,8 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
  * succeeded, stopping transfers leadership by default.
  */
 async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
-  const { cluster, start: launchMode, faults } = options;
+  const { cluster, faults } = options;
+  const { clusterDir } = options.start;
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
@@ -265,7 +267,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // As with etcd's initial corruption check, compare this member's data with that of its peers.
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const storeApi = new MasterApi(member);
-  // The master's own components use this instance. It also works on a learner, and ignores the configured limit on learners.
+  // The master's own components and health checks use this instance. It also works on a learner, and ignores the configured limit on learners.
   const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
   const vipManager = createVipManager(resources, oldMasterNotifier, { member, store: storeApi, host, electionMs: config.electionMs });
@@ -273,8 +275,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   disposers.use(faults.clients.store);
   // Clear any injected disk fault first, because a hung disk would block the shutdown.
   disposers.defer(() => faults.setDisk(undefined));
-  const serviceCommand = getServiceCommand(launchMode);
-  const components = { name: spec.name, member, metrics, backups, faults, departure, service: serviceCommand };
+  const components = { name: spec.name, member, metrics, backups, faults, departure, service: getServiceCommand(options.start) };
   // `trimast status` reports on these components. The field `guard` supplies the masters of a conflicting cluster (it is not the
   // `StartGuard`), `front` supplies the state of the virtual IP, and `links` supplies the state of the connections to peers.
   const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: disposers.use(new PeerProber(member)) };
@@ -282,7 +283,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   const admin = adminMethods(member, storeApi, {
     status: () => statusOf(statusSources),
     // Only a service can be restarted remotely, because its service manager starts it again after it exits.
-    restart: serviceCommand === undefined ? undefined : options.restart,
+    restart: components.service === undefined ? undefined : options.restart,
     checkNextStart: options.checkNextStart,
     departure,
     backups,
@@ -293,13 +294,11 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
   // it has caught up once it has applied that entry.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  await serveClients(
-    { cluster, spec, security, admit: localUserFilter, clientPorts },
-    { member, storeApi, metrics, faults, admin, departure },
-  );
+  const probed = { member, api: internalStoreApi, metrics, departure };
+  await serveClients({ cluster, spec, security, admit: localUserFilter, clientPorts, probed }, { ...components, storeApi, admin });
   const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
   const kubeApi = await thread?.startServer(storeServices, options.mayServe);
-  const { clusterDir } = launchMode;
+  disposers.use(await serveContainerHealth(probed, kubeApi?.ready));
   if (clusterDir !== undefined)
     startKeyMaintenance({ thread, dataDir: clusterDir, cluster, member, api: internalStoreApi, security, backups, host }, disposers);
   backups?.start();
@@ -336,6 +335,8 @@ function createDeparture(
 }
 
 interface PortDependencies extends Pick<ServeClients, "admit"> {
+  /** The health pages read through this API, which a learner serves too, as in etcd. */
+  readonly probed: Served;
   readonly cluster: ClusterSpec;
   readonly spec: MasterSpec;
   readonly security: Security;
@@ -343,14 +344,17 @@ interface PortDependencies extends Pick<ServeClients, "admit"> {
   readonly clientPorts: ClientPort[];
 }
 
-async function serveClients({ cluster, spec, security, admit, clientPorts }: PortDependencies, rpc: RpcDependencies): Promise<void> {
-  const { member, storeApi, metrics, departure } = rpc;
-  const handle = handleHttp({ member, api: storeApi, metrics, departure });
+async function serveClients(
+  { cluster, spec, security, admit, probed, clientPorts }: PortDependencies,
+  rpc: RpcDependencies,
+): Promise<void> {
+  const handle = handleHttp(probed);
+  const boundSpec = { ...spec, clientUrls: toClientBindUrls(cluster, spec) };
   for (const instance of [undefined, ...listInstances(cluster, spec)]) {
     const serving = buildRpcOptions(spec, rpc, instance);
-    clientPorts.push(...(await openClientPorts(instance?.spec ?? spec, security, { admit, serving, handle })));
+    clientPorts.push(...(await openClientPorts(instance?.spec ?? boundSpec, security, { admit, serving, handle })));
   }
-  metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
+  rpc.metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
 }
 
 interface RpcDependencies {

@@ -14,7 +14,19 @@ export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly
   // An invalid copy is only a warning here: running masters are unaffected, and a starting one fails with the same
   // error.
   const schedulerWarnings = isCopy ? await readSchedulerWarnings(schedulerConfig).catch((error: Error) => [error.message]) : [];
-  return [requestLimitWarning(store) ?? [], ...schedulerWarnings, ...(await stagesWarnings(cluster))].flat();
+  return [
+    openStoreWarnings(cluster.spec),
+    requestLimitWarning(store) ?? [],
+    ...schedulerWarnings,
+    ...(await stagesWarnings(cluster)),
+  ].flat();
+}
+
+/** `start` and `restart` keep the store as open as the last `up` made it, so they repeat its warning. */
+function openStoreWarnings({ storeBindHost, front }: Cluster["spec"]): readonly string[] {
+  if (storeBindHost === undefined) return [];
+  const rights = front === undefined ? "read and write all keys" : "read and write all keys, and so has every right over the API";
+  return [`the store is open on ${storeBindHost}: unless it requires certificates or a login, whoever reaches its ports can ${rights}`];
 }
 
 /** Returns warnings about stage files, in which a user defines how pods behave on a group of simulated nodes. */

@@ -1,5 +1,3 @@
-import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
 import type { ClusterFile } from "../../cluster/directory/index.js";
 import {
   describePortOwner,
@@ -13,18 +11,11 @@ import {
   withFreeApiPorts,
   withFreePorts,
 } from "../../cluster/processes/index.js";
-import {
-  type ClusterSpec,
-  changedKeys,
-  flagName,
-  type Resolution,
-  type Resolved,
-  type SettingsLayer,
-  stripHttpScheme,
-} from "../../cluster/settings/index.js";
+import { changedKeys, flagName, type Resolution, type SettingsLayer, stripHttpScheme, withBindUrls } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 import { copiedDirectoryError } from "../observe/index.js";
 import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../start/index.js";
+import { type ListenSettings, listenWarnings, withListenAddress, withOpenStore } from "./listen.js";
 import { validateContainerNodes } from "./node-count.js";
 
 // Works out the cluster that `trimast up` will start on this machine, and checks its settings and ports before any process
@@ -35,14 +26,12 @@ import { validateContainerNodes } from "./node-count.js";
 
 type ResolvedSettings = Resolution & { readonly origin: string };
 
-export interface UpSettings {
+export interface UpSettings extends ListenSettings {
   /** Merges the requested settings with those that the data directory holds. It rejects if they conflict. */
   resolve(stored: ClusterFile | undefined): Promise<ResolvedSettings>;
   /** Whether a configuration file or a number of masters was given. */
   readonly specifiesMasters: boolean;
   readonly wantsAutoPorts: boolean;
-  /** An IP address of this machine at which other machines can reach the Kubernetes API. */
-  readonly listen: Pick<Resolved<string>, "value" | "from"> | undefined;
   /** The settings that were given one by one, rather than in a file. */
   readonly overrides: SettingsLayer;
 }
@@ -62,7 +51,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const hasStoredApiPorts = previous?.spec.masters[0]?.apiUrl !== undefined;
   const needsFreePorts = !hasStoredApiPorts && shouldPickPorts;
   const assignFreePorts = previous === undefined ? withFreePorts : withFreeApiPorts;
-  const specWithPorts = needsFreePorts ? await assignFreePorts(resolved.spec) : resolved.spec;
+  const specWithPorts = withOpenStore(needsFreePorts ? await assignFreePorts(resolved.spec) : resolved.spec, settings);
   const specWithListenAddress = withListenAddress(specWithPorts, settings);
   // For an existing cluster, `--ports auto` replaces only the client and API ports that another process is now using.
   const spec = previous !== undefined && isAutoPortsRequested ? await replaceTakenPorts(specWithListenAddress) : specWithListenAddress;
@@ -84,6 +73,7 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
   const autoPortsHadNoEffect = isAutoPortsRequested && resolved.ports === "fixed" && !needsFreePorts && !hasReplacedPorts;
   const warnings = [
     ...resolved.warnings,
+    ...listenWarnings(spec, settings),
     ...(autoPortsHadNoEffect ? ["--ports auto: keeping the ports stored in the data directory, because they are free"] : []),
   ];
   const hasListenAddress = specWithListenAddress !== specWithPorts;
@@ -104,7 +94,11 @@ export async function planUp(dataDir: string, previous: ClusterFile | undefined,
 export async function findPendingSettings(running: ClusterFile, settings: UpSettings): Promise<readonly string[]> {
   const { spec, origins } = await settings.resolve(running);
   // Default `nodes` to 0 on both sides, so that an unset count and an explicit 0 are equal.
-  const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListenAddress(spec, settings) }).map(({ key }) => key);
+  const requested = withListenAddress(withOpenStore(spec, settings), settings);
+  const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...requested }).map(({ key }) => key);
+  // These two flags have no key in the configuration file.
+  if (requested.apiBindHost !== running.spec.apiBindHost) changed.push("--listen");
+  if (settings.openStore !== undefined && requested.storeBindHost !== running.spec.storeBindHost) changed.push("--open-store");
   // The `grpcServer` setting is stored with each master, so the first master's value is compared.
   if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
   // --container-nodes is omitted because the caller handles a change of it while the cluster is running.
@@ -113,7 +107,8 @@ export async function findPendingSettings(running: ClusterFile, settings: UpSett
     .filter((name) => name !== "--container-nodes");
 }
 
-export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFile | undefined): Promise<void> {
+export async function assertPortsAvailable(plan: UpPlan, previous: ClusterFile | undefined): Promise<void> {
+  const spec = withBindUrls(plan.spec);
   await waitForEphemeralPorts(spec.masters);
   // Check the ports of the masters first, and then the port of the load balancer.
   const portInUse = (await findPortsInUse(spec.masters))[0] ?? (await findLoadBalancerPortInUse(spec));
@@ -122,28 +117,6 @@ export async function assertPortsAvailable({ spec }: UpPlan, previous: ClusterFi
   // `copiedFrom` is set if the data directory is a copy of another, whose cluster may be the one that uses the port.
   throw previous?.copiedFrom === undefined ? error : copiedDirectoryError(error.reason, error.message, previous.copiedFrom);
 }
-
-/**
- * Applies `--listen`: the load balancer gets an address that other machines can reach, while the masters
- * stay on loopback. Returns `spec` itself if the flag is not set or the cluster has no API.
- */
-function withListenAddress(spec: ClusterSpec, settings: UpSettings): ClusterSpec {
-  const requested = settings.listen;
-  if (requested === undefined || spec.front === undefined) return spec;
-  const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
-  const { value, from: flagOrVariableName } = requested;
-  if (!addresses.includes(value))
-    throw new OperationError(
-      "wrongValue",
-      `${flagOrVariableName} ${value}: must be an address of this machine: ${addresses.filter(isRoutable).join(", ")}`,
-      {
-        fix: `trimast up --listen ${addresses.find(isRoutable) ?? "127.0.0.1"}`,
-      },
-    );
-  const url = new URL(spec.front);
-  return { ...spec, front: `https://${isIP(value) === 6 ? `[${value}]` : value}:${url.port || "443"}` };
-}
-const isRoutable = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
 
 /** Builds the error for a port that cannot be bound. `portInUse.use` is the port's purpose, such as "client" or "peer". */
 function portError(portInUse: PortTaken, hasStoredPorts: boolean): OperationError {

@@ -5,7 +5,7 @@ import { isMachineDirectory, readClusterFile } from "../../../cluster/directory/
 import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
 import { readPki, signerOf } from "../../../cluster/pki/index.js";
 import type { Links } from "../../../cluster/processes/index.js";
-import { isLoopback, VERSION } from "../../../cluster/settings/index.js";
+import { isLoopback, toApiBindUrl, VERSION } from "../../../cluster/settings/index.js";
 import type { Advertised, ApiServerIdentity, RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import type { Injector } from "../../../faults/injector/index.js";
 import { omitUndefined } from "../../../lib/base/index.js";
@@ -101,7 +101,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const { apiFd: ownFd, frontFd: sharedFd, joinsFront: othersAlreadyAccept = false } = options;
   const activeKeys = new ActiveKeys(readPki(clusterDir));
   const config = configureClusterApi(options, activeKeys);
-  const ownAddress = ownFd === undefined ? addressOf(spec.url) : { fd: ownFd };
+  const ownAddress = ownFd === undefined ? addressOf(toApiBindUrl(settings, spec.url)) : { fd: ownFd };
   // If other masters already accept connections on the shared socket, this master does so only once it is ready.
   const listen = [ownAddress, ...(sharedFd === undefined || othersAlreadyAccept ? [] : [{ fd: sharedFd }])];
   // `health.sickness` is the reason why the store member is unhealthy, or undefined if it is healthy.
@@ -117,7 +117,7 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
   const whileServing = new Disposers();
   disposers.defer(whileServing.dispose);
   const loops = whileServing.use(startControlLoops(options, api, activeKeys));
-  const sharedAddress = spec.front === undefined ? undefined : addressOf(spec.front);
+  const sharedAddress = spec.front === undefined ? undefined : addressOf(toApiBindUrl(settings, spec.front));
   const sharedListener = whileServing.use(
     new SharedAddressListener({
       api,
@@ -154,7 +154,10 @@ export async function serveApi(options: ServeApiOptions, disposers: Disposers): 
  * Returns additional addresses to listen on, which are the IP addresses among the certificate's extra SANs. Binding them
  * is retried, because an address may appear later (on a VPN, for example) or currently belong to another master.
  */
-function extraListenAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApiOptions): readonly Address[] {
+function extraListenAddresses({ settings, spec: { url, front = url }, clusterDir }: ServeApiOptions): readonly Address[] {
+  // A wildcard address already includes the others of its family.
+  const isBound = (host: string): boolean => settings.apiBindHost === "::" || (settings.apiBindHost === "0.0.0.0" && isIP(host) === 4);
+  const tlsSan = (settings.tlsSan ?? []).filter((host) => !isBound(host));
   const { port } = addressOf(isLoopback(urlHost(url)) ? front : url);
   // A master that was set up by `trimast init` or `trimast join` also listens on loopback, for SSH tunnels.
   const loopbackHosts = isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [];
