@@ -61,6 +61,8 @@ jobs:
           - npm run chaos -- definitions
           - npm run chaos -- watches
           - npm run chaos -- contenders
+          - npm run chaos -- image
+          - npm run chaos -- examples
           - npm run chaos -- planned
           - npm run chaos -- ranges --minutes 5
           - npm run chaos -- webhooks
@@ -127,6 +129,11 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y haproxy nginx nghttp2-client
+      - name: podman
+        if: endsWith(matrix.command, 'image')
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y podman podman-compose netavark aardvark-dns iptables
       - name: Wine
         if: matrix.command == 'npm run windows'
         run: |

@@ -17,6 +17,8 @@ import { runCommandsChaos } from "./commands/run.js";
 import { runContenders } from "./contenders.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
+import { playExamples } from "./image/examples.js";
+import { runImage } from "./image/run.js";
 import { runLargeRanges } from "./large-ranges.js";
 import { runLinks } from "./links/run.js";
 import { runOutages } from "./loops/outages.js";
@@ -46,7 +48,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks|image|examples] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -62,6 +64,7 @@ const { values, positionals } = parseArgs({
     seeds: TEXT,
     workers: TEXT,
     faults: TEXT,
+    folder: TEXT,
     only: TEXT,
     peers: TEXT,
     program: TEXT,
@@ -282,6 +285,13 @@ async function stacks(): Promise<void> {
   process.stdout.write(`${wrong.join("\n") || "no guard closed a connection, and no put was lost or repeated"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+async function image(): Promise<void> {
+  const options = { ...common, only: values.only?.split(","), folder: values.folder, repeats: Number(values.repeats ?? 20) };
+  process.exitCode = (await runImage({ ...options, print: (line) => process.stdout.write(`${line}\n`) })) ? 0 : 1;
+}
+async function examples(): Promise<void> {
+  process.stdout.write(`${(await playExamples(Number(values.repeats ?? 1))).join("\n")}\n`);
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -314,6 +324,8 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   tools,
   commands,
   stacks,
+  image,
+  examples,
 };
 try {
   const [name = "store"] = positionals;

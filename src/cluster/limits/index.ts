@@ -94,5 +94,5 @@ export const DIRECTORY_POLL_MS = 1_000;
 export const RESTORE_REVISION_BUMP = 1_000_000_000;
 /** A control socket in the temporary directory is recreated within this time after it was deleted. */
 export const SOCKET_LOOK_MS = 250;
-/** `trimast health` waits this long for a master. The image gives its health check 5 s, including the start of Node.js. */
+/** `trimast health` waits this long for a master. The image's own limit is longer, because Node.js starts slowly on a busy machine. */
 export const CONTAINER_HEALTH_MS_MAX = 3_000;
