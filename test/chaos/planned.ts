@@ -1,11 +1,12 @@
 // etcd's Go client and client-go write and watch while masters are stopped and restarted on purpose. No call may fail.
 import { type ChildProcess, spawn } from "node:child_process";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isAlive } from "../../src/cluster/directory/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
+import { Fleet } from "../kit/fleet.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { installClient } from "../libraries/install.js";
@@ -32,13 +33,15 @@ export interface PlannedOptions {
 interface Subject {
   /** The arguments of each client. */
   readonly clients: readonly (readonly string[])[];
+  /** This is a command that runs the clients on another machine. */
+  readonly wrapper?: readonly string[];
   change(round: number): Promise<unknown>;
   close(): Promise<void>;
 }
 
-async function startClient(args: readonly string[]): Promise<() => Promise<ClientReport>> {
-  const [program = ""] = installClient({ name: "steady-go", side: "store", ...GO });
-  const child = spawn(program, args, { stdio: ["pipe", "pipe", "ignore"] });
+async function startClient(args: readonly string[], wrapper: readonly string[] = []): Promise<() => Promise<ClientReport>> {
+  const [program = "", ...allArgs] = [...wrapper, ...installClient({ name: "steady-go", side: "store", ...GO }), ...args];
+  const child = spawn(program, allArgs, { stdio: ["pipe", "pipe", "ignore"] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   if ((await lines.next()).value !== "ready") throw new Error(`the client of the ${args[0]} did not start`);
   return async () => {
@@ -118,11 +121,51 @@ const SIZES = [3, 1, 5, 1, 3, 5];
 const startResizing = (options: PlannedOptions): Promise<Subject> =>
   ofLocalCluster(({ run }, round) => run("resize", `${SIZES[round % SIZES.length]}`))({ ...options, masters: 5 });
 
+const MACHINES = { a: "10.86.0.1", b: "10.86.0.2", c: "10.86.0.3" };
+const VIRTUAL_IP = "10.86.0.100";
+
+/** Three machines of `init` and `join` share a virtual IP. The clients run on a fourth machine. This needs root. */
+const ofMachines = (change: (fleet: Fleet, round: number) => Promise<unknown>) => async (): Promise<Subject> => {
+  const fleet = new Fleet({ ...MACHINES, client: "10.86.0.9" });
+  const [forB = [], forC = []] = await fleet.init("a", "--front", VIRTUAL_IP);
+  await until("a is ready", () => fleet.trimast("a", "wait", "--for", "ready"));
+  await fleet.join("b", forB);
+  await fleet.join("c", forC);
+  await fleet.expectMembers("a", 3);
+  const files = ["etcd-ca.crt", "etcd.crt", "etcd.key"].map((name) => join(fleet.dataDir("a"), "pki", name));
+  const endpoints = Object.values(MACHINES).map((address) => `https://${address}:2379`);
+  return {
+    clients: [
+      ["store", endpoints.join(), ...files],
+      ["api", join(fleet.dataDir("a"), "kubeconfig")],
+    ],
+    wrapper: fleet.lan.inside("client", []),
+    change: (round) => change(fleet, round),
+    close: () => fleet.close(),
+  };
+};
+
+/** In turn, this stops the service of the leader, of a follower, and of the master with the virtual IP. */
+async function stopOneService(fleet: Fleet, round: number): Promise<void> {
+  const { members } = await fleet.expectMembers("a", 3);
+  const holder = await until(
+    "a master has the virtual IP",
+    async () => /front \S+ is at (\w+)/.exec(await fleet.trimast("a", "status"))?.[1],
+  );
+  const withRole = (role: string) => members.find((member) => member.role === role)?.name ?? "";
+  const victim = [withRole("leader"), withRole("follower"), holder][round % 3] ?? "";
+  await fleet.stop(victim);
+  fleet.powerOn(victim);
+  await fleet.trimast(victim, "wait", "--for", "ready");
+}
+
 const SCENARIOS: Readonly<Record<string, { readonly repeats: number; readonly start: (options: PlannedOptions) => Promise<Subject> }>> = {
   members: { repeats: 50, start: startMembers },
   stops: { repeats: 50, start: ofLocalCluster(stopOneMaster) },
   rolling: { repeats: 20, start: ofLocalCluster(({ run }) => run("restart", "--rolling")) },
   resize: { repeats: 20, start: startResizing },
+  "machine-stops": { repeats: 30, start: ofMachines(stopOneService) },
+  "machine-rolling": { repeats: 10, start: ofMachines((fleet) => fleet.trimast("a", "restart", "--rolling")) },
 };
 
 const isClean = ({ calls, errors, events, storedTwice, lostEvents }: ClientReport): boolean =>
@@ -137,7 +180,7 @@ export async function runPlannedChanges(options: PlannedOptions, print: (line: s
     const repeats = options.repeats ?? scenario.repeats;
     const subject = await scenario.start(options);
     try {
-      const clients = await Promise.all(subject.clients.map(startClient));
+      const clients = await Promise.all(subject.clients.map((args) => startClient(args, subject.wrapper)));
       for (let round = 0; round < repeats; round++) {
         await sleep(RECONNECT_MS);
         await subject.change(round);

@@ -25,6 +25,16 @@ spec:
 ${masters.map((m) => `    - { name: ${m}, client: "${hostOf(m)}:2379", peer: "${hostOf(m)}:2380", apiserver: "${hostOf(m)}:6443" }`).join("\n")}
 `;
 
+/** Opens one connection after the other. It prints a line after the first, and the number of refusals at the end. */
+const CONNECT_UNTIL_INPUT_ENDS = `
+  let [count, refused] = [0, 0];
+  process.stdin.resume().on("end", () => (console.log(refused + " refused"), process.exit()));
+  const next = () => {
+    const socket = require("node:net").connect(6443, process.argv[1], () => (count++ === 0 && console.log("connected"), socket.destroy()));
+    socket.on("error", ({ code }) => (refused += code === "ECONNREFUSED")).on("close", () => setTimeout(next, 5));
+  };
+  next();`;
+
 describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]), "perl")))("masters that hold the front", () => {
   const cwd = folderFor("trimast-front-");
   let lan: Lan;
@@ -104,6 +114,19 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await lan.kill(lost, signal);
     if (signal === "SIGTERM") expect(lan.log(lost)).toContain("front address removed");
     await expectMoveFrom(lost).finally(() => start(lost));
+  });
+
+  test("no connection is refused while the holder stops", async () => {
+    const lost = await findHolder();
+    await isServed();
+    const [program = "", ...args] = lan.inside("desk", [process.execPath, "-e", CONNECT_UNTIL_INPUT_ENDS, FRONT]);
+    const client = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
+    onTestFinished(() => void client.kill());
+    await once(client.stdout, "data");
+    await lan.kill(lost, "SIGTERM");
+    await expectMoveFrom(lost).finally(() => start(lost));
+    client.stdin.end();
+    expect(String((await once(client.stdout, "data"))[0])).toBe("0 refused\n");
   });
 
   test("a removed holder ends an idle watch without an error before it gives up the address", async () => {

@@ -5,6 +5,7 @@ import type { Host, Timer } from "../../lib/host/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.js";
+import { type ConnectionHold, holdNewConnections } from "./connection-hold.js";
 import { InterfaceAddress } from "./interface-address.js";
 import { deleteLease, type LeaseStore, readLease, writeLease } from "./lease.js";
 import {
@@ -31,6 +32,8 @@ const POLL_MS = 50;
 const FAILURE_BACKOFF_MS = 5_000;
 /** How long a stopping master waits for another one to take over. The wait is bounded because all masters may be stopping. */
 const TAKEOVER_TIMEOUT_MS = 500;
+/** Handshakes that began before new connections were held back get this long to complete. */
+const HANDSHAKE_MS = 50;
 const AS_ROOT = { user: "root" } as const;
 
 export interface VipManagerOptions {
@@ -40,8 +43,8 @@ export interface VipManagerOptions {
   readonly host: Pick<Host, "clock" | "log">;
   /** The Raft election timeout, from which the lease's timings are derived. */
   readonly electionMs: number;
-  /** Returns true if the API server has bound a socket to the VIP. */
-  readonly isListening: () => boolean;
+  /** Returns the descriptor of the socket that the API server has bound to the VIP, if it has one. */
+  readonly listeningFd: () => number | undefined;
   /** Returns true if a second cluster (after a disaster recovery) may be using the same VIP. This master then must not hold it. */
   readonly mayBeUsedByOtherCluster: () => boolean;
 }
@@ -66,7 +69,8 @@ export class VipManager {
   /** The period for which the VIP is on this master's interface. Undefined if it has not been added, or has been removed. */
   #heldAddress: HeldAddress | undefined;
   #failure: { readonly why: string; readonly atMs: number } | undefined;
-  #phase: "starting" | "serving" | "stopped" = "starting";
+  #phase: "starting" | "serving" | "leaving" | "stopped" = "starting";
+  #connectionHold: ConnectionHold | undefined;
   #currentStep: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
 
@@ -86,6 +90,24 @@ export class VipManager {
     this.#runAndReschedule(() => this.#interfaceAddress.remove(this.#networkInterface));
   }
 
+  /**
+   * Call this before the API server closes its sockets for a planned stop. If this master has the VIP, new connections then wait for the
+   * next holder. Otherwise it no longer competes for the VIP.
+   */
+  async prepareToLeave(): Promise<void> {
+    const { assignment, host, listeningFd } = this.#options;
+    if (this.#heldAddress === undefined && this.#phase !== "stopped") this.#phase = "leaving";
+    const fd = listeningFd();
+    if (this.#heldAddress === undefined || fd === undefined) return;
+    try {
+      this.#connectionHold = await holdNewConnections(fd, assignment.ip);
+      if (this.#phase === "stopped") this.#connectionHold.release();
+      await new Promise<void>((resolve) => host.clock.after(HANDSHAKE_MS, resolve));
+    } catch (error) {
+      host.log.warn("the front address refuses new connections until another master has it", { why: (error as Error).message });
+    }
+  }
+
   /** Releases the VIP and its lease. Call this before stopping the store member. */
   async stop(): Promise<void> {
     this.#phase = "stopped";
@@ -97,6 +119,7 @@ export class VipManager {
     this.#leaseState = { ...this.#leaseState, lastRequestMs: INITIAL_LEASE_STATE.lastRequestMs };
     await this.#step().catch((error: Error) => this.#recordFailure(error));
     this.#interfaceAddress.close();
+    this.#connectionHold?.release();
     const hasConnectedPeer = (): boolean => this.#options.member.peers.views().some(({ up }) => up);
     if (wasHeld && hasConnectedPeer()) await this.#waitForTakeover();
   }
@@ -191,7 +214,7 @@ export class VipManager {
   async #announceIfDue(): Promise<void> {
     const nowMs = this.#nowMs();
     if (this.#heldAddress === undefined || nowMs >= this.#heldAddress.untilMs) return;
-    if (!isAnnouncementDue(this.#heldAddress, { nowMs, isListening: this.#options.isListening() })) return;
+    if (!isAnnouncementDue(this.#heldAddress, { nowMs, isListening: this.#options.listeningFd() !== undefined })) return;
     this.#heldAddress = { ...this.#heldAddress, announcedMs: nowMs };
     await this.#interfaceAddress.announce(this.#networkInterface);
   }

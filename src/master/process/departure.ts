@@ -3,12 +3,14 @@ import { connectedMajority } from "../../cluster/processes/index.js";
 import { resolvesWithin } from "../../lib/host/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import { type ClientPort, OpenEndedCalls } from "../../store/etcd/rpc/index.js";
+import type { VipManager } from "../held-front/index.js";
 import type { ApiThread } from "./api/api-thread-host.js";
 
 export interface DepartureParts {
   readonly member: StoreMember;
   readonly clientPorts: readonly ClientPort[];
   readonly thread: ApiThread | undefined;
+  readonly vipManager: Pick<VipManager, "prepareToLeave"> | undefined;
   /** Stops what uses the member from within this process: the API thread, the virtual IP and the backups. */
   readonly stopServices: () => Promise<unknown>;
 }
@@ -43,10 +45,11 @@ export class Departure {
   }
 
   async #leave(): Promise<void> {
-    const { member, clientPorts, thread, stopServices } = this.#parts;
+    const { member, clientPorts, thread, vipManager, stopServices } = this.#parts;
     const { clock, log } = member.parts.host;
     const handedOver = member.handOver();
-    const drained = Promise.all([...clientPorts.map((port) => port.drain()), thread?.drain()]);
+    const apiDrained = vipManager === undefined ? thread?.drain() : vipManager.prepareToLeave().then(() => thread?.drain());
+    const drained = Promise.all([...clientPorts.map((port) => port.drain()), apiDrained]);
     this.openEndedCalls.endAll();
     const outage = watchForOutage(member);
     const isOver = await resolvesWithin(Promise.race([drained, outage.began]), DRAIN_MS_MAX, clock).finally(outage.stop);

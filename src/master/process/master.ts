@@ -192,14 +192,12 @@ interface StartResources {
 function createVipManager(
   { thread, vip }: StartResources,
   oldMasterNotifier: OldMasterNotifier,
-  managerOptions: Omit<VipManagerOptions, "assignment" | "isListening" | "mayBeUsedByOtherCluster">,
+  managerOptions: Omit<VipManagerOptions, "assignment" | "listeningFd" | "mayBeUsedByOtherCluster">,
 ): VipManager | undefined {
   // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
   const mayBeUsedByOtherCluster = (): boolean => oldMasterNotifier.mustYieldVirtualIp;
   return (
-    vip &&
-    thread &&
-    new VipManager({ ...managerOptions, assignment: vip, mayBeUsedByOtherCluster, isListening: () => thread.frontFd() !== undefined })
+    vip && thread && new VipManager({ ...managerOptions, assignment: vip, mayBeUsedByOtherCluster, listeningFd: () => thread.frontFd() })
   );
 }
 
@@ -323,7 +321,7 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
 }
 
 function createDeparture(
-  parts: Omit<DepartureParts, "stopServices">,
+  parts: Omit<DepartureParts, "stopServices" | "vipManager">,
   { vipManager, backups }: { readonly vipManager: VipManager | undefined; readonly backups: BackupScheduler | undefined },
   disposers: Disposers,
 ): Departure {
@@ -331,7 +329,7 @@ function createDeparture(
   const services = new Disposers();
   services.defer(() => Promise.all([parts.thread?.stop().then(() => vipManager?.stop()), backups?.stop()]));
   disposers.defer(services.dispose);
-  return new Departure({ ...parts, stopServices: services.dispose });
+  return new Departure({ ...parts, vipManager, stopServices: services.dispose });
 }
 
 interface PortDependencies extends Pick<ServeClients, "admit"> {

@@ -1,7 +1,7 @@
 // This client writes, reads and watches steadily until its input closes, and then prints what it went through as JSON.
 // It repeats no call itself, so every error that a library returns is counted.
 //
-//	steady store URL,URL,...
+//	steady store URL,URL,... [CA CERTIFICATE KEY]
 //	steady api KUBECONFIG
 package main
 
@@ -12,11 +12,13 @@ import (
 	"io"
 	"log"
 	"os"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/client/pkg/v3/transport"
 	etcd "go.etcd.io/etcd/client/v3"
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,6 +46,7 @@ type report struct {
 }
 
 var (
+	objectName   = regexp.MustCompile(`steady-[\d-]+`)
 	mutex        sync.Mutex
 	result       = report{Errors: map[string]int{}}
 	acknowledged []string
@@ -66,7 +69,7 @@ func call(mark string, run func(context.Context) error) {
 		result.Calls++
 		result.LongestMs = max(result.LongestMs, time.Since(began).Milliseconds())
 		if err != nil {
-			result.Errors[err.Error()]++
+			result.Errors[objectName.ReplaceAllString(err.Error(), "NAME")]++
 		} else if mark != "" {
 			acknowledged = append(acknowledged, mark)
 		}
@@ -81,7 +84,11 @@ func must[T any](value T, err error) T {
 }
 
 func useStore(endpoints string) func(writer int, mark string) {
-	client := must(etcd.New(etcd.Config{Endpoints: strings.Split(endpoints, ",")}))
+	config := etcd.Config{Endpoints: strings.Split(endpoints, ",")}
+	if files := os.Args[3:]; len(files) > 0 {
+		config.TLS = must(transport.TLSInfo{TrustedCAFile: files[0], CertFile: files[1], KeyFile: files[2]}.ClientConfig())
+	}
+	client := must(etcd.New(config))
 	now := must(client.Get(context.Background(), "steady/")).Header.Revision
 	go func() {
 		for response := range client.Watch(context.Background(), "steady/", etcd.WithPrefix(), etcd.WithRev(now+1)) {
