@@ -154,8 +154,8 @@ export class Fleet {
     });
   }
 
-  /** Starts the service, unless it runs. */
-  powerOn(name: string): void {
+  /** Starts the service, unless it runs. `program` may be that of another installation. */
+  powerOn(name: string, program = PROGRAM): void {
     this.lan.setLink(name, "up");
     const existing = this.#services.get(name);
     if (existing !== undefined && !existing.staysDown) return;
@@ -163,7 +163,7 @@ export class Fleet {
     this.#services.set(name, service);
     const start = (): void => {
       const log = openSync(this.#logPath(name), "a");
-      service.child = this.spawn(name, this.command("serve"), log);
+      service.child = this.spawn(name, [process.execPath, program, "serve"], log);
       closeSync(log);
       service.child.once("exit", (code) => {
         service.staysDown = code === STAY_DOWN;

@@ -2,7 +2,9 @@
 import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { controlGet, type MasterStatus } from "../../src/cluster/control/index.js";
+import { isAlive } from "../../src/cluster/directory/index.js";
 import { VERSION } from "../../src/cluster/settings/index.js";
+import { assertDefined } from "../../src/lib/base/index.js";
 import { Installation } from "../kit/installation.js";
 import { longCases } from "../kit/long.js";
 import { until } from "../kit/until.js";
@@ -27,6 +29,14 @@ async function expectEveryMasterServes(at: Installation, version: string): Promi
   }
   await at.runFromCheckout("wait", "--for", "ready");
   expect(await until("it is read", () => at.run(["kv", "get", "a", "-o", "value"])), violation("a write is lost")).toBe("1\n");
+}
+
+/** This is the manual's step before a rollback. */
+async function loseAndReplaceSupervisor(at: Installation): Promise<void> {
+  const supervisor = assertDefined(at.file.detachedSupervisor, "the supervisor");
+  process.kill(supervisor.pid, "SIGKILL");
+  await until("the supervisor is gone", () => !isAlive(supervisor));
+  await at.run(["start", "--all"]);
 }
 
 test.for([
@@ -54,7 +64,9 @@ test.for([
     else await at.serve(UP, (output) => output.includes("ctrl-c stops"));
     await until("it takes a write", () => at.run(["kv", "put", "a", "1"]));
     for (const release of [second, first]) {
+      if (release === earlier && mode === "detached") await loseAndReplaceSupervisor(at);
       at.install(release.root);
+      if (release === current) await expect(at.run(["resize", "5"])).rejects.toThrow(`release ${VERSION}`);
       await at.run(["restart", "--rolling"]);
       await expectEveryMasterServes(at, release.version);
     }

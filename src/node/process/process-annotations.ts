@@ -33,7 +33,12 @@ export function startProcessAnnotations(
   const desiredAnnotations = { [NODE_ANNOTATIONS.instanceId]: instanceId, [NODE_ANNOTATIONS.version]: hasBuiltInRuntime ? null : VERSION };
   const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const patchRequest = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
+  const restartIfRequested = (node: Node | undefined): void => {
+    if (node?.metadata.annotations?.[NODE_ANNOTATIONS.restart] === instanceId) process.send?.("restart", undefined, undefined, () => {});
+  };
   const syncAnnotations = async (): Promise<boolean> => {
+    // The service refuses while no release is installed. A repeated `trimast restart` does not change the Node, so this has to ask again.
+    restartIfRequested(nodes.lister.get(nodeName));
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
     if (Object.entries(desiredAnnotations).some(([key, value]) => (annotations[key] ?? null) !== value))
       await client.json({ ...patchRequest, body: { metadata: { annotations: desiredAnnotations } } });
@@ -44,9 +49,6 @@ export function startProcessAnnotations(
   const logFailure = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
   const task = new DelayedTask({ clock, onError: logFailure, rerunDelayMs: RESYNC_INTERVAL_MS, run: syncAnnotations });
   task.scheduleAfter(0);
-  const restartIfRequested = ({ metadata }: Node): void => {
-    if (metadata.annotations?.[NODE_ANNOTATIONS.restart] === instanceId) process.send?.("restart", undefined, undefined, () => {});
-  };
   nodes.addHandlers({ add: restartIfRequested, update: (_before, node) => restartIfRequested(node) });
   return {
     stop: async () => {

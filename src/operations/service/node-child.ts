@@ -57,6 +57,7 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   // `trimast restart` writes a request into the Node object. The node passes it on to this process, which restarts the whole service.
   // WORKER_VARIABLE enables that, and is set only on workers. On masters, it would let anyone who may patch Nodes break the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
+  let loggedRefusal: string | undefined;
   for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
     const startedAtMs = performance.now();
     // `bundledScriptPath` returns the path of a program in this package.
@@ -67,7 +68,9 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
     // The only message that the node sends is a restart request from `trimast restart`.
     child.on("message", () => {
       const why = whyNotInstalled(process.argv[1]);
-      if (why !== undefined) return log.error("refusing to restart, because the service could not start again", { why });
+      if (why !== undefined && why !== loggedRefusal) log.error("the restart waits until a release is installed", { why });
+      loggedRefusal = why;
+      if (why !== undefined) return;
       log.info("exiting to restart; the service manager will start the installed version", {});
       process.kill(process.pid, "SIGTERM");
     });

@@ -8,6 +8,7 @@ import { assertDefined } from "../../../src/lib/base/index.js";
 import { readServiceProcesses } from "../../../src/operations/service/index.js";
 import { Workshop } from "../../kit/command-line.js";
 import { Fleet } from "../../kit/fleet.js";
+import { Installation } from "../../kit/installation.js";
 import { missingForMachines } from "../../kit/machines.js";
 import { lacks } from "../../kit/needs.js";
 import { missingForNodeCluster } from "../../kit/node-cluster.js";
@@ -107,6 +108,27 @@ function init(): void {
     expect([code, restarted(text).toSorted(), restarted(text).at(-1)], text).toEqual([0, ["a", "b", "c", "w"], "w"]);
     expect(text).toContain("node old is not restarted: it is off");
     expect(readServiceProcesses(fleet.dataDir("w")).service?.pid).not.toBe(before);
+  });
+
+  test("a worker keeps running while no release is installed, and restarts once there is one", async () => {
+    const installation = new Installation();
+    onTestFinished(() => installation.close());
+    const readRun = () => fleet.run("a", ["kubectl", "get", "node", "w", "-o", "jsonpath={.metadata.annotations.trimast\\.dev/run}"]);
+    const earlierRun = await readRun();
+    await fleet.stop("w");
+    installation.install();
+    fleet.powerOn("w", installation.program);
+    const run = await until("the worker runs from the installation", () => readRun().then((id) => id !== earlierRun && id));
+    const readPid = () => readServiceProcesses(fleet.dataDir("w")).service?.pid;
+    const pid = readPid();
+    installation.uninstall();
+    await fleet.run("a", ["kubectl", "annotate", "--overwrite", "node", "w", `trimast.dev/restart=${run}`]);
+    await until("it refuses", () => fleet.log("w").includes("the restart waits until a release is installed"));
+    expect(readPid()).toBe(pid);
+    installation.install();
+    await until("it has restarted", async () => (await readRun()) !== run);
+    await fleet.stop("w");
+    fleet.powerOn("w");
   });
 
   test("the kubernetes Service leads to a master while the worker's node process is stopped", async () => {
