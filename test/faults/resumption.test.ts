@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { EventCounter, EventCounters, type FaultSpan, WatchResumptionTracker } from "../../src/faults/resumption/index.js";
+import { delayOf, EventCounter, EventCounters, type FaultSpan, WatchResumptionTracker } from "../../src/faults/resumption/index.js";
 import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 
@@ -61,7 +61,8 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
   const verdicts = ledger
     .review(resumptions)
     .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
-  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: ledger.maxDelayMsByFault.get(0) };
+  const lateEvent = ledger.lateEventsByFault.get(0);
+  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: lateEvent && delayOf(lateEvent) };
 }
 
 describe("after its master was killed, a client", () => {
@@ -169,6 +170,15 @@ describe("after its master was killed, a client", () => {
     ]);
     expect(judge([...second, ...KILLED, open(12, "m2", { after: 10 })]).verdicts).toEqual(["fine", "deaf 3 from 13"]);
   });
+  test("that replaces two equal watches with one has no gap until it opens a further one", () => {
+    const leaked = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
+    const later = [read(35, 15), open(35, "m3", { after: 15 })];
+    expect(judge([...leaked, ...KILLED, read(12, 15), open(12, "m2", { after: 15 }), ...later])).toMatchObject({
+      verdicts: ["fine", "not judged"],
+      resumptions: [{ resumedMs: 12_000 }, { resumedMs: "unknown" }],
+      gapMs: 1_000,
+    });
+  });
   test("is judged although its other watches end with the command, right after the resumption", () => {
     const steps = [open(1, "m3", { present: 4 }), ...KILLED, open(12, "m2", {}), end(12.1, "m3", "by the client")];
     expect(judge(steps).verdicts).toEqual(["skipped 3 from 13"]);
@@ -218,6 +228,9 @@ describe("a paused master", () => {
   const faults = [{ ...FAULT, isPause: true }];
   test("ends no watch, and the gap runs from an event's commit to its delivery", () => {
     expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13)], { faults })).toMatchObject({ verdicts: [], gapMs: 3_000 });
+  });
+  test("cannot tell how long a client waited that closed its watch", () => {
+    expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")], { faults }).gapMs).toBeUndefined();
   });
   test("cannot prove that a client is deaf", () => {
     expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["not judged"]);

@@ -17,6 +17,8 @@ export type Expectation =
   | "opening"
   /** This is one request on a keep-alive stream. */
   | "renewal"
+  /** This is the wait of an open watch or of a lock for an event that has happened. Only the masters' journals show it. */
+  | "event"
   /** Nothing is due, as for a lock that another client holds. */
   | "nothing";
 

@@ -15,8 +15,8 @@ export interface FaultExperience {
   readonly cancelled: number;
   readonly longestWait: Call | undefined;
   /**
-   * This is the time from the fault's beginning until each disturbed client had its first answer after its last failed or slow call, or
-   * lost connection. It is undefined if no client was disturbed, and Infinity if one was never answered again.
+   * This is the time from the fault's beginning until each disturbed client had its first answer after its last failed or slow call, late
+   * event or lost connection. It is undefined if no client was disturbed, and Infinity if one was never answered again.
    */
   readonly servedAgainMs: number | undefined;
   /** This is the longest time for which a replica had no connection, after a master had closed its last one. */
@@ -82,6 +82,16 @@ export class Experience {
     const key = toCallerKey(call);
     for (const tally of this.#unserved.get(key) ?? []) tally.servedAtMs.set(key, call.endMs);
     this.#unserved.delete(key);
+  }
+
+  /** Adds the longest wait for an event during these faults. It is not counted as a call. */
+  addLateEvent(faults: readonly FaultWindow[], wait: Call): void {
+    this.marks.add(wait);
+    const key = toCallerKey(wait);
+    for (const tally of faults.map((fault) => this.#tallyOf(fault))) {
+      if (tally.longestWait === undefined || waitOf(wait) > waitOf(tally.longestWait)) tally.longestWait = wait;
+      tally.servedAtMs.set(key, Math.max(tally.servedAtMs.get(key) ?? 0, wait.endMs));
+    }
   }
 
   addConnectionEvent(event: ConnectionEvent): void {

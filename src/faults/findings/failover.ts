@@ -18,6 +18,7 @@ interface Observation {
   comeback?: EntryOf<"call" | "watch opened">;
   watchEnd?: EntryOf<"watch ended">;
   hadOverdueEvents?: true;
+  /** A master recorded a call of the client during the fault. */
   hasCalled?: true;
 }
 
@@ -82,7 +83,9 @@ export class FailoverCheck {
       const { use } = observation;
       const [kind, isProven]: Diagnosis = isCutShort ? ["not judged", false] : this.#diagnose(observation);
       const subject = use.kind === "watch" ? `watch of ${use.opening.resource}` : use.kind;
-      const text = `did not move its ${subject} to another master while ${this.#describeFault(use)}`;
+      const wasIdle = kind === "not judged" && use.kind !== "watch" && !observation.hasCalled;
+      const conduct = wasIdle ? `was not seen to send ${subject}` : `did not move its ${subject} to another master`;
+      const text = `${conduct} while ${this.#describeFault(use)}`;
       return { kind, client: use.client, level: isProven ? "failure" : "warning", text, atMs: this.#options.startMs };
     });
   }
@@ -109,7 +112,7 @@ export class FailoverCheck {
     const key = toUseKey({ client: call, kind: toUseKind(call) });
     const [observation] = this.#observations.get(key) ?? [];
     if (observation === undefined || call.atMs < this.#options.startMs) return;
-    observation.hasCalled = true;
+    if (call.atMs < this.#end.atMs) observation.hasCalled = true;
     this.#addRequest(key, call);
   }
 

@@ -1,6 +1,6 @@
 import type { CommitTimes } from "./commit-times.js";
 import { faultIndexesDuring } from "./termination.js";
-import type { FaultSpan, Watch } from "./watch.js";
+import type { FaultSpan, LateEvent, Watch } from "./watch.js";
 
 // `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program watches the cluster.
 // For each of these faults, this file finds the longest delay: the time that a client had to wait for an event after its commit.
@@ -15,7 +15,7 @@ import type { FaultSpan, Watch } from "./watch.js";
 
 export class DeliveryDelays {
   /** The result: the longest delay of any watch during each fault. The key is the fault's index in the run's list of faults. */
-  readonly maxMsByFault = new Map<number, number>();
+  readonly longestByFault = new Map<number, LateEvent>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits: CommitTimes;
 
@@ -28,11 +28,11 @@ export class DeliveryDelays {
   recordDelivery(watch: Watch, revision: number, sentMs: number): void {
     // A watch may request old events. The client has been waiting for those only since it opened the watch.
     const waitingSinceMs = Math.max(this.#commits.estimateCommitMs(revision), watch.opening.atMs);
-    this.#recordDelay(watch.maxDelayMsByFault, waitingSinceMs, sentMs);
+    this.#recordDelay(watch.lateEventsByFault, { watch: watch.opening, journal: watch.journal, dueMs: waitingSinceMs, sentMs });
   }
 
   /**
-   * Records a reconnection's delay directly in `maxMsByFault`. The old watch had delivered all events up to `caughtUpRevision`.
+   * Records a reconnection's delay directly in `longestByFault`. The old watch had delivered all events up to `caughtUpRevision`.
    *
    * The successor may leave a gap, for example if the client starts it at the store's current revision. `firstRevisionInGap` is then
    * the revision of the first event that neither watch delivers, or undefined if there is no such event.
@@ -41,7 +41,7 @@ export class DeliveryDelays {
     const recordWait = (revision: number, untilMs: number): void => {
       // The successor may repeat events that the client already has. The client was waiting only for later revisions.
       const commitMs = this.#commits.estimateCommitMs(Math.max(revision, caughtUpRevision + 1));
-      this.#recordDelay(this.maxMsByFault, commitMs, untilMs);
+      this.#recordDelay(this.longestByFault, { watch: successor.opening, journal: undefined, dueMs: commitMs, sentMs: untilMs });
     };
 
     const { startRevision, firstEvent, opening } = successor;
@@ -53,24 +53,29 @@ export class DeliveryDelays {
     } else if (firstEvent !== undefined) recordWait(firstEvent.revision, firstEvent.atMs);
   }
 
-  /** Merges the delays that are stored on a watch into `maxMsByFault`. Call this after the watch has ended, or at the end of the run. */
-  addToTotals({ maxDelayMsByFault, end, successor }: Watch): void {
+  /** Merges the delays that are stored on a watch into `longestByFault`. Call this after the watch has ended, or at the end of the run. */
+  addToTotals({ lateEventsByFault, end, successor }: Watch): void {
     // `end.atMs` is when the master saw the watch end. If the successor was opened earlier, the master was serving a client that had left.
     const hadClientLeft = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs;
-    for (const [faultIndex, delayMs] of maxDelayMsByFault) {
+    // A paused master does not know at which moment of the pause its client closed the watch.
+    const mayHaveLeft = end?.how === "by the client" && end.faultSpan?.isPause === true;
+    for (const [faultIndex, event] of lateEventsByFault) {
       const didFaultEndWatch = faultIndex === end?.faultIndex;
-      if (hadClientLeft && didFaultEndWatch) continue;
-      keepMaximum(this.maxMsByFault, faultIndex, delayMs);
+      if ((hadClientLeft || mayHaveLeft) && didFaultEndWatch) continue;
+      keepLongest(this.longestByFault, faultIndex, event);
     }
   }
 
   /** Attributes the whole wait to every fault that overlaps it. */
-  #recordDelay(maxMsByFault: Map<number, number>, fromMs: number, toMs: number): void {
-    if (fromMs > toMs) return;
-    for (const faultIndex of faultIndexesDuring(this.#faults(), fromMs, toMs)) keepMaximum(maxMsByFault, faultIndex, toMs - fromMs);
+  #recordDelay(longestByFault: Map<number, LateEvent>, event: LateEvent): void {
+    if (event.dueMs > event.sentMs) return;
+    for (const faultIndex of faultIndexesDuring(this.#faults(), event.dueMs, event.sentMs)) keepLongest(longestByFault, faultIndex, event);
   }
 }
 
-function keepMaximum(maxima: Map<number, number>, key: number, value: number): void {
-  maxima.set(key, Math.max(maxima.get(key) ?? 0, value));
+export const delayOf = ({ dueMs, sentMs }: LateEvent): number => sentMs - dueMs;
+
+function keepLongest(longest: Map<number, LateEvent>, key: number, event: LateEvent): void {
+  const existing = longest.get(key);
+  if (existing === undefined || delayOf(event) > delayOf(existing)) longest.set(key, event);
 }

@@ -50,6 +50,8 @@ export class WatchGroup {
   /** The pairs that are not final yet, oldest first. */
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
+  /** The watches that have been through the pairing and were still open at the opening of the latest one. */
+  #established: Watch[] = [];
 
   constructor(opening: WatchOpening, faults: () => readonly FaultSpan[]) {
     this.#faults = faults;
@@ -85,7 +87,11 @@ export class WatchGroup {
   matchPending(nowMs: number): readonly ResumptionPair[] {
     // The newest watches may still be refused.
     const acceptedCount = this.#newWatches.filter(({ opening }) => opening.atMs + REFUSAL_MS <= nowMs).length;
-    for (const watch of this.#newWatches.splice(0, acceptedCount)) this.#pairWithPredecessor(watch);
+    for (const watch of this.#newWatches.splice(0, acceptedCount)) {
+      this.#established = this.#established.filter(({ end }) => end === undefined || end.atMs > watch.opening.atMs);
+      this.#pairWithPredecessor(watch);
+      this.#established.push(watch);
+    }
     this.#dropAbandoned(nowMs - REFUSAL_MS);
     const finalPairs = this.#pairs.filter((pair) => !isRecent(pair, nowMs));
     this.#pairs = this.#pairs.slice(finalPairs.length);
@@ -119,7 +125,11 @@ export class WatchGroup {
     const isReopenedLate = openedMs > findReopenDeadlineMs(ended, this.#faults());
     // `opening.client` identifies the client's software by its request headers.
     const isOtherSoftware = ended.opening.client !== newWatch.opening.client;
-    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware;
+    // A client that leaks watches replaces several ended ones with a single new one. Its later watches then resume none of the others.
+    const wasReplaced = this.#established.some(
+      ({ opening }) => opening.atMs >= ended.end.atMs && opening.atMs + SUCCESSOR_AMBIGUITY_MS < openedMs,
+    );
+    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced;
     this.#pairs.push({ ended, successor: newWatch, isAmbiguous: mayBeWrongPair && !isExactMatch(ended, newWatch) });
   }
 

@@ -17,7 +17,15 @@ import {
 } from "./rules.js";
 import { describeTermination, type ObservedEnd } from "./termination.js";
 import { UserGroups } from "./user-groups.js";
-import { type EndedWatch, type FaultSpan, findReopenDeadlineMs, isEndedByFault, Watch, type WatchOpening } from "./watch.js";
+import {
+  type EndedWatch,
+  type FaultSpan,
+  findReopenDeadlineMs,
+  isEndedByFault,
+  type LateEvent,
+  Watch,
+  type WatchOpening,
+} from "./watch.js";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
 // it kills, pauses and partitions masters (control-plane processes). Each such disruption is a fault, and is identified
@@ -38,8 +46,8 @@ export interface Resumption {
   readonly endedMs: number;
   /** The index of the fault, or undefined if the watch's master died between two faults. */
   readonly fault: number | undefined;
-  /** When the watch's successor was opened. */
-  readonly resumedMs: number | undefined;
+  /** When the watch's successor was opened. It is "unknown" if the successor may have resumed another watch. */
+  readonly resumedMs: number | "unknown" | undefined;
   readonly verdict: Verdict;
   /** The events on which the verdict rests. */
   readonly events: MatchingEvents;
@@ -105,9 +113,9 @@ export class WatchResumptionTracker {
     this.#delays = new DeliveryDelays(faults, this.#commits);
   }
 
-  /** Maps each fault's index to the longest time from an event's commit to its delivery. */
-  get maxDelayMsByFault(): ReadonlyMap<number, number> {
-    return this.#delays.maxMsByFault;
+  /** Maps each fault's index to the event that took longest from its commit to its delivery. */
+  get lateEventsByFault(): ReadonlyMap<number, LateEvent> {
+    return this.#delays.longestByFault;
   }
 
   get earlyResumers(): readonly ResumeCounts[] {
@@ -245,13 +253,14 @@ export class WatchResumptionTracker {
     const recordReconnectionDelay = (events: MatchingEvents): void => {
       if (!pair.isAmbiguous) this.#delays.recordReconnection(successor, caughtUpRevision, events.all.first?.revision);
     };
-    return createPendingResumption(ended, verdict, recordReconnectionDelay);
+    return createPendingResumption(ended, verdict, pair.isAmbiguous ? "unknown" : successor.opening.atMs, recordReconnectionDelay);
   }
 }
 
 function createPendingResumption(
-  { opening, end, successor }: EndedWatch,
+  { opening, end }: EndedWatch,
   { afterRevision, throughRevision, decide }: PendingVerdict,
+  resumedMs?: Resumption["resumedMs"],
   onEventsCounted?: (events: MatchingEvents) => void,
 ): PendingResumption {
   const { scope } = opening;
@@ -261,7 +270,7 @@ function createPendingResumption(
     conclude: (events = NO_EVENTS) => {
       onEventsCounted?.(events);
       const verdict = scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
-      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs: successor?.opening.atMs, verdict, events };
+      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs, verdict, events };
     },
   };
 }

@@ -54,6 +54,15 @@ export interface WatchTermination {
   readonly isVoluntary: boolean;
 }
 
+/** An event, with the time for which a watch waited for it. */
+export interface LateEvent {
+  readonly watch: WatchOpening;
+  /** This identifies the master that held the event back. It is undefined if the client had to open a new watch. */
+  readonly journal: string | undefined;
+  readonly dueMs: number;
+  readonly sentMs: number;
+}
+
 /** Describes how much of the store's history a watch has sent to its client. */
 interface Progress {
   /** The revision of the last event that was sent to the client, or 0 if there was none. */
@@ -85,8 +94,8 @@ export class Watch {
    * keys again. The checker sets this on a successor.
    */
   priorCaughtUpRevision = 0;
-  /** Maps each fault's index to the longest time that an event took from its commit to its delivery during that fault. */
-  readonly maxDelayMsByFault = new Map<number, number>();
+  /** Maps each fault's index to the event that took longest from its commit to its delivery during that fault. */
+  readonly lateEventsByFault = new Map<number, LateEvent>();
   #progress: Progress;
   #lastDeliveryMs: number;
   readonly #idlePeriods: IdlePeriod[] = [];

@@ -169,6 +169,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const skippedChecks = wasInterrupted ? ["the last check was interrupted"] : [];
   masters.stopHealing();
   clientStats.finish(endMs);
+  addLateEvents(observers);
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
@@ -178,6 +179,14 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const results = { masterProblems, journalProblem: reader.problem, client, relay: summary, audit: auditResult };
   const progress = { isCovered: schedule.isCovered, application: await application?.summarize() };
   return { seed, faultNames, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
+}
+
+function addLateEvents({ faults, masters, clientStats, relayed }: ReturnType<typeof createObservers>): void {
+  const { lateEventsByFault } = clientStats.summary.watches;
+  for (const event of new Set(lateEventsByFault.values())) {
+    const spanned = faults.filter((_, index) => lateEventsByFault.get(index) === event);
+    relayed.addLateEvent(spanned, event, event.journal === undefined ? "" : masters.findWriter(event.journal));
+  }
 }
 
 function addEntry(entry: JournalEntry, clientStats: ClientStats, audit: WriteAudit): void {

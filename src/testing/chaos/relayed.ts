@@ -1,7 +1,8 @@
 import { type Call, type RelayBatch, toCallerKey, waitOf } from "../../faults/calls/index.js";
 import { effectOf, type FaultRecord, faultsDuring } from "../../faults/chaos/index.js";
-import { type Disconnection, Experience, type FaultExperience, type Mark } from "../../faults/experience/index.js";
+import { type Disconnection, Experience, type FaultExperience, type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
 import type { ClientId, ClientObserver, RelayedCall } from "../../faults/findings/index.js";
+import { delayOf, type LateEvent } from "../../faults/resumption/index.js";
 import { ANONYMOUS_USER, formatShortDuration, isReplicaUser, toInstance } from "../../faults/table/index.js";
 import { COMMAND_USER } from "./files.js";
 
@@ -27,6 +28,8 @@ export interface RelaySummary {
   readonly notSeen: readonly string[];
   readonly refusals: readonly string[];
 }
+
+const toReplicaInstance = (user: string): string => (isReplicaUser(user) ? toInstance(user) : "");
 
 const toMatchKey = (call: Pick<Call, "side" | "instance" | "agent">): string =>
   toCallerKey({ side: call.side, instance: call.instance, agent: call.agent.slice(0, COMPARED_AGENT_CHARS) });
@@ -65,7 +68,7 @@ export class RelayedCalls {
 
   /** The relay reads no credentials, so only a journal knows under which name a client has logged in. */
   addJournalClient({ side, user, agent = "", kind }: ClientId & { readonly kind: string }): void {
-    const key = toMatchKey({ side, instance: isReplicaUser(user) ? toInstance(user) : "", agent });
+    const key = toMatchKey({ side, instance: toReplicaInstance(user), agent });
     if (kind === "call") increment(this.#journalCounts, key);
     if (this.#journalClients.get(key)?.user !== user) this.#journalClients.set(key, { side, user, agent });
   }
@@ -93,6 +96,21 @@ export class RelayedCalls {
     this.#experience.finish(endMs);
   }
 
+  /**
+   * Adds the event for which a watch waited longest during these faults. The relay cannot know when an event is due, so this comes from the
+   * journals. A call of Lock or Campaign waits for such an event too: the deletion of its predecessor's key.
+   */
+  addLateEvent(faults: readonly FaultRecord[], event: LateEvent, master: string): void {
+    const { side, user, agent = "", resource } = event.watch;
+    const caller = { side, instance: toReplicaInstance(user), agent };
+    if (delayOf(event) < SLOW_CALL_MS || this.#hasBypassed(toMatchKey(caller), event.watch)) return;
+    const times = { startMs: event.dueMs, firstResponseMs: event.sentMs, endMs: event.sentMs };
+    const kind = { method: `event of ${resource}`, isGrpc: false, hasDeadline: false, expects: "event" } as const;
+    const wait = this.#identify({ ...caller, ...kind, ...times, master, outcome: "answered" });
+    this.#experience.addLateEvent(faults, wait);
+    this.#checkWait(wait);
+  }
+
   /** The user cannot change how Trimast's own commands, such as `status`, reach the masters. */
   #hasBypassed(key: string, { user, agent }: ClientId): boolean {
     if (user === "kubernetes-admin" && agent === "trimast") return false;
@@ -110,10 +128,13 @@ export class RelayedCalls {
   #addCall(call: RelayedCall): void {
     this.#experience.addCall(call);
     increment(this.#relayedCounts, toMatchKey(call));
+    this.#checkWait(call);
+  }
+
+  #checkWait(call: RelayedCall): void {
     if (waitOf(call) <= this.#maxWaitMs) return;
-    // No client can be blamed for the time in which there was no quorum, or in which all responses to renewals were withheld.
     const excusedMs = faultsDuring(this.#faults, call)
-      .filter((fault) => effectOf(fault) === "outage" || (effectOf(fault) === "renewals" && isRenewal(call)))
+      .filter((fault) => isUnavoidable(fault, call))
       .reduce((sum, fault) => sum + Math.min(call.endMs, fault.healedMs) - Math.max(call.startMs, fault.startMs), 0);
     if (waitOf(call) - excusedMs <= this.#maxWaitMs) return;
     const where = call.master === "" ? "" : ` at ${call.master}`;
@@ -122,6 +143,12 @@ export class RelayedCalls {
     const atMs = Math.max(call.startMs, faultStartMs);
     this.#observer.addFinding({ kind: "long wait", level: "failure", client: call.client, text, atMs }, ` ${faultStartMs}`);
   }
+}
+
+/** No client can be blamed for the time in which there was no quorum, or in which all masters withheld what it waited for. */
+function isUnavoidable(fault: FaultRecord, call: Call): boolean {
+  const effect = effectOf(fault);
+  return effect === "outage" || (effect === "renewals" && isRenewal(call)) || (effect === "watches" && call.expects === "event");
 }
 
 const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);

@@ -2,6 +2,7 @@ import { effectOf, type FaultRecord } from "../../faults/chaos/index.js";
 import {
   type EventsQuery,
   type FaultSpan,
+  type LateEvent,
   type MatchingEvents,
   needsReview,
   type PendingResumption,
@@ -38,6 +39,8 @@ export interface WatchFinding {
 export interface FaultWatchStats {
   readonly terminated: number;
   readonly resumed: number;
+  /** For this many, it is unknown whether a later watch resumed them. */
+  readonly unknown: number;
   readonly maxResumeDelayMs: number;
 }
 
@@ -49,8 +52,8 @@ export interface WatchSummary {
   readonly findings: readonly WatchFinding[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatchStats>;
-  /** Maps each fault's index to the longest time from an event's commit to its delivery during that fault. */
-  readonly maxDelayMsByFault: ReadonlyMap<number, number>;
+  /** Maps each fault's index to the event that took longest from its commit to its delivery during that fault. */
+  readonly lateEventsByFault: ReadonlyMap<number, LateEvent>;
   /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
   readonly isComplete: boolean;
 }
@@ -123,7 +126,7 @@ export class WatchStats {
       verdicts: this.#verdicts,
       findings: [...this.#findings.values()],
       byFault: this.#byFault,
-      maxDelayMsByFault: this.tracker.maxDelayMsByFault,
+      lateEventsByFault: this.tracker.lateEventsByFault,
       isComplete: this.#isComplete,
     };
   }
@@ -188,9 +191,10 @@ export class WatchStats {
 
   #addToFaultStats({ fault: faultIndex, endedMs, resumedMs }: Resumption): void {
     if (faultIndex === undefined) return;
-    const stats = { terminated: 0, resumed: 0, maxResumeDelayMs: 0, ...this.#byFault.get(faultIndex) };
+    const stats = { terminated: 0, resumed: 0, unknown: 0, maxResumeDelayMs: 0, ...this.#byFault.get(faultIndex) };
     stats.terminated++;
-    if (resumedMs !== undefined) {
+    if (resumedMs === "unknown") stats.unknown++;
+    else if (resumedMs !== undefined) {
       stats.resumed++;
       stats.maxResumeDelayMs = Math.max(stats.maxResumeDelayMs, resumedMs - endedMs);
     }
