@@ -6,6 +6,7 @@ import { runTools } from "../journey/tools/run.js";
 import { RUN_SEED } from "../kit/seeds.js";
 import { runApplications } from "../libraries/applications/run.js";
 import { runBugs } from "../libraries/bugs/run.js";
+import { runExperience } from "../libraries/experience/run.js";
 import { runLibraries } from "../libraries/run.js";
 import { runPlanted } from "../planted/run.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
@@ -229,6 +230,13 @@ async function libraries(): Promise<void> {
   process.stdout.write(`${text}\n${wrong.join("\n") || "the report agrees with each client's own list"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+async function experience(): Promise<void> {
+  const bypassesRelay = positionals[1] === "direct";
+  const { text, wrong } = await runExperience({ seed: common.seed, faults: values.only ?? "all", bypassesRelay });
+  const verdict = bypassesRelay ? "the clients bypassed the relay" : "the report agrees with each client's own log";
+  process.stdout.write(`${text}\n${wrong.join("\n") || verdict}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 async function bugs(): Promise<void> {
   const { text, wrong } = await runBugs({
     ...common,
@@ -317,6 +325,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   planted,
   libraries,
   bugs,
+  experience,
   applications,
   year,
   pairs,

@@ -16,6 +16,7 @@ export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Below the workshop's directory. */
   readonly cwd?: string;
+  readonly timeoutMs?: number;
 }
 
 /** A directory in which commands are typed as a user types them. Whatever they leave running is ended with it. */
@@ -43,7 +44,8 @@ export class Workshop {
     if (args.includes("--data-dir") && named !== undefined) this.#dataDirs.add(resolve(cwd, named));
     const inherited = Object.entries(process.env).filter(([k]) => !/^(ETCD|TRIMAST)_/.test(k));
     const env = { ...Object.fromEntries(inherited), ...longRunChecks(), NO_COLOR: "1", ...options.env };
-    return runCommand({ program: PROGRAM, args, env, cwd, timeoutMs: COMMAND_MS_MAX, needsOwnProcess: options.env !== undefined });
+    const { timeoutMs = COMMAND_MS_MAX } = options;
+    return runCommand({ program: PROGRAM, args, env, cwd, timeoutMs, needsOwnProcess: options.env !== undefined });
   }
   /** What it prints; anything but success is an error with its words. */
   async done(...args: readonly string[]): Promise<string> {
