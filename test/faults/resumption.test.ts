@@ -229,8 +229,12 @@ describe("a paused master", () => {
   test("ends no watch, and the gap runs from an event's commit to its delivery", () => {
     expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13)], { faults })).toMatchObject({ verdicts: [], gapMs: 3_000 });
   });
-  test("cannot tell how long a client waited that closed its watch", () => {
-    expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")], { faults }).gapMs).toBeUndefined();
+  test.each([
+    ["may send an event that it already had to a client that has left", 10.1, undefined],
+    ["sends a later event only to a client that still waits", 11, 3_000],
+  ])("%s", (_, commitSecond, gapMs) => {
+    const steps = [...BEFORE, commit(commitSecond, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")];
+    expect(judge(steps, { faults }).gapMs).toBe(gapMs);
   });
   test("cannot prove that a client is deaf", () => {
     expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["not judged"]);

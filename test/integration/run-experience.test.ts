@@ -75,6 +75,17 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
       expect([code, report.findings.filter(({ fails }) => fails).map(({ kind }) => kind)], stderr).toEqual([1, ["no deadline"]]);
     }, 600_000);
 
+  if (IS_LONG_RUN)
+    test("a lock that became free during a long pause counts as a wait", async () => {
+      const flags = [...STORE, "--faults", "long-pause", "--max-wait", "20s"];
+      const { code, stderr, report } = await run(flags, [process.execPath, join(import.meta.dirname, "locking-client.mjs")]);
+      expect(report.faults[0]?.experience?.longestWait, stderr).toMatchObject({
+        method: expect.stringMatching(/^event of job\//),
+        master: "m1",
+      });
+      expect([code, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, "long wait"]);
+    }, 600_000);
+
   test.each([
     [["--fail-on", "two-holders"], /--fail-on requires --chaos/],
     [["--chaos", "--fail-on", "two holders"], /unknown kind.*no-deadline.*two-holders/s],

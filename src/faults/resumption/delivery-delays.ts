@@ -1,4 +1,5 @@
 import type { CommitTimes } from "./commit-times.js";
+import { IN_FLIGHT_MS } from "./limits.js";
 import { faultIndexesDuring } from "./termination.js";
 import type { FaultSpan, LateEvent, Watch } from "./watch.js";
 
@@ -57,11 +58,9 @@ export class DeliveryDelays {
   addToTotals({ lateEventsByFault, end, successor }: Watch): void {
     // `end.atMs` is when the master saw the watch end. If the successor was opened earlier, the master was serving a client that had left.
     const hadClientLeft = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs;
-    // A paused master does not know at which moment of the pause its client closed the watch.
-    const mayHaveLeft = end?.how === "by the client" && end.faultSpan?.isPause === true;
     for (const [faultIndex, event] of lateEventsByFault) {
       const didFaultEndWatch = faultIndex === end?.faultIndex;
-      if ((hadClientLeft || mayHaveLeft) && didFaultEndWatch) continue;
+      if ((hadClientLeft || mayHaveLeftUnnoticed(end, event)) && didFaultEndWatch) continue;
       keepLongest(this.longestByFault, faultIndex, event);
     }
   }
@@ -72,6 +71,13 @@ export class DeliveryDelays {
     for (const faultIndex of faultIndexesDuring(this.#faults(), event.dueMs, event.sentMs)) keepLongest(longestByFault, faultIndex, event);
   }
 }
+
+/**
+ * A master that wakes from a pause can send the events that it already had before it reads that its client has closed the watch. Later
+ * events must be replicated first, so a client that gets those was still waiting, as one does that closes its watch once a lock is free.
+ */
+const mayHaveLeftUnnoticed = (end: Watch["end"], { dueMs }: LateEvent): boolean =>
+  end?.how === "by the client" && end.faultSpan?.isPause === true && dueMs < end.faultSpan.startMs + IN_FLIGHT_MS;
 
 export const delayOf = ({ dueMs, sentMs }: LateEvent): number => sentMs - dueMs;
 

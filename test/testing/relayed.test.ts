@@ -1,0 +1,32 @@
+// Tier quick: it is cheap for its folder.
+import { expect, test } from "vitest";
+import { ClientObserver } from "../../src/faults/findings/index.js";
+import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
+
+const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
+const PUT = { ...CLIENT, instance: "replica-1", method: "Put", expects: "response", master: "m2", outcome: "answered" };
+const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, sentMs: 19_000 };
+
+function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }]) {
+  const faults = [{ name: faultName, victims: ["m1"], startMs: 10_000, endMs: 19_000, healedMs: 20_000 }] as never[];
+  const observer = new ClientObserver(() => 0);
+  const relayed = new RelayedCalls(faults, observer, 5_000);
+  relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
+  relayed.addLateEvent(faults, EVENT as never, "m1");
+  return { experience: relayed.summary.byFault[0], findings: observer.findings.map(({ text }) => text) };
+}
+
+test("a late event is the longest wait, is no call, and counts for --max-wait", () => {
+  expect(measure("pause")).toMatchObject({
+    experience: { calls: 1, longestWait: { method: "event of jobs/*", master: "m1" }, servedAgainMs: 9_000 },
+    findings: ["waited 8 s for event of jobs/* at m1, and --max-wait is 5 s"],
+  });
+});
+
+test.each(["watch-drop", "all-down"])("no client is blamed for an event that %s withheld from all", (faultName) => {
+  expect(measure(faultName)).toMatchObject({ experience: { longestWait: { method: "event of jobs/*" } }, findings: [] });
+});
+
+test("the waits of a client that bypasses the relay are not judged", () => {
+  expect(measure("pause", [])).toMatchObject({ experience: { longestWait: undefined }, findings: [] });
+});
