@@ -315,9 +315,20 @@ describe("a lock that expires at second 20", () => {
     ["follows etcd's recipe", [claim(2, 1, "job/1"), claim(21, 2, "job/2"), release(30, 1, "job/1")], true],
     ["is released in time", [claim(2, 1, "job"), claim(21, 2, "job"), release(21, 1, "job")], false],
     ["is not taken again", [claim(2, 1, "job"), claim(21, 2, "other"), release(30, 1, "job")], false],
-    ["was only awaited", [claim(2, 3, "job/3"), claim(3, 1, "job/1"), claim(21, 2, "job/2"), release(30, 1, "job/1")], false],
+    [
+      "was only awaited",
+      [claim(2, 3, "job/3"), claim(3, 1, "job/1"), claim(21, 2, "job/2"), release(21, 3, "job/3"), release(30, 1, "job/1")],
+      false,
+    ],
   ])("%s", (_, journal, isReported) => {
     expect(observe(journal.flat())).toBe(isReported ? "warning: two holders" : "");
+  });
+
+  test.each([
+    ["is never released after its takeover", [claim(2, 1, "job/1"), claim(21, 2, "job/2")], "warning: lock not released"],
+    ["is asked for again instead", [claim(2, 1, "job/1"), claim(21, 2, "job/2"), claim(22, 1, "job/1")], ""],
+  ])("%s", (_, journal, findings) => {
+    expect(observe(journal.flat())).toBe(findings);
   });
 
   test("was not lost if its key had moved to another lease while the first one still lived", () => {

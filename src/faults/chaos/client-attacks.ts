@@ -20,6 +20,8 @@ const OVERLOAD_MS = 4_000;
 /** Longer leases are left alone. Revoking them would be quicker, but a client's own timer could not protect it against that. */
 const LEASE_SECONDS_MAX = 60;
 const LEASE_END_MS_MAX = 90_000;
+/** Only a late release shows that a former holder worked on, so the run waits this long for one. */
+const RELEASE_MS_MAX = 60_000;
 
 /** One client during one attack. */
 interface Scene {
@@ -149,9 +151,9 @@ export const LEASE_LOSS: ClientScript = {
   whyNot: "no lease ended for lack of a renewal",
   sparesRivals: true,
   findClients: (stage) => findShortLeases(stage).map(({ client }) => client),
-  play: (scene) =>
-    withFault(scene, { kind: "renewals-withheld" }, async () => {
-      const { stage, client } = scene;
+  play: async (scene) => {
+    const { stage, client } = scene;
+    const hadEffect = await withFault(scene, { kind: "renewals-withheld" }, async () => {
       const listIds = () =>
         findShortLeases(stage)
           .filter((lease) => toClientKey(lease.client) === toClientKey(client))
@@ -165,7 +167,11 @@ export const LEASE_LOSS: ClientScript = {
       const hasLostLease = listIds().filter((id) => ids.has(id)).length < ids.size;
       if (hasLostLease) await observeReaction(scene, "renewals-withheld");
       return hasLostLease;
-    }),
+    });
+    const describeWait = (): string => `${client.user} to release the lock that it has lost`;
+    await stage.waitUntil(() => !stage.observer.mayStillWorkUnderLostLock(client), RELEASE_MS_MAX, describeWait);
+    return hadEffect;
+  },
 };
 
 export const LOST_RESPONSE: ClientScript = {

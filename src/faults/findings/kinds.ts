@@ -16,6 +16,7 @@ const ADVICE = {
   },
   "not told apart": "start one process in the command, and set their number with --replicas",
   "two holders": "stop the work as soon as the lease cannot be renewed, or fence it with the lock's revision",
+  "lock not released": "the cluster cannot see whether its work went on; check that with --always or --check",
   "stale reads": "use linearizable reads if the result must be current",
   "ignored compaction": "read again after a compaction or a 410, and watch from that read's revision",
   "resumes early": { store: "resume at the last event's revision plus one", api: "resume with the last event's resourceVersion" },

@@ -56,6 +56,9 @@ export class ClientObserver {
     const inStore = this.#leases.held.toSorted((a, b) => Number(holdingLeases.has(b.id)) - Number(holdingLeases.has(a.id)));
     return [...inStore, ...this.#fencing.heldLeases(nowMs)];
   }
+  mayStillWorkUnderLostLock(client: ClientId): boolean {
+    return this.#takeovers.mayStillWork(client);
+  }
   hasFailed(client: ClientId, kind: ClientFinding["kind"]): boolean {
     return this.#findings.get(toFindingKey({ client, kind }))?.level === "failure";
   }
@@ -112,6 +115,7 @@ export class ClientObserver {
 
   /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
   finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
+    this.#takeovers.finish(endMs);
     this.#leases.conclude(endMs, findFaults, (finding) => this.addFinding(finding));
     for (const { use, sinceMs } of this.#expectedCallers.values()) {
       const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;

@@ -1,5 +1,6 @@
 import { formatShortDuration, isReplicaUser, isSameResource } from "../table/index.js";
 import { type Entry, type EntryOf, type Report, toClientKey } from "./entries.js";
+import type { ClientId } from "./kinds.js";
 import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
 
 // Detects a lock in the store that expired and was taken again while its former holder still believed in it. The work under a lock is
@@ -33,6 +34,28 @@ export class TakeoverCheck {
   /** Lists the leases of the clients that hold a lock, rather than wait for one. */
   get holdingLeases(): ReadonlySet<string | undefined> {
     return new Set([...this.#queues.values()].map(([holder]) => holder?.lease));
+  }
+
+  /** Returns whether a replica has lost a lock to a rival, and has neither released it nor contended again. */
+  mayStillWork(client: ClientId): boolean {
+    return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client));
+  }
+
+  /** Reports the former holders of which it is unknown when they stopped their work. Call it after the command has exited. */
+  finish(endMs: number): void {
+    for (const { claim, takeover } of this.#unreleased) {
+      if (takeover === undefined || endMs - takeover.atMs <= LEASE_GRACE_MS) continue;
+      const silence = formatShortDuration(endMs - takeover.atMs);
+      const text = `lost the lock ${toLockName(claim)} to ${takeover.user}, and neither released it nor asked for it again in the next ${silence}`;
+      this.#report({ kind: "lock not released", level: "warning", client: claim, text, atMs: takeover.atMs });
+    }
+  }
+
+  /** Only a replica is known to be one process, whose next request for the lock shows that it knows of its loss. */
+  get #unreleased(): readonly LostLock[] {
+    return this.#lostLocks.filter(
+      ({ claim, takeover, unconfirmedSinceMs }) => takeover !== undefined && unconfirmedSinceMs === undefined && isReplicaUser(claim.user),
+    );
   }
 
   add(entry: Entry): void {
