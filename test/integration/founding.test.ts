@@ -74,6 +74,9 @@ describe("a cluster of `up`", () => {
     await expectAllHave("kept");
     await at.done("down", ...D);
     wipe("d/m2", "d/m3/wal", "d/m3/backend");
+    expect((await at.run(["status", ...D])).stdout).toMatch(
+      /m2 is down, and its data is gone .* m1 .*--force-new-cluster; then trimast rejoin/,
+    );
     expect((await at.run(["start", "--all", ...D])).stderr).toContain("TE0119");
     // On a busy machine the last master may not answer within a second, which is another error.
     let seconds = 0.5;

@@ -25,7 +25,7 @@ import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 import { describeLinkProblems, findLinkProblems } from "./link-problems.js";
-import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
+import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote, votersOf } from "./quorum.js";
 import { findSplitBrainProblems } from "./split-brain.js";
 import { findStoreProblems } from "./store-problems.js";
 import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
@@ -124,9 +124,21 @@ export function findComponentProblems({ file, nodes = [] }: ClusterView, kind: C
   ];
 }
 
-function downMaster({ dataDir, file, certificatesInvalidUntil }: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
+/** A member can be added only with a quorum, so the masters that may still have their data must be a majority. */
+function adviseForLostData({ members }: ClusterView, dataDir: string, kind: ClusterKind, name: string): string {
+  const voters = votersOf(members, clusterMembers(members));
+  const survivors = voters.filter((member) => !hasLostData(dataDir, member.name));
+  const rejoin = advise("memberLost", kind, { name });
+  if (2 * survivors.length > voters.length) return rejoin;
+  const [survivor, ...others] = survivors;
+  if (survivor === undefined) return advise("allDataLost", kind);
+  return `put the data back, or: ${advise("majorityLost", kind, others.length === 0 ? { name: survivor.name } : {})}; then ${rejoin}`;
+}
+
+function downMaster(view: ClusterView, kind: ClusterKind, name: string): ClusterProblem {
+  const { dataDir, file, certificatesInvalidUntil } = view;
   if (dataDir !== undefined && hasLostData(dataDir, name))
-    return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
+    return { what: `${name} is down, and its data is gone`, fix: adviseForLostData(view, dataDir, kind, name) };
   const entry = file.masters.find((master) => master.name === name);
   const oldPath = entry && dataDir !== undefined ? findPathBeforeMove(entry, dataDir) : undefined;
   if (oldPath !== undefined)

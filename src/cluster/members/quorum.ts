@@ -90,7 +90,7 @@ const hasNoDisk = ({ view }: Voter): boolean => view?.status?.sickness === "disk
 
 const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";
 
-function votersOf(members: readonly MemberView[], reported: readonly ClusterMember[] | undefined): readonly Voter[] {
+export function votersOf(members: readonly MemberView[], reported: readonly ClusterMember[] | undefined): readonly Voter[] {
   if (reported === undefined)
     return members.filter((m) => m.state !== "removed").map((view) => ({ name: view.name, view, isUp: isUp(view) }));
   return reported
