@@ -1,5 +1,6 @@
 // This is the command under `run --chaos --faults`. It takes its Participants as JSON, and prints a Truth for each once its input closes.
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lastSeen } from "../../kit/until.js";
 import { startClientProcess } from "../client-process.js";
@@ -29,6 +30,11 @@ export interface Truth {
 const participants = JSON.parse(process.argv[2] as string) as readonly Participant[];
 const { spec } = readCluster();
 const storeUrls = spec.masters.map(({ clientUrls }) => clientUrls[0] as string);
+/** The clients take the addresses that any command gets, which lead through the relay. Only the driver's own writes bypass it. */
+function findRelayedEndpoints(side: Side): readonly string[] {
+  if (side === "store") return (process.env["ETCD_ENDPOINTS"] as string).split(",");
+  return [/server: "?([^\s"]+)/.exec(readFileSync(process.env["KUBECONFIG"] as string, "utf8"))?.[1] as string];
+}
 const scopesOf = (side: Side, watches: boolean): string[] =>
   participants.filter((one) => one.side === side && one.watches === watches).map(scopeOf);
 
@@ -70,7 +76,7 @@ class ClientRecord {
     const context: Context = {
       name,
       scope: scopeOf(this.participant),
-      endpoints: side === "api" ? [spec.front as string] : storeUrls,
+      endpoints: findRelayedEndpoints(side),
       record: (kind, revision, key = "") => this.#receive({ kind, revision, key, atMs: Date.now() }),
       progress: () => this.#noteProgress(),
       harm: (kind) => this.#harms.add(kind),
