@@ -170,6 +170,11 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
       fix: "the store requires authentication: add --user root:PASSWORD, or set TRIMAST_USER=root:PASSWORD",
       cause: error,
     });
+  if (error instanceof EtcdError && error.code === "requestTooLarge")
+    return new CliError("TE0502", error.message, {
+      fix: "send less, or raise spec.store.maxRequest (see docs/setup/configuration.md)",
+      cause: error,
+    });
   if (error instanceof EtcdError) return new CliError("TE0502", error.message, { cause: error });
   const failure = classifyWriteFailure(error);
   if (failure !== undefined) {
