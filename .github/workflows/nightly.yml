@@ -76,6 +76,7 @@ jobs:
           - npm run chaos -- libraries
           - npm run chaos -- stacks
           - npm run chaos -- bugs
+          - npm run chaos -- experience
           - npm run chaos -- applications
           - npm run chaos -- commands --faults 1000
           - npm run chaos -- parity --repeats 20
