@@ -1150,6 +1150,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   cli: {
     may: [
       "faults/calls",
+      "faults/resumption",
       "faults/experience",
       "lib/host/lookup",
       "cluster/lock",
