@@ -1,4 +1,4 @@
-import { type Bytes, compareBytes } from "../../lib/base/index.js";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
 import { ELEMENT_BYTES, ELEMENTS_MAX, PAGE_BYTES, PAGE_FLAG, PAGE_HEAD_BYTES, writePageHead } from "./format.js";
 
 /** One element of a page: a leaf's key and value, or a branch's key and the page below it. */
@@ -57,8 +57,8 @@ export class Level {
   }
 
   #page(bytes: number): Element {
-    const key = this.#waiting[0]?.key ?? new Uint8Array(0);
-    return { key, value: new Uint8Array(0), flags: 0, child: this.#sink.add(this.#kind, this.#waiting, bytes) };
+    const key = this.#waiting[0]?.key ?? NO_BYTES;
+    return { key, value: NO_BYTES, flags: 0, child: this.#sink.add(this.#kind, this.#waiting, bytes) };
   }
 
   /** The number of the root's page. */
@@ -73,10 +73,9 @@ export class Level {
 
 export const pagesFor = (bytes: number): number => Math.ceil(bytes / PAGE_BYTES);
 
-/** The page as it lies in the file, with all of its overflow. */
-export function buildPage(id: number, kind: "leaf" | "branch", elements: readonly Element[], bytes: number): Buffer {
-  const pages = pagesFor(bytes);
-  const out = Buffer.alloc(pages * PAGE_BYTES);
+/** Writes the page as it lies in the file. `out` has the size of the page with all of its overflow, and is zeroed. */
+export function writePage(out: Buffer, id: number, kind: "leaf" | "branch", elements: readonly Element[]): void {
+  const pages = out.length / PAGE_BYTES;
   writePageHead(out, { id, flags: PAGE_FLAG[kind], count: elements.length, overflow: pages - 1 });
   let head = PAGE_HEAD_BYTES;
   let at = PAGE_HEAD_BYTES + elements.length * ELEMENT_BYTES;
@@ -96,7 +95,12 @@ export function buildPage(id: number, kind: "leaf" | "branch", elements: readonl
     head += ELEMENT_BYTES;
     at += key.length + value.length;
   }
-  return out;
 }
 
-export const isAscending = (before: Bytes | undefined, key: Bytes): boolean => before === undefined || compareBytes(before, key) < 0;
+/** Keys are short, so a loop is faster than the native comparison. */
+export function isAscending(before: Bytes | undefined, key: Bytes): boolean {
+  if (before === undefined) return true;
+  const shared = Math.min(before.length, key.length);
+  for (let i = 0; i < shared; i++) if (before[i] !== key[i]) return (before[i] as number) < (key[i] as number);
+  return before.length < key.length;
+}

@@ -9,7 +9,7 @@ import {
   VALUE_BYTES_MAX,
   writePageHead,
 } from "./format.js";
-import { buildPage, type Element, isAscending, Level, type PageSink, pagesFor } from "./level.js";
+import { type Element, isAscending, Level, type PageSink, pagesFor, writePage } from "./level.js";
 
 /** What the first pages say of those behind them. */
 export interface Layout {
@@ -22,6 +22,8 @@ export const fileBytes = (layout: Layout): number => layout.pages * PAGE_BYTES;
 /** Two meta pages and the freelist. */
 const FREELIST_PAGE = 2;
 const FIRST_DATA_PAGE = 3;
+/** Neighbouring pages share a buffer of this size, because an allocation costs more than filling a page. */
+const RUN_BYTES = 64 * PAGE_BYTES;
 
 /** Writes a database in one go: buckets one after the other, keys of each in order, trees from the bottom up. Only the pages that are being
  *  filled are in memory. The file begins with what is known at its end, so it is gone through twice: once without a layout, which builds no
@@ -31,6 +33,8 @@ export class DatabaseWriter implements PageSink {
   readonly #buckets: Element[] = [];
   #nextPage = FIRST_DATA_PAGE;
   #ready: Bytes[] = [];
+  #run = Buffer.alloc(0);
+  #runUsed = 0;
   #bucket: { readonly name: Bytes; readonly leaves: Level } | undefined;
 
   constructor(layout?: Layout) {
@@ -72,12 +76,13 @@ export class DatabaseWriter implements PageSink {
       root.push(bucket);
     }
     const layout = { root: root.finish(), pages: this.#nextPage };
+    this.#endRun();
     if (this.#layout)
       check(layout.root === this.#layout.root && layout.pages === this.#layout.pages, "both passes were given the same pairs");
     return layout;
   }
 
-  /** The pages that were finished since the last call, in the file's order. */
+  /** Returns the runs of whole pages that were finished since the last call, in the file's order. */
   take(): readonly Bytes[] {
     const ready = this.#ready;
     this.#ready = [];
@@ -87,8 +92,22 @@ export class DatabaseWriter implements PageSink {
   add(kind: "leaf" | "branch", elements: readonly Element[], bytes: number): number {
     const id = this.#nextPage;
     this.#nextPage += pagesFor(bytes);
-    if (this.#layout) this.#ready.push(buildPage(id, kind, elements, bytes));
+    if (this.#layout) writePage(this.#allocate(pagesFor(bytes) * PAGE_BYTES), id, kind, elements);
     return id;
+  }
+
+  #allocate(bytes: number): Buffer {
+    if (this.#runUsed + bytes > this.#run.length) {
+      this.#endRun();
+      this.#run = Buffer.alloc(Math.max(bytes, RUN_BYTES));
+    }
+    this.#runUsed += bytes;
+    return this.#run.subarray(this.#runUsed - bytes, this.#runUsed);
+  }
+
+  #endRun(): void {
+    if (this.#runUsed > 0) this.#ready.push(this.#run.subarray(0, this.#runUsed));
+    this.#runUsed = 0;
   }
 }
 

@@ -7,6 +7,14 @@ test("CRC-32C of the standard's check string", () => {
   expect(crc32c(Buffer.from("123456789"))).toBe(0xe306_9283);
 });
 
+property([fc.uint8Array({ minLength: 600, maxLength: 2_000 }), fc.nat(40), fc.nat(40), fc.nat()])(
+  "of a long input at any offset is that of its single bytes",
+  (whole, offset, from, start) => {
+    const bytes = whole.subarray(offset);
+    expect(crc32c(bytes, start, from)).toBe(crc32cOfLatin1(Buffer.from(bytes.subarray(from)).toString("latin1"), start));
+  },
+);
+
 property([fc.uint8Array({ maxLength: 100 }), fc.nat()])(
   "of a latin1 text is that of its bytes, and both go on from a sum",
   (bytes, start) => {

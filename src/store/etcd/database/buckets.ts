@@ -50,13 +50,10 @@ export function encodeRevision({ main, sub, isTombstone }: DatabaseRevision): By
 
 /** The same from a record's key of ours (mvcc/FORMAT.md), whose bytes it has already: this runs for every record of a store. */
 export function revisionOfRecord(key: string, isTombstone: boolean): Bytes {
-  const out = Buffer.allocUnsafe(isTombstone ? REVISION_BYTES + 1 : REVISION_BYTES);
-  out[0] = 0;
+  const out = new Uint8Array(isTombstone ? REVISION_BYTES + 1 : REVISION_BYTES);
   for (let i = 1; i < 8; i++) out[i] = key.charCodeAt(i);
   out[8] = SEPARATOR;
-  for (let i = 9; i < 13; i++) out[i] = 0;
-  const hasSub = key.length > 8;
-  for (let i = 13; i < 17; i++) out[i] = hasSub ? key.charCodeAt(i - 5) : 0;
+  for (let i = 8; i < key.length; i++) out[i + 5] = key.charCodeAt(i);
   if (isTombstone) out[REVISION_BYTES] = TOMBSTONE;
   return out;
 }

@@ -120,8 +120,8 @@ export const LEASE_TTL_MIN_SECONDS = Math.ceil((1.5 * ELECTION_MS) / 1_000);
 /** A learner may vote when it has this much of the leader's log. */
 export const LEARNER_READY_RATIO = 0.9;
 
-/** One message of a snapshot stream. As etcd. */
-export const SNAPSHOT_BLOB_BYTES = 32 * 1024;
+/** The largest blob of a snapshot stream. etcd sends 32 KiB at a time, which costs both sides more. */
+export const SNAPSHOT_BLOB_BYTES = 256 * 1024;
 
 /** Limits that the simulator scales, so that rare events happen within its short runs. */
 export interface Tuning {

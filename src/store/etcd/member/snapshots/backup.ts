@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes } from "../../../../lib/base/index.js";
+import { type Bytes, noteGarbage } from "../../../../lib/base/index.js";
 import type { BackendSnapshot } from "../../../backend/types.js";
 import { fileBytes, type Layout } from "../../../bbolt/index.js";
 import type { SnapshotChunk } from "../../api/index.js";
@@ -39,25 +39,15 @@ async function* databasePages(snapshot: BackendSnapshot, layout: Layout): AsyncG
 export async function* backupChunks(snapshot: BackendSnapshot, sha256: Sha256): AsyncGenerator<SnapshotChunk> {
   const layout = await measure(snapshot);
   let remaining = fileBytes(layout);
-  let waiting: Bytes[] = [];
-  let bytes = 0;
-  const cut = (): SnapshotChunk => {
-    const blob = concatBytes(waiting);
-    waiting = [];
-    bytes = 0;
-    sha256.update(blob);
-    remaining -= blob.length;
-    return { remainingBytes: remaining, blob, version: STORAGE_VERSION };
-  };
-  for await (const page of databasePages(snapshot, layout)) {
-    // Only pages of large values are longer than a blob.
-    for (let at = 0; at < page.length; at += SNAPSHOT_BLOB_BYTES) {
-      const piece = page.subarray(at, at + SNAPSHOT_BLOB_BYTES);
-      waiting.push(piece);
-      bytes += piece.length;
-      if (bytes >= SNAPSHOT_BLOB_BYTES) yield cut();
+  for await (const pages of databasePages(snapshot, layout)) {
+    // Only the pages of large values are longer than a blob.
+    for (let at = 0; at < pages.length; at += SNAPSHOT_BLOB_BYTES) {
+      const blob = pages.subarray(at, at + SNAPSHOT_BLOB_BYTES);
+      sha256.update(blob);
+      remaining -= blob.length;
+      yield { remainingBytes: remaining, blob, version: STORAGE_VERSION };
+      noteGarbage(blob.length);
     }
   }
-  if (bytes > 0) yield cut();
   yield { remainingBytes: 0, blob: sha256.digest(), version: STORAGE_VERSION };
 }
