@@ -125,7 +125,7 @@ export class FaultInjectingCalls {
     const attributes = describeStoreCall({ user, context }, "range", formatRange(request));
     await this.#injectBeforeRead(attributes, context, request);
     const shown: ObjectVersion[] = [];
-    for await (const chunk of this.#deps.api.rangeStream(context, request)) {
+    for await (const chunk of this.#deps.api.rangeStream({ ...context, needsKeyValues: true }, request)) {
       shown.push(...chunk.kvs.slice(0, OBJECTS_PER_EVENT_MAX - shown.length).map(toObjectVersion));
       if ("header" in chunk) this.#recordRead(attributes, request, chunk, shown);
       yield chunk;

@@ -102,12 +102,17 @@ export class Generation {
 
   /** Returns a view of the value's pack. */
   get(key: SpaceKey): Bytes | undefined {
+    const stored = this.storedPackOf(key);
+    return stored && valueIn(stored, PACK_HEAD_BYTES, stored.length, key);
+  }
+
+  /** Returns the verified pack that has the key if it is stored. */
+  storedPackOf(key: SpaceKey): Buffer | undefined {
     for (let at = this.#directory.find(key); ; at--) {
       const packKey = this.#directory.at(at);
       if (packKey === undefined) return undefined;
       const stored = this.#readPack(packKey);
-      if (stored !== undefined) return valueIn(stored, PACK_HEAD_BYTES, stored.length, key);
-      if (!this.#parted.has(packKey)) return undefined;
+      if (stored !== undefined || !this.#parted.has(packKey)) return stored;
     }
   }
 
@@ -333,6 +338,7 @@ export class Generation {
     const pairs: Pair[] = [];
     for (const [key, stored] of entries) {
       if (isMetaKey(key)) continue;
+      noteGarbage(stored.length);
       if (this.#unpacked) {
         verifyStored(key, stored);
         pairs.push([key, stored.subarray(CRC_BYTES)]);

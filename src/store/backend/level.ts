@@ -5,10 +5,10 @@ import { type Current, FORMAT, generationName, writeCurrent } from "./files.js";
 import { EVERYTHING, Generation, type Range } from "./generation.js";
 import type { RunningMarker } from "./marker.js";
 import { Overlay } from "./overlay.js";
-import type { Pair } from "./pack.js";
+import { PackCursor, type Pair } from "./pack.js";
 import { PackLayer, type Tops, topsOf } from "./pack-layer.js";
 import { SerialQueue } from "./serial-queue.js";
-import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, Replacement, SpaceKey } from "./types.js";
+import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, PairCursor, Replacement, SpaceKey } from "./types.js";
 
 interface Opened {
   /** The marker is in the state `suspect` at this point. */
@@ -57,14 +57,15 @@ export class LevelBackend implements Backend {
 
   /** Returns a copy, because a view would keep a whole pack in memory, and the packs of a layer are reused. */
   get(key: SpaceKey): Bytes | undefined {
-    const view = this.peek(key);
+    const layered = this.#overlay.get(key);
+    const view = layered === undefined ? this.#generation.get(key) : (layered ?? undefined);
     return view && copyBytes(view);
   }
 
   /** @internal */
-  peek(key: SpaceKey): Bytes | undefined {
-    const layered = this.#overlay.get(key);
-    return layered === undefined ? this.#generation.get(key) : (layered ?? undefined);
+  packOf(key: SpaceKey): PairCursor | undefined {
+    const stored = this.#overlay.get(key) === undefined ? this.#generation.storedPackOf(key) : undefined;
+    return stored && new PackCursor(stored);
   }
 
   put(key: SpaceKey, value: Bytes): void {

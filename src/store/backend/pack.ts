@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Bytes } from "../../lib/base/index.js";
-import { BackendDamaged, keyText, type SpaceKey } from "./types.js";
+import { BackendDamaged, keyText, type PairCursor, type SpaceKey } from "./types.js";
 
 /**
  * The value of one database key: neighbouring pairs of one bucket, stored one after the other. A pack's key is at or below that of its
@@ -34,16 +34,46 @@ export function verifyPack(packKey: SpaceKey, stored: Buffer): void {
   if (checksum(packKey, stored) !== crcOf(stored)) throw new BackendDamaged(`checksum of the pack at ${keyText(packKey)} does not match`);
 }
 
+/** The pack must be verified. */
+export class PackCursor implements PairCursor {
+  readonly bytes: Buffer;
+  keyFrom = 0;
+  keyTo = 0;
+  #end = PACK_HEAD_BYTES;
+  /** Asking a buffer for its memory costs more than making a view. */
+  readonly #memory: ArrayBufferLike;
+  readonly #memoryOffset: number;
+
+  constructor(stored: Buffer) {
+    this.bytes = stored;
+    this.#memory = stored.buffer;
+    this.#memoryOffset = stored.byteOffset;
+  }
+
+  next(): boolean {
+    const { bytes } = this;
+    const at = this.#end;
+    if (at >= bytes.length) return false;
+    this.keyFrom = at + PAIR_HEAD_BYTES;
+    this.keyTo = this.keyFrom + uint16At(bytes, at);
+    this.#end = this.keyTo + uint16At(bytes, at + 2) + uint16At(bytes, at + 4) * 0x1_0000;
+    return true;
+  }
+
+  key(): SpaceKey {
+    return this.bytes.toString("latin1", this.keyFrom, this.keyTo);
+  }
+  value(): Bytes {
+    return new Uint8Array(this.#memory, this.#memoryOffset + this.keyTo, this.#end - this.keyTo);
+  }
+}
+
+const uint16At = (bytes: Bytes, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+
 /** All pairs of a verified pack; values are views of it. */
 export function pairsOf(stored: Buffer): Pair[] {
   const pairs: Pair[] = [];
-  for (let at = PACK_HEAD_BYTES; at < stored.length; ) {
-    const keyAt = at + PAIR_HEAD_BYTES;
-    const valueAt = keyAt + stored.readUInt16LE(at);
-    const end = valueAt + stored.readUInt32LE(at + 2);
-    pairs.push([stored.toString("latin1", keyAt, valueAt), stored.subarray(valueAt, end)]);
-    at = end;
-  }
+  for (const cursor = new PackCursor(stored); cursor.next(); ) pairs.push([cursor.key(), cursor.value()]);
   return pairs;
 }
 

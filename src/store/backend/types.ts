@@ -9,8 +9,8 @@ export const keyText = (key: SpaceKey): string => `key ${Buffer.from(key, "latin
 /** What mvcc reads and writes, synchronously. Reads see every write at once (overlay, then disk). */
 export interface Space {
   get(key: SpaceKey): Bytes | undefined;
-  /** @internal Like `get`, but the result is valid only until the caller next yields to the event loop. */
-  peek?(key: SpaceKey): Bytes | undefined;
+  /** @internal Returns the verified pack that would hold the key, or undefined if the caller must use `get`. Later writes do not change it. */
+  packOf?(key: SpaceKey): PairCursor | undefined;
   /** `value` is kept, not copied. */
   put(key: SpaceKey, value: Bytes): void;
   /**
@@ -20,6 +20,18 @@ export interface Space {
    */
   reserve?(key: SpaceKey, bytes: number): Buffer | undefined;
   delete(key: SpaceKey): void;
+}
+
+/** @internal Walks through neighbouring pairs without an object for each. It begins before the first one. */
+export interface PairCursor {
+  /** Returns false after the last pair. */
+  next(): boolean;
+  /** The current key is at [keyFrom, keyTo) of these bytes. */
+  readonly bytes: Bytes;
+  readonly keyFrom: number;
+  readonly keyTo: number;
+  /** Returns a view of the current value. */
+  value(): Bytes;
 }
 
 /** Stored in the same batch as the data it describes. */

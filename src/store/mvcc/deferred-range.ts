@@ -1,56 +1,81 @@
-import { runAll, type Steps, WorkMeter } from "../../lib/base/index.js";
-import type { KeyValue, OpResult, RangeRequest, RangeResult, TxnResult } from "../etcd/api/index.js";
-import { LONG_RANGE_WORK_PER_STEP } from "./limits.js";
+import { type Steps, WorkMeter } from "../../lib/base/index.js";
+import { EtcdError, type OpResult, type RangeRequest, type RangeResult, type RecordStream } from "../etcd/api/index.js";
+import { CACHE_ENTRY_BYTES, LONG_RANGE_WORK_PER_STEP } from "./limits.js";
 import { readRangeInSteps } from "./long-range.js";
 import { revisionToRead } from "./range.js";
+import { NO_KVS } from "./range-items.js";
+import { bufferBytes, planBytes, type RangePlan } from "./range-plan.js";
+import { OpenRange } from "./range-records.js";
+import { isCompacted, viewInCommand } from "./read-view.js";
 import type { Store } from "./store.js";
+import type { RangeRecords, ReadHooks } from "./types.js";
 
-/**
- * The lazy result of a large range read inside a transaction that writes. Applying the transaction only records which
- * revision the read sees. The member that serves the client then reads the keys with `steps`, a generator that yields
- * to the event loop. Accessing a field instead reads them all at once.
- */
+// Apply reads only a small response itself. For the rest, it leaves placeholders in the result, which the member completes in steps.
+
+/** Stands for a large range inside a transaction that writes. Applying the transaction only notes which view the range has. */
 export class DeferredRange implements RangeResult {
   readonly kind = "range";
-  readonly steps: () => Steps<RangeResult>;
-  #result: RangeResult | undefined;
+  readonly kvs = NO_KVS;
+  readonly more = false;
+  readonly count = 0;
+  readonly read: (hooks: ReadHooks | undefined) => Steps<RangeResult>;
 
   constructor(store: Store, request: RangeRequest) {
-    const revision = revisionToRead(store, request);
-    // A transaction's writes get the revision after `store.current`. A read at that revision must see the writes that the transaction
-    // has made so far, but not its later ones: in [put a, range, put b], the range sees only a.
-    const seesOwnTransaction = revision > store.current;
-    const visibleWrites = seesOwnTransaction ? store.pendingWriteCount : undefined;
-    this.steps = () =>
-      readRangeInSteps(store, request, revision, new WorkMeter(LONG_RANGE_WORK_PER_STEP), { visibleSubRevisions: visibleWrites });
-  }
-  get #materialized(): RangeResult {
-    this.#result ??= runAll(this.steps());
-    return this.#result;
-  }
-  get kvs(): readonly KeyValue[] {
-    return this.#materialized.kvs;
-  }
-  get more(): boolean {
-    return this.#materialized.more;
-  }
-  get count(): number {
-    return this.#materialized.count;
+    const view = viewInCommand(store, revisionToRead(store, request));
+    this.read = (hooks) => readRangeInSteps(store, request, view, new WorkMeter(LONG_RANGE_WORK_PER_STEP), hooks);
   }
 }
 
-export const hasDeferredRange = (op: OpResult): boolean =>
-  op.kind === "txn" ? op.responses.some(hasDeferredRange) : op instanceof DeferredRange;
+/**
+ * Lists the previous values of a write. A client cannot read them again later, so they are planned during apply, and opened before any
+ * other command is applied. From then on a compaction keeps them for the response, even while that waits for memory.
+ */
+export class PreviousValues {
+  readonly #store: Store;
+  readonly #plan: RangePlan;
 
-/** Returns the result with all deferred ranges read. Throws an EtcdError if their revision has been compacted. */
-export function* readDeferredRanges(txn: TxnResult): Steps<TxnResult> {
-  const responses: OpResult[] = [];
-  for (const op of txn.responses) {
-    if (op.kind === "txn") responses.push(yield* readDeferredRanges(op));
-    else if (op instanceof DeferredRange) {
-      responses.push(yield* op.steps());
-      yield;
-    } else responses.push(op);
+  constructor(store: Store, plan: RangePlan) {
+    this.#store = store;
+    this.#plan = plan;
   }
-  return { kind: "txn", succeeded: txn.succeeded, responses };
+
+  open(): RangeRecords {
+    if (isCompacted(this.#store, this.#plan.view)) throw new EtcdError("compacted");
+    return new OpenRange(this.#store, this.#plan);
+  }
+
+  reserve({ reserve, stream }: ReadHooks): void {
+    const { bytes, sizes } = this.#plan;
+    const wholeBytes = bytes + sizes.length * CACHE_ENTRY_BYTES;
+    reserve(wholeBytes, stream === undefined ? wholeBytes : planBytes(sizes.length) + bufferBytes(this.#plan));
+  }
+}
+
+export type WithPrevious<T> = T & { readonly previous?: PreviousValues };
+
+export const hasDeferredParts = (op: OpResult): boolean =>
+  op.kind === "txn" ? op.responses.some(hasDeferredParts) : "previous" in op || op instanceof DeferredRange;
+
+/** Reads the deferred ranges, and returns the complete result. It may be started again, and throws if their revision is compacted. */
+export type ReadDeferred = (hooks: ReadHooks | undefined) => Steps<OpResult>;
+
+/** Must be called before the next command is applied. `stream` takes ownership of previous values, which the result has as `records`. */
+export function openDeferredParts(op: OpResult, stream: (records: RangeRecords) => RecordStream): ReadDeferred {
+  if (op.kind === "txn") {
+    const parts = op.responses.map((response) => openDeferredParts(response, stream));
+    return function* (hooks) {
+      const responses: OpResult[] = [];
+      for (const read of parts) responses.push(yield* read(hooks));
+      return { kind: "txn", succeeded: op.succeeded, responses };
+    };
+  }
+  const { previous, ...rest } = op as WithPrevious<typeof op>;
+  const complete = previous === undefined ? op : { ...rest, records: stream(previous.open()) };
+  return function* (hooks) {
+    if (hooks !== undefined) previous?.reserve(hooks);
+    if (!(op instanceof DeferredRange)) return complete;
+    const result = yield* op.read(hooks);
+    yield;
+    return result;
+  };
 }

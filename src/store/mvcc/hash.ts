@@ -1,6 +1,8 @@
-import { crc32c, fromLatin1 } from "../../lib/base/index.js";
+import { type Bytes, crc32c, fromLatin1 } from "../../lib/base/index.js";
 import { EtcdError, type HashKvResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
+import { HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "./limits.js";
+import { RecordReader } from "./record-reader.js";
 import type { Store } from "./store.js";
 import type { HashRun, Mvcc } from "./types.js";
 
@@ -8,8 +10,43 @@ import type { HashRun, Mvcc } from "./types.js";
 const SEED = crc32c(fromLatin1("key"));
 
 /** etcd's record key: main, '_', sub, both 8 bytes big endian, and 't' after a tombstone's. */
-const recordName = new Uint8Array(18);
-const nameView = new DataView(recordName.buffer);
+const NAME_BYTES_MAX = 18;
+
+/** Collects the hash's input, because the checksum of one long buffer is much cheaper than that of many short ones. */
+class HashInput {
+  readonly #bytes = new Uint8Array(HASH_BUFFER_BYTES);
+  readonly #view = new DataView(this.#bytes.buffer);
+  #used = 0;
+  #crc = SEED;
+
+  add(main: number, sub: number, isTombstone: boolean, record: Bytes): void {
+    const bytes = this.#bytes;
+    if (this.#used + NAME_BYTES_MAX + record.length > bytes.length) this.digest();
+    let at = this.#writeNumber(this.#used, main);
+    bytes[at] = 0x5f;
+    at = this.#writeNumber(at + 1, sub);
+    if (isTombstone) bytes[at++] = 0x74;
+    this.#used = at;
+    if (at + record.length > bytes.length) this.#crc = crc32c(record, this.digest());
+    else {
+      bytes.set(record, at);
+      this.#used += record.length;
+    }
+  }
+
+  /** Returns the checksum of everything that was added so far. */
+  digest(): number {
+    this.#crc = crc32c(this.#bytes, this.#crc, 0, this.#used);
+    this.#used = 0;
+    return this.#crc;
+  }
+
+  #writeNumber(at: number, value: number): number {
+    this.#view.setUint32(at, Math.floor(value / 0x1_0000_0000));
+    this.#view.setUint32(at + 4, value >>> 0);
+    return at + 8;
+  }
+}
 
 /** etcd keeps ten hashes too. */
 const KNOWN_MAX = 10;
@@ -68,7 +105,7 @@ class Run implements HashRun {
   readonly #at: number;
   #compact: number;
   #keepFrom: number;
-  #crc = SEED;
+  #input = new HashInput();
   #main = 0;
   #sub = 0;
 
@@ -83,27 +120,34 @@ class Run implements HashRun {
     const store = this.#store;
     if (store.compactRevision !== this.#compact) this.#restart();
     let left = Math.max(1, recordsMax);
+    let bytesLeft = HASH_STEP_BYTES;
     let done = true;
-    store.log.walk(this.#main, this.#sub, (pos) => {
-      const main = store.log.main(pos);
+    const { log } = store;
+    const reader = new RecordReader(store.options.space);
+    log.walk(this.#main, this.#sub, (pos) => {
+      const main = log.main(pos);
+      const sub = log.sub(pos);
       if (main > this.#at) return false;
-      if (left-- === 0) {
+      if (left-- === 0 || bytesLeft <= 0) {
         this.#main = main;
-        this.#sub = store.log.sub(pos);
+        this.#sub = sub;
         done = false;
         return false;
       }
-      if (this.#isHashed(pos, main)) this.#add(pos, main);
+      if (!this.#isHashed(pos, main)) return true;
+      const record = reader.read(main, sub);
+      this.#input.add(main, sub, log.isTombstone(pos), record);
+      bytesLeft -= record.length;
       return true;
     });
-    return done ? { hash: this.#crc, compactRevision: this.#compact, hashRevision: this.#at } : undefined;
+    return done ? { hash: this.#input.digest(), compactRevision: this.#compact, hashRevision: this.#at } : undefined;
   }
 
   #restart(): void {
     checkRevision(this.#store, this.#at);
     this.#compact = this.#store.compactRevision;
     this.#keepFrom = keepFrom(this.#store, this.#at);
-    this.#crc = SEED;
+    this.#input = new HashInput();
     this.#main = 0;
     this.#sub = 0;
   }
@@ -119,22 +163,6 @@ class Run implements HashRun {
     const newer = log.newer(pos);
     return newer === NONE || log.main(newer) > this.#keepFrom;
   }
-
-  #add(pos: number, main: number): void {
-    const { log } = this.#store;
-    const value = this.#store.recordAt(pos);
-    writeNumber(0, main);
-    recordName[8] = 0x5f;
-    writeNumber(9, log.sub(pos));
-    recordName[17] = 0x74;
-    this.#crc = crc32c(recordName, this.#crc, 0, log.isTombstone(pos) ? 18 : 17);
-    this.#crc = crc32c(value, this.#crc);
-  }
-}
-
-function writeNumber(at: number, value: number): void {
-  nameView.setUint32(at, Math.floor(value / 0x1_0000_0000));
-  nameView.setUint32(at + 4, value >>> 0);
 }
 
 /**

@@ -1,8 +1,9 @@
-export { hasDeferredRange, readDeferredRanges } from "./deferred-range.js";
+export { hasDeferredParts, openDeferredParts } from "./deferred-range.js";
 export * as mvccLimits from "./limits.js";
 export { StoreContradiction } from "./load.js";
 export { beginLoad, createMvcc } from "./mvcc.js";
-export { encodeRecord, isTombstone, StoredKeyValue } from "./record.js";
+export { RangeOvertaken } from "./range-records.js";
+export { encodeRecord, isTombstone, keyValuesIn, StoredKeyValue } from "./record.js";
 export {
   decodeNumber,
   encodeNumbers,

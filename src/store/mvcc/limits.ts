@@ -32,6 +32,10 @@ export const BYTES_PER_WORK = 128;
 /** Maximum number of short multi-key ranges that apply reads for one transaction. Further ones are deferred, like long ones. */
 export const APPLY_SPANS_MAX = 8;
 
+/** One step of a hash reads about this much, and passes it to the checksum in portions of the second size. */
+export const HASH_STEP_BYTES = 2 * 1024 * 1024;
+export const HASH_BUFFER_BYTES = 32 * 1024;
+
 /** Keys in a leaf or children in a branch of the key tree: an insert moves half of one on average. */
 export const TREE_NODE_ENTRIES_MAX = 256;
 

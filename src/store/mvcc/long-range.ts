@@ -1,10 +1,11 @@
 import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
-import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, RECORD_WORK } from "./limits.js";
+import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, READ_STEP_WORK, RECORD_WORK } from "./limits.js";
 import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
-import { openRangeBytes, planRange } from "./range-plan.js";
+import { bufferBytes, FIELD_TAG, planBytes, planRange } from "./range-plan.js";
 import { OpenRange } from "./range-records.js";
+import { ALL_SUB_REVISIONS, isCompacted, type ReadView, visiblePosition } from "./read-view.js";
 import { StoredKeyValue } from "./record.js";
 import { indexesByInteger, type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
@@ -24,40 +25,27 @@ import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validat
 //
 // A read collects the slots in the range, filters and sorts them, and only then loads the records that it returns.
 
-/**
- * As in etcd, the writes of one transaction share a main revision, and are numbered by sub revisions. A read inside a transaction sees
- * only the writes that precede it. With this value, a read sees them all.
- */
-const ALL_SUB_REVISIONS = Number.POSITIVE_INFINITY;
-
 /** The cost of reading a key's data from the index alone, in the units of the WorkMeter. */
 const INDEX_READ_WORK = RECORD_WORK / 8;
 /** The base cost of comparing two values. It is higher than for two numbers, because Buffer.compare calls into Node's native code. */
 const COMPARE_BYTES_WORK = 4;
 
-interface ReadOptions {
-  readonly visibleSubRevisions?: number | undefined;
-  readonly hooks?: ReadHooks | undefined;
-}
+/** More keys without values than this are encoded without an object for each. */
+const KEYS_ONLY_OBJECTS_MAX = READ_STEP_WORK / RECORD_WORK;
 
-/**
- * Reads a range at `revision`, seeing only the first `visibleSubRevisions` writes of that revision. Commands may be
- * applied between its steps, and it throws EtcdError "compacted" if one of them compacts that revision.
- */
+/** Reads a range as `view` sees it. Commands may be applied between its steps, and it throws EtcdError "compacted" if one compacts the view. */
 export function* readRangeInSteps(
   store: Store,
   request: RangeRequest,
-  revision: number,
+  view: ReadView,
   meter: WorkMeter,
-  { visibleSubRevisions = ALL_SUB_REVISIONS, hooks }: ReadOptions = {},
+  hooks?: ReadHooks,
 ): Steps<RangeResult> {
   const span = keySpan(request);
-  if (span.kind === "point") return pointRange(store, request, revision);
-  const steps = new RangeReader(store, request, { revision, visibleSubRevisions, hooks }, meter).read(span.from, span.to);
-  // A read that sees only some writes of its revision also needs the state before that revision.
-  const oldestNeeded = visibleSubRevisions === ALL_SUB_REVISIONS ? revision : revision - 1;
+  if (span.kind === "point") return pointRange(store, request, view.revision);
+  const steps = new RangeReader(store, request, { view, hooks }, meter).read(span.from, span.to);
   for (;;) {
-    if (oldestNeeded < store.compactRevision) throw new EtcdError("compacted");
+    if (isCompacted(store, view)) throw new EtcdError("compacted");
     const next = steps.next();
     if (next.done) return next.value;
     yield;
@@ -70,10 +58,8 @@ export function* readRangeInSteps(
  */
 const KEY_ORDER_READS_MAX = 32;
 
-/** The point in the store's history that a read sees. */
-interface ReadView {
-  readonly revision: number;
-  readonly visibleSubRevisions: number;
+interface ReadOptions {
+  readonly view: ReadView;
   readonly hooks: ReadHooks | undefined;
 }
 
@@ -86,18 +72,16 @@ type ScanOutcome = { readonly kind: "endOfRange" } | { readonly kind: "stopped" 
 class RangeReader {
   readonly #store: Store;
   readonly #request: RangeRequest;
-  readonly #revision: number;
-  readonly #visibleSubRevisions: number;
+  readonly #view: ReadView;
   readonly #meter: WorkMeter;
   readonly #hooks: ReadHooks | undefined;
 
-  constructor(store: Store, request: RangeRequest, view: ReadView, meter: WorkMeter) {
+  constructor(store: Store, request: RangeRequest, { view, hooks }: ReadOptions, meter: WorkMeter) {
     this.#store = store;
     this.#request = request;
-    this.#revision = view.revision;
-    this.#visibleSubRevisions = view.visibleSubRevisions;
+    this.#view = view;
     this.#meter = meter;
-    this.#hooks = view.hooks;
+    this.#hooks = hooks;
   }
 
   *read(from: string, to: string | undefined): Steps<RangeResult> {
@@ -123,44 +107,47 @@ class RangeReader {
     if (more) slots.length = limit;
 
     const hooks = this.#hooks;
-    const bytes = yield* this.#measure(slots);
-    const isLarge = !request.keysOnly && bytes > RANGE_CACHED_BYTES_MAX;
-    hooks?.reserve(bytes, isLarge && hooks.stream !== undefined ? openRangeBytes(slots.length) : bytes);
-    if (isLarge && hooks?.stream !== undefined) {
-      const selection = { slots, revision: this.#revision, unordered: isSorted(request) ? { from, to } : undefined };
+    const { keysOnly } = request;
+    if (hooks?.stream !== undefined && (yield* this.#isWorthStreaming(slots))) {
+      // The plan must be admitted before it is made, and it then gives the size of the response.
+      hooks.reserve(0, planBytes(slots.length, keysOnly));
+      const unordered = isSorted(request) ? { from, to } : undefined;
+      const selection = { slots, view: this.#view, tag: FIELD_TAG.range, keysOnly, unordered, firstPieceKeysMax: hooks.firstPieceKeysMax };
       const plan = yield* planRange(this.#store, selection, this.#meter);
+      hooks.reserve(planBytes(slots.length, keysOnly) + plan.bytes, bufferBytes(plan));
       return { kind: "range", kvs: NO_KVS, records: hooks.stream(new OpenRange(this.#store, plan)), more, count };
     }
-    const readsRecords = !request.keysOnly || request.sortTarget === "value";
+    const readsRecords = !keysOnly || request.sortTarget === "value";
+    const bytes = yield* this.#measure(slots);
+    const isLarge = !keysOnly && bytes > RANGE_CACHED_BYTES_MAX;
+    hooks?.reserve(bytes, bytes);
     const read = (pos: number): KeyValue =>
       isLarge ? new StoredKeyValue(this.#store.recordAt(pos)) : buildKeyValue(this.#store, request, pos);
     return { kind: "range", kvs: yield* this.#readEach(slots, readsRecords, read), more, count };
   }
 
-  /** Returns the memory that the keys would take as objects. */
-  *#measure(slots: readonly number[]): Steps<number> {
+  *#isWorthStreaming(slots: readonly number[]): Steps<boolean> {
+    const { keysOnly, sortTarget } = this.#request;
+    // In this one case keys alone include their leases, which the index does not have for old records.
+    if (slots.length === 0 || (keysOnly && sortTarget === "value")) return false;
+    if (this.#hooks?.firstPieceKeysMax !== undefined || (keysOnly && slots.length > KEYS_ONLY_OBJECTS_MAX)) return true;
+    return (yield* this.#measure(slots, RANGE_CACHED_BYTES_MAX)) > RANGE_CACHED_BYTES_MAX;
+  }
+
+  /** Returns the memory that the keys would take as objects. It stops counting above `bytesMax`. */
+  *#measure(slots: readonly number[], bytesMax = Number.POSITIVE_INFINITY): Steps<number> {
     const { log, table } = this.#store;
     let bytes = slots.length * CACHE_ENTRY_BYTES;
     for (const slot of slots) {
+      if (bytes > bytesMax) break;
       bytes += this.#request.keysOnly ? (table.keys[slot] as string).length : log.bytes(this.#visiblePosition(slot));
       if (this.#meter.spend(1)) yield;
     }
     return bytes;
   }
 
-  /** Returns the position of the key's record that this read sees, or NONE if the key did not exist then. */
   #visiblePosition(slot: number): number {
-    const { table, log } = this.#store;
-    // Start at the key's newest record, and go back through its older ones.
-    let pos = table.head[slot] as number;
-    while (pos !== NONE && this.#isTooNew(pos)) pos = log.older(pos);
-    return pos === NONE || log.isTombstone(pos) ? NONE : pos;
-  }
-
-  #isTooNew(pos: number): boolean {
-    const { log } = this.#store;
-    const mainRevision = log.main(pos);
-    return mainRevision === this.#revision ? log.sub(pos) >= this.#visibleSubRevisions : mainRevision > this.#revision;
+    return visiblePosition(this.#store, slot, this.#view);
   }
 
   /** Visits the keys that exist at the revision until `visit` returns false. If it was stopped, returns the key at which to continue. */
@@ -191,7 +178,8 @@ class RangeReader {
 
   *#count(from: string, to: string | undefined): Steps<number> {
     // Unless there have been many writes since the revision, the index can count the keys without a scan.
-    const quickCount = this.#visibleSubRevisions === ALL_SUB_REVISIONS ? tryQuickCount(this.#store, from, to, this.#revision) : undefined;
+    const { revision, visibleSubRevisions } = this.#view;
+    const quickCount = visibleSubRevisions === ALL_SUB_REVISIONS ? tryQuickCount(this.#store, from, to, revision) : undefined;
     if (quickCount !== undefined) return quickCount;
     let count = 0;
     yield* this.#scan(from, to, () => {
@@ -218,7 +206,7 @@ class RangeReader {
    * must load records to filter or sort by them.
    */
   get #isHistorical(): boolean {
-    return this.#revision < this.#store.readRevision;
+    return this.#view.revision < this.#store.readRevision;
   }
 
   /** Equal elements stay in key order, in both directions. */

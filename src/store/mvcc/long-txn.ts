@@ -13,6 +13,7 @@ import {
 import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
 import { readRangeInSteps } from "./long-range.js";
 import { checkRangeRevision, revisionToRead } from "./range.js";
+import { viewAt } from "./read-view.js";
 import type { Store } from "./store.js";
 import { compareMissingKey, satisfiesComparison } from "./txn.js";
 import type { ReadHooks } from "./types.js";
@@ -51,7 +52,7 @@ export class ReadOnlyTxn {
     const errorCode = checkRangeRevision(this.#store, request);
     if (errorCode !== undefined) throw new EtcdError(errorCode);
     const revision = revisionToRead(this.#store, request, this.#revision);
-    const result = yield* readRangeInSteps(this.#store, request, revision, this.#meter, { hooks });
+    const result = yield* readRangeInSteps(this.#store, request, viewAt(revision), this.#meter, hooks);
     // `readRangeInSteps` counts neither work nor memory for a single key. Count them here, because a transaction may read many large keys one by one.
     const firstRecordBytes = result.kvs[0]?.encoded?.length ?? 0;
     if (request.rangeEnd.length === 0) hooks?.reserve(firstRecordBytes, firstRecordBytes);

@@ -18,6 +18,8 @@ import { StateLoader } from "./load.js";
 import { readRangeInSteps } from "./long-range.js";
 import { ReadOnlyTxn } from "./long-txn.js";
 import { range, revisionToRead, shortRange } from "./range.js";
+import { viewAt } from "./read-view.js";
+import { ResponseReader } from "./response-reader.js";
 import { idBytes, META_ALARM } from "./space-keys.js";
 import { type Alarm, Store } from "./store.js";
 import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.js";
@@ -54,6 +56,7 @@ class StateMachine implements Mvcc {
   readonly watches: Hub;
   readonly #store: Store;
   readonly #compactor: Compactor;
+  readonly #responseReader: ResponseReader;
   readonly #hashes = new KnownHashes();
   #limits: ClusterLimits;
   #noSpace = false;
@@ -65,13 +68,14 @@ class StateMachine implements Mvcc {
     this.#store = store;
     this.#limits = { quotaBytes: store.options.quotaBytes, leaseTtlMinSeconds: store.options.minLeaseTtlSeconds };
     this.#compactor = new Compactor(store);
+    this.#responseReader = new ResponseReader(store);
     this.watches = new Hub(store);
     this.#readAlarms();
   }
 
-  apply(command: MvccCommand): ApplyOutcome {
+  apply(command: MvccCommand, hasClient = true): ApplyOutcome {
     if (this.#corrupt && REFUSED_WHEN_CORRUPT.has(command.kind)) return refused("corrupt");
-    const outcome = this.#execute(command);
+    const outcome = this.#execute(command, hasClient ? this.#responseReader.beginCommand() : undefined);
     this.watches.notify();
     return outcome;
   }
@@ -80,14 +84,14 @@ class StateMachine implements Mvcc {
     this.#limits = limits;
   }
 
-  #execute(command: MvccCommand): ApplyOutcome {
+  #execute(command: MvccCommand, reader: ResponseReader | undefined): ApplyOutcome {
     switch (command.kind) {
       case "put":
-        return this.#put(command);
+        return this.#put(command, reader);
       case "deleteRange":
-        return this.#deleteRange(command);
+        return this.#deleteRange(command, reader);
       case "txn":
-        return this.#txn(command);
+        return this.#txn(command, reader);
       case "compact":
         return this.#compact(command);
       case "leaseGrant":
@@ -103,23 +107,23 @@ class StateMachine implements Mvcc {
     }
   }
 
-  #put(command: Of<"put">): ApplyOutcome {
+  #put(command: Of<"put">, reader: ResponseReader | undefined): ApplyOutcome {
     if (this.#noSpace) return refused("noSpace");
     const fault = validatePut(command) ?? putFault(this.#store, command);
     if (fault !== undefined) return refused(fault);
     if (!this.#hasRoom(putCost(command))) return refused("noSpace");
-    const result = executePut(this.#store, command);
+    const result = executePut(this.#store, command, reader);
     return { kind: "ok", revision: this.#store.commit(), result };
   }
 
-  #deleteRange(command: Of<"deleteRange">): ApplyOutcome {
+  #deleteRange(command: Of<"deleteRange">, reader: ResponseReader | undefined): ApplyOutcome {
     const fault = validateDelete(command);
     if (fault !== undefined) return refused(fault);
-    const result = executeDelete(this.#store, command);
+    const result = executeDelete(this.#store, command, reader);
     return { kind: "ok", revision: this.#store.commit(), result };
   }
 
-  #txn(command: Of<"txn">): ApplyOutcome {
+  #txn(command: Of<"txn">, reader: ResponseReader | undefined): ApplyOutcome {
     const cost = txnCost(command);
     if (this.#noSpace && cost > 0) return refused("noSpace");
     const invalid = validateTxn(command, AT_APPLY);
@@ -128,7 +132,7 @@ class StateMachine implements Mvcc {
     const fault = planFault(this.#store, plan);
     if (fault !== undefined) return refused(fault);
     if (cost > 0 && !this.#hasRoom(cost)) return refused("noSpace");
-    const result = executePlan(this.#store, plan);
+    const result = executePlan(this.#store, plan, reader);
     this.#store.totals.txns++;
     return { kind: "ok", revision: this.#store.commit(), result };
   }
@@ -246,7 +250,7 @@ class StateMachine implements Mvcc {
   }
   rangeSteps(request: RangeRequest, hooks?: ReadHooks): Steps<RangeResult> {
     const meter = new WorkMeter(LONG_RANGE_WORK_PER_STEP);
-    return readRangeInSteps(this.#store, request, revisionToRead(this.#store, request), meter, { hooks });
+    return readRangeInSteps(this.#store, request, viewAt(revisionToRead(this.#store, request)), meter, hooks);
   }
   adoptRanges(replaced: Mvcc): void {
     if (#store in replaced) for (const records of replaced.#store.openRanges) records.moveTo(this.#store);

@@ -1,7 +1,7 @@
 import type { KeyValue, RangeRequest, RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { BYTES_PER_WORK, READ_STEP_WORK, RECORD_WORK } from "./limits.js";
-import { encodeRecord, IndexKeyValue } from "./record.js";
+import { encodeRecord, IndexKeyValue, type Revisions } from "./record.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters } from "./validate.js";
 
@@ -18,6 +18,12 @@ export const NO_KVS: readonly KeyValue[] = [];
  * before it must yield to the event loop.
  */
 export const recordReadCost = (store: Store, pos: number): number => RECORD_WORK + store.log.bytes(pos) / BYTES_PER_WORK;
+
+/** Returns indexes into `slots`, in the order in which the backend packs their records. In key order, each could cost a read of its whole pack. */
+export function writeOrder({ table }: Store, slots: readonly number[]): number[] {
+  const positions = slots.map((slot) => table.head[slot] as number);
+  return slots.map((_, index) => index).sort((a, b) => (positions[a] as number) - (positions[b] as number));
+}
 
 /** Serves a range request for a single key. */
 export function pointRange(store: Store, request: RangeRequest, revision: number): RangeResult {
@@ -65,12 +71,6 @@ export function tryQuickCount(store: Store, from: string, to: string | undefined
     return true;
   });
   return visitedWrites > READ_STEP_WORK ? undefined : count;
-}
-
-interface Revisions {
-  readonly createRevision: number;
-  readonly modRevision: number;
-  readonly version: number;
 }
 
 /** The index has these numbers only for a key's newest write. For an older one, the record is loaded. */

@@ -1,7 +1,6 @@
 import { type Bytes, borrowExactly, check, releaseBuffer, type Steps, WorkMeter } from "../../lib/base/index.js";
 import { EtcdError } from "../etcd/api/index.js";
 import { isWithin, type KeyBounds } from "./index/key-order.js";
-import { NONE } from "./index/revision-log.js";
 import {
   BYTES_PER_WORK,
   CACHE_ENTRY_BYTES,
@@ -11,18 +10,17 @@ import {
   RECORD_WORK,
   RESCUED_BYTES_MAX,
 } from "./limits.js";
-import { fieldBytes, KVS_TAG, type Piece, type RangePlan } from "./range-plan.js";
-import { writeBytes } from "./record.js";
+import { fieldBytes, type KeyColumns, type Piece, type RangePlan } from "./range-plan.js";
+import { isCompacted, isVisible } from "./read-view.js";
+import { writeBytes, writeKeyOnly, writeVarint } from "./record.js";
+import { RecordReader } from "./record-reader.js";
 import { indexesByInteger } from "./sort.js";
 import { recordKey } from "./space-keys.js";
 import type { Store } from "./store.js";
 import type { RangeRecords } from "./types.js";
 
-/** The sort takes 32-bit keys. A wrapped revision changes only the order of the reads. */
-const SORT_KEY_END = 2 ** 32;
-
 /**
- * Encodes a large range while its client reads it. A record never changes, and has the same backend key on every member, so the
+ * Encodes a large range, or the previous values of a write, while its client reads it. A record never changes, and has the same backend key on every member, so the
  * response shows one revision for as long as the planned records can be read.
  */
 export class OpenRange implements RangeRecords {
@@ -61,6 +59,8 @@ export class OpenRange implements RangeRecords {
   }
 
   *readAhead(): Steps<void> {
+    const { keys } = this.#plan;
+    if (keys !== undefined) return this.#encodeKeys(keys);
     const pieces = this.#choosePieces();
     this.aheadBytes = pieces.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#ready = yield* this.#encode(pieces);
@@ -70,6 +70,26 @@ export class OpenRange implements RangeRecords {
       this.#forgetRescued(piece);
       yield;
     }
+  }
+
+  /** Keys alone need no backend, so reading further ahead than one piece would gain nothing. */
+  #encodeKeys({ names, createRevisions, versions }: KeyColumns): void {
+    if (this.#source instanceof EtcdError) throw this.#source;
+    const { pieces, mains, sizes, tag } = this.#plan;
+    const { from, to, bytes } = pieces[this.#nextPiece++] as Piece;
+    const out = borrowExactly(bytes);
+    const revisions = { createRevision: 0, modRevision: 0, version: 0 };
+    let offset = 0;
+    for (let i = from; i < to; i++) {
+      revisions.createRevision = createRevisions[i] as number;
+      revisions.modRevision = mains[i] as number;
+      revisions.version = versions[i] as number;
+      out[offset] = tag;
+      offset = writeKeyOnly(out, writeVarint(out, offset + 1, sizes[i] as number), names[i] as string, revisions);
+    }
+    check(offset === bytes, "keys have their planned size");
+    this.#ready = [out];
+    this.aheadBytes = bytes;
   }
 
   #forgetRescued({ from, to }: Piece): void {
@@ -95,47 +115,59 @@ export class OpenRange implements RangeRecords {
   }
 
   *#encode(pieces: readonly Piece[]): Steps<Bytes[]> {
-    const { mains, sizes } = this.#plan;
+    const { sizes, writeOrder, tag } = this.#plan;
     const meter = new WorkMeter(READ_STEP_WORK / 2);
     const first = (pieces[0] as Piece).from;
     const count = (pieces.at(-1) as Piece).to - first;
-    const [pieceOf, offsetOf, sortKeys] = [new Uint16Array(count), new Uint32Array(count), new Uint32Array(count)];
+    const [pieceOf, offsetOf] = [new Uint16Array(count), new Uint32Array(count)];
     for (const [index, { from, to }] of pieces.entries()) {
       for (let record = from, offset = 0; record < to; offset += fieldBytes(sizes[record++] as number)) {
         pieceOf[record - first] = index;
         offsetOf[record - first] = offset;
-        sortKeys[record - first] = (mains[record] as number) % SORT_KEY_END;
       }
       if (meter.spend(to - from)) yield;
     }
-    const order = yield* indexesByInteger(sortKeys, meter);
+    const order = yield* indexesByInteger(writeOrder.subarray(first, first + count), meter);
     const buffers = pieces.map(({ bytes }) => borrowExactly(bytes));
-    for (let i = 0; i < count; i++) {
-      const at = order[i] as number;
-      const record = this.#read(first + at);
-      writeBytes(buffers[pieceOf[at] as number] as Bytes, offsetOf[at] as number, KVS_TAG, record);
-      if (meter.spend(RECORD_WORK + record.length / BYTES_PER_WORK)) yield;
-    }
+    const store = this.#store;
+    const reader = new RecordReader(store.options.space);
+    // The loop is outside the generator, where V8 optimizes it better.
+    const copyFrom = (start: number): number => {
+      if (this.#store !== store) throw new EtcdError("unhealthy");
+      for (let i = start; i < count; i++) {
+        const at = order[i] as number;
+        const record = this.#read(reader, first + at);
+        writeBytes(buffers[pieceOf[at] as number] as Bytes, offsetOf[at] as number, tag, record);
+        if (meter.spend(RECORD_WORK + record.length / BYTES_PER_WORK)) return i + 1;
+      }
+      return count;
+    };
+    for (let next = copyFrom(0); next < count; next = copyFrom(next)) yield;
     return buffers;
   }
 
-  #read(index: number): Bytes {
+  #read(reader: RecordReader, index: number): Bytes {
     const { mains, subs, sizes } = this.#plan;
-    const { space } = this.#store.options;
-    const key = recordKey(mains[index] as number, subs[index] as number);
-    const record = (this.#rescued.size > 0 ? this.#rescued.get(key) : undefined) ?? space.peek?.(key) ?? space.get(key);
-    check(record !== undefined && record.length === sizes[index], "a record has the size that the index holds");
+    const main = mains[index] as number;
+    const sub = subs[index] as number;
+    const record = (this.#rescued.size > 0 ? this.#rescued.get(recordKey(main, sub)) : undefined) ?? reader.read(main, sub);
+    check(record.length === sizes[index], "a record has the size that the index holds");
     return record;
   }
 
   /** Copies a record that the sweep is about to delete, if the rest of the response may contain it. */
   rescue(pos: number): void {
     const { log, table } = this.#store;
-    const { revision, pieces } = this.#plan;
+    const { view, pieces, keys } = this.#plan;
     const unread: KeyBounds | undefined = pieces[this.#nextPiece]?.remainingKeys;
-    const newer = log.newer(pos);
-    const isVisible = !log.isTombstone(pos) && log.main(pos) <= revision && (newer === NONE || log.main(newer) > revision);
-    if (!isVisible || unread === undefined || !isWithin(unread, table.keys[log.slot(pos)] as string)) return;
+    const key = table.keys[log.slot(pos)] as string;
+    if (unread === undefined || !isVisible(this.#store, pos, view)) return;
+    if (keys !== undefined) {
+      // The plan has all that it needs, but it may now be the last owner of the key's string.
+      this.rescuedBytes += key.length;
+      return;
+    }
+    if (!isWithin(unread, key)) return;
     try {
       this.#rescued.set(recordKey(log.main(pos), log.sub(pos)), this.#store.recordAt(pos));
       this.rescuedBytes += log.encodedBytes(pos) + CACHE_ENTRY_BYTES;
@@ -147,9 +179,9 @@ export class OpenRange implements RangeRecords {
 
   /** Continues in the state that a snapshot has brought, if that still has the revision or nothing is left to read. */
   moveTo(store: Store): void {
-    const { revision } = this.#plan;
-    const hasRevision = revision >= store.compactRevision && revision <= store.current;
-    if (!hasRevision && this.hasUnreadRecords) return this.close(overtaken());
+    const { view } = this.#plan;
+    const hasRevision = !isCompacted(store, view) && view.revision <= store.current;
+    if (!hasRevision && this.hasUnreadRecords) return this.close(new RangeOvertaken());
     this.#store.openRanges.delete(this);
     this.#source = store;
     store.openRanges.add(this);
@@ -167,7 +199,11 @@ export class OpenRange implements RangeRecords {
 }
 
 /** Clients may repeat a read after this error. In etcd, a read of the newest revision never fails as compacted. */
-const overtaken = (): EtcdError => new EtcdError("timeout", { more: "the range was compacted before its client had read it" });
+export class RangeOvertaken extends EtcdError {
+  constructor() {
+    super("timeout", { more: "the range was compacted before its client had read it" });
+  }
+}
 
 /** Lets the open ranges keep a record that the sweep deletes. Beyond the limit, the range that has kept the most fails. */
 export function rescueForOpenRanges({ openRanges }: Store, pos: number): void {
@@ -178,5 +214,5 @@ export function rescueForOpenRanges({ openRanges }: Store, pos: number): void {
     totalBytes += range.rescuedBytes;
     if (range.rescuedBytes > (largest?.rescuedBytes ?? 0)) largest = range;
   }
-  if (totalBytes > RESCUED_BYTES_MAX) largest?.close(overtaken());
+  if (totalBytes > RESCUED_BYTES_MAX) largest?.close(new RangeOvertaken());
 }

@@ -4,6 +4,7 @@ import { NONE } from "./index/revision-log.js";
 import { READ_STEP_WORK, RECORD_WORK } from "./limits.js";
 import { readRangeInSteps } from "./long-range.js";
 import { buildKeyValue, NO_KVS, pointRange, recordReadCost, tryQuickCount } from "./range-items.js";
+import { viewAt } from "./read-view.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
 
@@ -13,7 +14,8 @@ import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate
 
 /** Serves a range from the present state, including the writes of a running transaction. Throws EtcdError. */
 export const range = (store: Store, request: RangeRequest): RangeResult =>
-  shortRange(store, request) ?? runAll(readRangeInSteps(store, request, revisionToRead(store, request), new WorkMeter(READ_STEP_WORK)));
+  shortRange(store, request) ??
+  runAll(readRangeInSteps(store, request, viewAt(revisionToRead(store, request)), new WorkMeter(READ_STEP_WORK)));
 
 /** Reads a range, or returns undefined if that takes more than one step of work. */
 export function shortRange(store: Store, request: RangeRequest): RangeResult | undefined {
@@ -23,7 +25,7 @@ export function shortRange(store: Store, request: RangeRequest): RangeResult | u
   return isInKeyOrder ? keyOrderRange(store, request, revision) : tryInOneStep(store, request, revision);
 }
 const tryInOneStep = (store: Store, request: RangeRequest, revision: number): RangeResult | undefined =>
-  runIfShort(readRangeInSteps(store, request, revision, new WorkMeter(READ_STEP_WORK)));
+  runIfShort(readRangeInSteps(store, request, viewAt(revision), new WorkMeter(READ_STEP_WORK)));
 
 /**
  * Validates the request and returns the revision to read: the requested one, or else `currentRevision`. Its default,

@@ -23,7 +23,7 @@ export function varintBytes(value: number): number {
   return n;
 }
 
-function writeVarint(out: Uint8Array, start: number, value: number): number {
+export function writeVarint(out: Uint8Array, start: number, value: number): number {
   let at = start;
   let rest = value;
   while (rest >= 0x8000_0000) {
@@ -91,6 +91,33 @@ export function encodeRecord(kv: RecordFields, room: (size: number) => Buffer = 
     writeInt64(out, at + 1, lease);
   }
   return out;
+}
+
+export interface Revisions {
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+}
+
+/** Returns the size that `writeKeyOnly` gives a key, without the field's tag and length. */
+export const keyOnlyBytes = (key: string, { createRevision, modRevision, version }: Revisions): number =>
+  4 + varintBytes(key.length) + key.length + varintBytes(createRevision) + varintBytes(modRevision) + varintBytes(version);
+
+/** From this length on, Node's native copy of a string is faster than a loop. */
+const NATIVE_COPY_CHARS_MIN = 48;
+
+/** Writes a live key as `encodeRecord` would without a value and a lease, and returns the end. */
+export function writeKeyOnly(out: Buffer, start: number, key: string, { createRevision, modRevision, version }: Revisions): number {
+  out[start] = TAG_KEY;
+  let at = writeVarint(out, start + 1, key.length);
+  if (key.length >= NATIVE_COPY_CHARS_MIN) at += out.write(key, at, "latin1");
+  else for (let i = 0; i < key.length; i++) out[at++] = key.charCodeAt(i);
+  out[at] = TAG_CREATE;
+  at = writeVarint(out, at + 1, createRevision);
+  out[at] = TAG_MOD;
+  at = writeVarint(out, at + 1, modRevision);
+  out[at] = TAG_VERSION;
+  return writeVarint(out, at + 1, version);
 }
 
 /** A tombstone's record contains only the key. A live record always has a version, so the two cannot be confused. */
@@ -201,6 +228,18 @@ export class StoredKeyValue implements KeyValue {
   }
 }
 
+/** Decodes a piece of a large response. The results are views of it, so it must not be released. */
+export function keyValuesIn(piece: Bytes): StoredKeyValue[] {
+  const kvs: StoredKeyValue[] = [];
+  for (let end = 0; end < piece.length; ) {
+    at = end + 1;
+    const size = readVarint(piece);
+    end = at + size;
+    kvs.push(new StoredKeyValue(piece.subarray(at, end)));
+  }
+  return kvs;
+}
+
 /** Key and revisions from the index, without reading the backend: for keys_only ranges and delete events. */
 export class IndexKeyValue implements KeyValue {
   readonly #text: string;
@@ -208,7 +247,7 @@ export class IndexKeyValue implements KeyValue {
   readonly modRevision: number;
   readonly version: number;
   #encoded: Bytes | undefined;
-  constructor(key: string, fields: { readonly createRevision: number; readonly modRevision: number; readonly version: number }) {
+  constructor(key: string, fields: Revisions) {
     this.#text = key;
     this.createRevision = fields.createRevision;
     this.modRevision = fields.modRevision;

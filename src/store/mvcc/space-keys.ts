@@ -1,4 +1,5 @@
 import { check, fromLatin1 } from "../../lib/base/index.js";
+import type { PairCursor } from "../backend/types.js";
 
 /** Every key of this room is in [MVCC_FROM, MVCC_TO): leases, meta, revision records, in that order. */
 export const MVCC_FROM = "l";
@@ -24,6 +25,19 @@ export function recordKey(main: number, sub: number): string {
   }
   const key = prefix + String.fromCharCode((main >>> 8) & 0xff, main & 0xff);
   return sub === 0 ? key : key + bigEndian(sub, 4);
+}
+
+/** Returns true if the cursor is at the key that `recordKey` makes. It compares the bytes in which neighbours differ first. */
+export function isRecordKey({ bytes, keyFrom, keyTo }: PairCursor, main: number, sub: number): boolean {
+  if (keyTo - keyFrom !== (sub === 0 ? 8 : 12) || bytes[keyTo - 1] !== ((sub === 0 ? main : sub) & 0xff)) return false;
+  if (sub !== 0 && numberIn(bytes, keyFrom + 8, keyTo) !== sub) return false;
+  return numberIn(bytes, keyFrom + 1, keyFrom + 8) === main && bytes[keyFrom] === RECORD_BUCKET.charCodeAt(0);
+}
+
+function numberIn(bytes: Uint8Array, from: number, to: number): number {
+  let value = 0;
+  for (let i = from; i < to; i++) value = value * 256 + (bytes[i] as number);
+  return value;
 }
 
 function bigEndian(value: number, bytes: number): string {

@@ -5,22 +5,23 @@ import type {
   DeleteRangeRequest,
   DeleteRangeResult,
   EtcdCode,
-  KeyValue,
   OpResult,
   PutRequest,
   PutResult,
-  RangeRequest,
   RangeResult,
   RequestOp,
   TxnRequest,
   TxnResult,
 } from "../etcd/api/index.js";
-import { DeferredRange } from "./deferred-range.js";
-import { APPLY_SPANS_MAX, LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
-import { checkRangeRevision, shortRange } from "./range.js";
+import { NONE } from "./index/revision-log.js";
+import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
+import { checkRangeRevision } from "./range.js";
+import { NO_KVS, writeOrder } from "./range-items.js";
+import type { ResponseReader } from "./response-reader.js";
 import type { Store } from "./store.js";
 
 const NO_PREVIOUS: PutResult = { kind: "put", prevKv: undefined };
+const NOT_READ: RangeResult = { kind: "range", kvs: NO_KVS, more: false, count: 0 };
 
 /** Checks a put against the present state; returns undefined when it can be executed. */
 export function putFault(store: Store, request: PutRequest): EtcdCode | undefined {
@@ -29,35 +30,23 @@ export function putFault(store: Store, request: PutRequest): EtcdCode | undefine
   return store.isLive(store.table.find(request.key)) ? undefined : "keyNotFound";
 }
 
-export function executePut(store: Store, request: PutRequest): PutResult {
-  if (!request.ignoreValue && !request.ignoreLease && !request.prevKv) {
-    store.put(request.key, request.value, request.lease);
-    return NO_PREVIOUS;
-  }
+/** `reader` is undefined if no client waits for the result. The state changes in the same way with and without it. */
+export function executePut(store: Store, request: PutRequest, reader: ResponseReader | undefined): PutResult {
+  const slot = request.prevKv && reader !== undefined ? store.table.find(request.key) : NONE;
+  const result = reader !== undefined && store.isLive(slot) ? reader.beforePut(slot) : NO_PREVIOUS;
   // Missing only if the same transaction deleted the key, the one overlap that validation allows; etcd crashes there.
-  const previous = store.newest(request.key);
+  const previous = request.ignoreValue || request.ignoreLease ? store.newest(request.key) : undefined;
   const value = request.ignoreValue ? (previous?.value ?? NO_BYTES) : request.value;
   const lease: LeaseId = request.ignoreLease ? (previous?.lease ?? NO_LEASE) : request.lease;
   store.put(request.key, value, lease);
-  return request.prevKv ? { kind: "put", prevKv: previous } : NO_PREVIOUS;
+  return result;
 }
 
-export function executeDelete(store: Store, request: DeleteRangeRequest): DeleteRangeResult {
+export function executeDelete(store: Store, request: DeleteRangeRequest, reader: ResponseReader | undefined): DeleteRangeResult {
   const slots = store.liveSlots(request);
-  const prevKvs = request.prevKv ? newestValues(store, slots) : [];
+  const withPrevious = request.prevKv ? reader?.beforeDelete(slots) : undefined;
   for (const slot of slots) store.delete(slot);
-  return { kind: "deleteRange", deleted: slots.length, prevKvs };
-}
-
-/** Returns indexes into `slots`, in the order in which the backend packs their records. In key order, each could cost a read of its whole pack. */
-function writeOrder({ table }: Store, slots: readonly number[]): number[] {
-  const positions = slots.map((slot) => table.head[slot] as number);
-  return slots.map((_, index) => index).sort((a, b) => (positions[a] as number) - (positions[b] as number));
-}
-function newestValues(store: Store, slots: readonly number[]): KeyValue[] {
-  const kvs = new Array<KeyValue>(slots.length);
-  for (const index of writeOrder(store, slots)) kvs[index] = store.keyValueAt(store.table.head[slots[index] as number] as number);
-  return kvs;
+  return withPrevious ?? { kind: "deleteRange", deleted: slots.length, prevKvs: [] };
 }
 
 // ------------------------------------------------------------ transactions
@@ -102,25 +91,14 @@ export function planFault(store: Store, plan: Plan): EtcdCode | undefined {
   return undefined;
 }
 
-/** The number of multi-key ranges that the running transaction may still read. */
-let spansLeft = 0;
-
-export function executePlan(store: Store, plan: Plan): TxnResult {
-  spansLeft = APPLY_SPANS_MAX;
-  return executeOps(store, plan);
-}
-function executeRange(store: Store, request: RangeRequest): RangeResult {
-  const mayRead = request.rangeEnd.length === 0 || spansLeft-- > 0;
-  return (mayRead ? shortRange(store, request) : undefined) ?? new DeferredRange(store, request);
-}
-function executeOps(store: Store, plan: Plan): TxnResult {
+export function executePlan(store: Store, plan: Plan, reader: ResponseReader | undefined): TxnResult {
   const responses: OpResult[] = [];
   let nested = 0;
   for (const op of plan.ops) {
-    if (op.kind === "range") responses.push(executeRange(store, op));
-    else if (op.kind === "put") responses.push(executePut(store, op));
-    else if (op.kind === "deleteRange") responses.push(executeDelete(store, op));
-    else if (op.kind === "txn") responses.push(executeOps(store, plan.nested[nested++] as Plan));
+    if (op.kind === "range") responses.push(reader?.range(op) ?? NOT_READ);
+    else if (op.kind === "put") responses.push(executePut(store, op, reader));
+    else if (op.kind === "deleteRange") responses.push(executeDelete(store, op, reader));
+    else if (op.kind === "txn") responses.push(executePlan(store, plan.nested[nested++] as Plan, reader));
   }
   return { kind: "txn", succeeded: plan.succeeded, responses };
 }

@@ -66,7 +66,10 @@ export interface LeaseView {
  * The replicated state machine. Synchronous and deterministic: the same commands produce the same state, bytes and answers on every member.
  */
 export interface Mvcc {
+  /** A large response is not complete: see `deferred-range.ts`. */
   apply(command: MvccCommand): ApplyOutcome;
+  /** @internal Without a client, the result has neither ranges nor previous values. */
+  apply(command: MvccCommand, hasClient: boolean): ApplyOutcome;
   /** Replaces the limits of the options, for the commands that follow. */
   setLimits(limits: ClusterLimits): void;
 
@@ -126,10 +129,12 @@ export interface Mvcc {
 
 /** @internal A long read calls these hooks for each range, once the index has given its size. */
 export interface ReadHooks {
-  /** This may throw to abandon the read before any record is loaded. */
+  /** The amounts of all calls add up. This may throw to abandon the read before any value is loaded for its response. */
   reserve(responseBytes: number, bytesIfStreamed: number): void;
   /** This takes ownership of a large range. Without it, the result has an object for each key. */
   readonly stream: ((records: RangeRecords) => RecordStream) | undefined;
+  /** With this, a range of any size is streamed, and its first piece has at most this many keys. */
+  readonly firstPieceKeysMax?: number;
 }
 
 /** @internal These are the encoded key-values of a large range. They hold memory until they are closed. */
@@ -153,7 +158,7 @@ export interface Totals {
 }
 
 export interface HashRun {
-  /** Hashes up to `recordsMax` records; the result when finished. */
+  /** Hashes up to `recordsMax` records, and fewer if they are large; the result when finished. */
   step(recordsMax: number): HashKvResult | undefined;
 }
 

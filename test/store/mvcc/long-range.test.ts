@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { runAll, type Steps, seededRandom } from "../../../src/lib/base/index.js";
-import type { KeyValue, RangeRequest, RangeResult } from "../../../src/store/etcd/api/index.js";
-import { hasDeferredRange, type Mvcc, readDeferredRanges } from "../../../src/store/mvcc/index.js";
+import type { KeyValue, RangeRequest, RangeResult, TxnResult } from "../../../src/store/etcd/api/index.js";
+import { hasDeferredParts, type Mvcc, openDeferredParts } from "../../../src/store/mvcc/index.js";
 import { b, codeOr, compact, del, fresh, get, plain, put, txn } from "./kit.js";
 
 const KEYS = 3_000;
@@ -73,10 +73,11 @@ describe("a long range", () => {
     const all = get("k", "l");
     const outcome = mvcc.apply(txn({ success: [all, del(first), all, put(second, "new"), all] }));
     if (outcome.kind !== "ok" || outcome.result.kind !== "txn") throw new Error("the transaction was refused");
-    expect(hasDeferredRange(outcome.result)).toBe(true);
+    expect(hasDeferredParts(outcome.result)).toBe(true);
     const expected = [before, before.slice(1), oneByOne(mvcc)];
     mvcc.apply(del("k", "l"));
-    const seen = runAll(readDeferredRanges(outcome.result)).responses.flatMap((op) => (op.kind === "range" ? [op.kvs] : []));
+    const read = openDeferredParts(outcome.result, () => expect.unreachable("no previous values were requested"));
+    const seen = (runAll(read(undefined)) as TxnResult).responses.flatMap((op) => (op.kind === "range" ? [op.kvs] : []));
     expect(plain(seen)).toEqual(plain(expected));
   });
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { assertDefined, leaseId, runAll } from "../../../src/lib/base/index.js";
 import { type Clock, RoundRobin } from "../../../src/lib/host/index.js";
-import { RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import type { RecordStream } from "../../../src/store/etcd/api/index.js";
+import { DeleteRangeResponse, PutResponse, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.js";
+import type { OpResult, RecordStream, RequestOp } from "../../../src/store/etcd/api/index.js";
 import { MemberRecordStream } from "../../../src/store/etcd/member/requests/record-stream.js";
-import type { Mvcc, RangeRecords } from "../../../src/store/mvcc/index.js";
+import { type Mvcc, openDeferredParts, type RangeRecords } from "../../../src/store/mvcc/index.js";
 import { PIECE_BYTES, RESCUED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
 import { compact, del, fresh, get, grant, put, reload, sweep, TestSpace, txn } from "./kit.js";
 
@@ -22,12 +22,27 @@ function filled() {
   return { mvcc, space };
 }
 
+const streamOf = (member: { mvcc: Mvcc; hasState: boolean }) => (records: RangeRecords) =>
+  new MemberRecordStream(records, { member, clock, scheduler: new RoundRobin(clock) });
+
 function open(mvcc: Mvcc, request = ALL) {
   const member = { mvcc, hasState: true };
-  const stream = (records: RangeRecords) => new MemberRecordStream(records, { member, clock, scheduler: new RoundRobin(clock) });
-  const { records } = runAll(mvcc.rangeSteps(request, { reserve: () => {}, stream }));
+  const { records } = runAll(mvcc.rangeSteps(request, { reserve: () => {}, stream: streamOf(member) }));
   return { member, records: assertDefined(records, "a stream") };
 }
+
+/** Applies a transaction, and returns the function that completes its responses. */
+function write(mvcc: Mvcc, success: RequestOp[]): () => readonly OpResult[] {
+  const outcome = mvcc.apply(txn({ success }));
+  if (outcome.kind !== "ok" || outcome.result.kind !== "txn") throw new Error("the transaction was refused");
+  const stream = streamOf({ mvcc, hasState: true });
+  const read = openDeferredParts(outcome.result, stream);
+  return () => {
+    const result = runAll(read({ reserve: () => {}, stream }));
+    return result.kind === "txn" ? result.responses : [];
+  };
+}
+const recordsOf = (op: OpResult | undefined): RecordStream => assertDefined(op?.kind === "txn" ? undefined : op?.records, "a stream");
 const encoded = (mvcc: Mvcc, request = ALL) => RangeResponse.bytes({ kvs: [...mvcc.range(request).kvs] });
 
 async function readAll(records: RecordStream, afterFirstPiece = () => {}): Promise<Buffer> {
@@ -52,6 +67,77 @@ test.each([{}, { limit: 140 }, { revision: 140 }, { sortTarget: "mod", sortOrder
     expect((await readAll(records, () => compactAway(mvcc))).equals(expected)).toBe(true);
   },
 );
+
+test.each([{}, { limit: 700 }, { revision: 3 }, { sortTarget: "version", sortOrder: "descend" }] as const)(
+  "keys alone are encoded from the index, and outlast a compaction: %o",
+  async (more) => {
+    const { mvcc } = fresh();
+    const keys = Array.from({ length: 2_000 }, (_, n) => `k\xe9${n}`.padEnd([8, 47, 48, 127, 128, 900][n % 6] ?? 0, "\xff"));
+    for (const step of [1, 2, 3]) mvcc.apply(txn({ success: keys.filter((_, n) => n % step === 0).map((key) => put(key, "v")) }));
+    const request = { ...ALL, keysOnly: true, ...more };
+    const [expected, { records }] = [encoded(mvcc, request), open(mvcc, request)];
+    expect(records.bytes).toBe(expected.length);
+    compactAway(mvcc);
+    expect((await readAll(records)).equals(expected)).toBe(true);
+  },
+);
+
+test("previous values outlast a compaction that comes before their response is admitted", async () => {
+  const { mvcc } = filled();
+  const prevKvs = [...mvcc.range(ALL).kvs];
+  mvcc.apply(put("z", "old"));
+  const [prevKv] = mvcc.range(get("z")).kvs;
+  const complete = write(mvcc, [{ ...del("k", "l"), prevKv: true }, put("z", "new", { prevKv: true })]);
+  compactAway(mvcc);
+  const [deleted, overwritten] = complete();
+  expect(deleted).toMatchObject({ deleted: prevKvs.length, prevKvs: [] });
+  expect((await readAll(recordsOf(deleted))).equals(DeleteRangeResponse.bytes({ prevKvs }))).toBe(true);
+  expect(overwritten).toEqual({ kind: "put", prevKv });
+});
+
+test("apply reads about one step of single keys and previous values, and defers the others", async () => {
+  const { mvcc } = fresh();
+  const keys = Array.from({ length: 8 }, (_, n) => `k${n}`);
+  for (const key of keys) mvcc.apply(put(key, key.repeat(500_000)));
+  const { kvs } = mvcc.range(ALL);
+  const responses = write(mvcc, [...keys.slice(1).map((key) => put(key, "new", { prevKv: true })), get("k0"), put("k0", "new")])();
+  expect(responses.map((op) => "records" in op).slice(0, 7)).toEqual([false, false, false, false, false, false, true]);
+  expect((await readAll(recordsOf(responses[6]))).equals(PutResponse.bytes({ prevKv: kvs[7] }))).toBe(true);
+  expect(responses[7]).toMatchObject({ count: 1, kvs: [{ modRevision: kvs[0]?.modRevision }] });
+});
+
+test("a range between a transaction's writes keeps its view through a compaction", async () => {
+  const [{ mvcc }, { mvcc: twin }] = [filled(), filled()];
+  twin.apply(put("k1", "seen"));
+  const range = write(mvcc, [put("k1", "seen"), ALL, put("k99", "unseen"), del("kk", "kl")])()[1];
+  expect((await readAll(recordsOf(range), () => compactAway(mvcc))).equals(encoded(twin))).toBe(true);
+});
+
+test("a member without the client reads no record, and reaches the same state", () => {
+  const [answering, other] = [filled(), filled()];
+  const command = txn({ success: [get("k1"), put("z", "new", { prevKv: true }), get("k2", "k3"), { ...del("k", "l"), prevKv: true }] });
+  for (const { mvcc } of [answering, other]) mvcc.apply(put("z", "old"));
+  other.space.get = () => expect.unreachable("a record was read");
+  answering.mvcc.apply(command);
+  other.mvcc.apply(command, false);
+  expect([...other.space.pairs.keys()]).toEqual([...answering.space.pairs.keys()]);
+  expect([...other.space.pairs].every(([key, value]) => Buffer.from(value).equals(answering.space.pairs.get(key) ?? Buffer.of()))).toBe(
+    true,
+  );
+});
+
+test("the records of transactions are read in the order of the backend", async () => {
+  const { mvcc, space } = fresh();
+  mvcc.apply(txn({ success: Array.from({ length: 100 }, (_, n) => put(`k${(n * 77) % 100}`, "v".repeat(100_000))) }));
+  const { records } = open(mvcc);
+  const read: string[] = [];
+  const recordReads = (): void => {
+    space.get = (key) => (read.push(key) > 0 ? space.pairs.get(key) : undefined);
+  };
+  await readAll(records, recordReads);
+  expect(read.length).toBeGreaterThan(90);
+  expect(read).toEqual(read.toSorted());
+});
 
 test("the index knows the encoded sizes after a restart", async () => {
   const mvcc = reload(filled().space);

@@ -41,7 +41,10 @@ export interface GrpcCall {
   writeFramed(messages: Bytes): boolean;
   /** Ends a unary call: sends one message and an OK status. The call owns the message from now on, and releases it if it is borrowed. */
   finish(message: Bytes): void;
-  /** Starts a message that follows in pieces. `wake` is called when the pieces so far are sent, and when the call ends. */
+  /**
+   * Starts a message that follows in pieces. `heldBytes` are charged to the connection until the next message or the end of the call.
+   * `wake` is called when the pieces so far are sent, and when the call ends.
+   */
   beginMessage(bytes: number, heldBytes: number, wake: () => void): void;
   /** Returns false if the piece has to wait. It must then stay unchanged until `wake`. */
   writePiece(piece: Bytes): boolean;
@@ -332,8 +335,8 @@ class ServerCall implements GrpcCall, Part {
       this.end({ code: CODE.resourceExhausted, message });
     }
     if (this.#over) return;
+    this.#session.responseBytes += heldBytes - (this.#message?.heldBytes ?? 0);
     this.#message = { heldBytes, wake };
-    this.#session.responseBytes += heldBytes;
     this.accept();
     this.writePiece(Buffer.from(messageHead(bytes)));
   }

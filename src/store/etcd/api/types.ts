@@ -26,7 +26,7 @@ export interface CallContext {
   readonly encoded?: Bytes;
   /** @deprecated Trimast admits reads by their size, and never sets this. A long read still calls it once, and starts when it resolves. */
   readonly admitLongRead?: () => Promise<void>;
-  /** @internal With this, a large range may return `records` instead of `kvs`. */
+  /** @internal With this, a large result may have `records` or `encodedKvs` instead of key-values. */
   readonly largeRead?: LargeReadPort;
   /** @internal A wrapper that inspects the keys of a result sets this, so that it always gets `kvs`. */
   readonly needsKeyValues?: boolean;
@@ -43,7 +43,7 @@ export interface LargeReadPort {
   reset(): void;
 }
 
-/** @internal This is the encoded field `kvs` of a RangeResponse, which is read from the backend on demand. */
+/** @internal This is the encoded field with the key-values of a response, which is read from the backend on demand. */
 export interface RecordStream {
   readonly bytes: number;
   /** Resolves with undefined after the last piece. The caller releases each piece. */
@@ -106,6 +106,8 @@ export interface RangeResult {
   readonly kvs: readonly KeyValue[];
   /** @internal If this is set, `kvs` is empty. Only a call with `largeRead` gets it. */
   readonly records?: RecordStream;
+  /** @internal A chunk of a stream has this in the same way. Its consumer releases it. */
+  readonly encodedKvs?: Bytes;
   readonly more: boolean;
   readonly count: number;
 }
@@ -122,6 +124,8 @@ export interface PutRequest {
 export interface PutResult {
   readonly kind: "put";
   readonly prevKv: KeyValue | undefined;
+  /** @internal This replaces `prevKv`, as in a `RangeResult`. */
+  readonly records?: RecordStream;
 }
 
 export interface DeleteRangeRequest extends KeyRange {
@@ -132,6 +136,8 @@ export interface DeleteRangeResult {
   readonly kind: "deleteRange";
   readonly deleted: number;
   readonly prevKvs: readonly KeyValue[];
+  /** @internal This replaces `prevKvs`, as in a `RangeResult`. */
+  readonly records?: RecordStream;
 }
 
 /** An unknown number on the wire compares as true (etcd's own quirk): "unknown". */

@@ -2,8 +2,8 @@ import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../.
 import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
 import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
-import type { KeyValue, OpResult, RecordStream, TxnResult, WithHeader } from "../api/index.js";
-import { resultHasWrites } from "./responses.js";
+import type { KeyValue, OpResult, RangeResult, RecordStream, SnapshotChunk, TxnResult, WithHeader } from "../api/index.js";
+import { fromRangeResult, resultHasWrites } from "./responses.js";
 
 // Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes, and
 // a second copies the bytes. Both are generators that yield after each step. The output is identical to that of the generated codecs.
@@ -18,7 +18,7 @@ const STEP_BYTES = 1024 * 1024;
 const KEY_OVERHEAD_BYTES = 1_024;
 
 /** The protobuf tags (field number and wire type) of the fields that are written by hand. */
-const TAG = { kvs: 0x12, prevKv: 0x12, prevKvs: 0x1a, responses: 0x1a } as const;
+const TAG = { kvs: 0x12, prevKv: 0x12, prevKvs: 0x1a, responses: 0x1a, rangeResponse: 0x0a, blob: 0x1a } as const;
 const OP_TAG = { range: 0x0a, put: 0x12, deleteRange: 0x1a, txn: 0x22 } as const;
 
 /** True if a result is too large to encode in one piece. */
@@ -26,13 +26,13 @@ export const isLargeResult = (result: OpResult): boolean => estimateResultBytes(
 
 /** Estimates the encoded size of a result. It stops counting above SINGLE_STEP_BYTES_MAX. */
 function estimateResultBytes(result: OpResult): number {
+  if (result.kind !== "txn" && result.records !== undefined) return Number.POSITIVE_INFINITY;
   if (result.kind === "put") return result.prevKv?.encoded?.length ?? 0;
   let bytes = 0;
   if (result.kind === "txn") {
     for (const op of result.responses) bytes += estimateResultBytes(op);
     return bytes;
   }
-  if (result.kind === "range" && result.records !== undefined) return Number.POSITIVE_INFINITY;
   const kvs = result.kind === "range" ? result.kvs : result.prevKvs;
   for (let i = 0; i < kvs.length && bytes <= SINGLE_STEP_BYTES_MAX; i++) bytes += KEY_OVERHEAD_BYTES + (kvs[i]?.encoded?.length ?? 0);
   return bytes;
@@ -113,11 +113,11 @@ function layOutResult(result: OpResult, header: pb.ResponseHeaderInit, state: En
     }
     case "deleteRange": {
       const head = pb.DeleteRangeResponse.bytes({ header, deleted: result.deleted });
-      return layOutKeys(head, { tag: TAG.prevKvs, kvs: result.prevKvs }, NO_BYTES, state.meter);
+      return layOutKeys(head, result.records ?? { tag: TAG.prevKvs, kvs: result.prevKvs }, NO_BYTES, state.meter);
     }
     case "put": {
       const kvs = result.prevKv === undefined ? [] : [result.prevKv];
-      return layOutKeys(pb.PutResponse.bytes({ header }), { tag: TAG.prevKv, kvs }, NO_BYTES, state.meter);
+      return layOutKeys(pb.PutResponse.bytes({ header }), result.records ?? { tag: TAG.prevKv, kvs }, NO_BYTES, state.meter);
     }
     case "txn":
       return layOutTxn(result, header, state);
@@ -139,10 +139,34 @@ function* layOutTxn(txn: TxnResult, header: pb.ResponseHeaderInit, state: Encodi
   return { parts, size };
 }
 
+/** Encodes a RangeStreamResponse, as parts that form one message. The chunk's own buffer is one of them, and is not copied. */
+export function encodeRangeChunk(chunk: RangeResult | WithHeader<RangeResult>): Bytes[] {
+  const { encodedKvs, more, count } = chunk;
+  const header = "header" in chunk ? chunk.header : undefined;
+  if (encodedKvs === undefined) return [pb.RangeStreamResponse.bytes({ rangeResponse: { ...fromRangeResult(chunk), header } })];
+  const parts = [pb.RangeResponse.bytes({ header }), encodedKvs, pb.RangeResponse.bytes({ more, count })];
+  const size = parts.reduce((sum, part) => sum + part.length, 0);
+  return [fieldHead(TAG.rangeResponse, size), ...parts.filter((part) => part.length > 0)];
+}
+
+/** Encodes a SnapshotResponse into a borrowed buffer. */
+export function encodeSnapshotChunk({ remainingBytes, blob, version }: SnapshotChunk): Bytes {
+  const [head, tail] = [pb.SnapshotResponse.bytes({ remainingBytes }), pb.SnapshotResponse.bytes({ version })];
+  const out = borrowExactly(head.length + bytesFieldSize(blob.length) + tail.length);
+  out.set(head);
+  out.set(tail, putBytesField(out, head.length, TAG.blob, blob));
+  return out;
+}
+
 /** Wraps a message as a length-delimited protobuf field. */
 function wrapInField(tag: number, { parts, size }: Layout): Layout {
+  const head = fieldHead(tag, size);
+  return { parts: [head, ...parts], size: head.length + size };
+}
+
+function fieldHead(tag: number, size: number): Bytes {
   const head = new Uint8Array(1 + varintSize(size));
   head[0] = tag;
   putVarint(head, 1, size);
-  return { parts: [head, ...parts], size: head.length + size };
+  return head;
 }

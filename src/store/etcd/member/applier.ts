@@ -84,13 +84,14 @@ export class Applier {
     // A request of this run that waits is known in its decoded form: nothing of the entry need be read but its number.
     const sequence = this.#state.auth.enabled ? 0 : sequenceBehind(this.#head, entry.data);
     const own = sequence === 0 ? undefined : this.#reusableCommand(sequence);
-    if (own !== undefined) return this.#handlers.resolve(sequence, this.#applyCommand(own, entry));
+    if (own !== undefined) return this.#handlers.resolve(sequence, this.#applyCommand(own, entry, true));
     const envelope = decodeEnvelope(entry.data);
     const mine = envelope.origin === this.#origin;
     const command = (mine ? this.#reusableCommand(envelope.sequence) : undefined) ?? decodeBody(envelope);
     // Checked again: between gate and log the permission may have been revoked, or its user deleted.
     const fault = this.#state.auth.enabled ? applyFault(this.#state, command, envelope) : undefined;
-    const applied: Applied = fault === undefined ? this.#applyCommand(command, entry) : { kind: "refused", code: fault };
+    const hasClient = mine && this.#handlers.waiting(envelope.sequence) !== undefined;
+    const applied: Applied = fault === undefined ? this.#applyCommand(command, entry, hasClient) : { kind: "refused", code: fault };
     if (mine) this.#handlers.resolve(envelope.sequence, applied);
   }
 
@@ -99,7 +100,7 @@ export class Applier {
     return command !== undefined && SAME_WHEN_DECODED.has(command.kind) ? command : undefined;
   }
 
-  #applyCommand(command: LogCommand, entry: Entry): Applied {
+  #applyCommand(command: LogCommand, entry: Entry, hasClient: boolean): Applied {
     switch (command.kind) {
       case "publish":
         return this.#publish(command.publish);
@@ -118,7 +119,7 @@ export class Applier {
       case "leaseGrant":
       case "leaseRevoke":
       case "leaseCheckpoint":
-        return this.#state.mvcc.apply(command);
+        return this.#state.mvcc.apply(command, hasClient);
       case "alarm":
         return this.#applyAlarm(command);
       default:

@@ -120,15 +120,24 @@ export class StateStore implements Backend {
    */
   recordSpace(): Space {
     const stateVersion = this.#stateVersion;
-    const read = (key: SpaceKey, how: "get" | "peek"): Bytes => {
+    const checkVersion = (): void => {
       if (stateVersion !== this.#stateVersion) throw new EtcdError("unhealthy");
-      const record = this.#read(key, how);
-      if (record !== undefined) return record;
-      throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
     };
     return {
-      get: (key) => read(key, "get"),
-      peek: (key) => read(key, "peek"),
+      get: (key) => {
+        checkVersion();
+        const record = this.get(key);
+        if (record !== undefined) return record;
+        throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
+      },
+      packOf: (key) => {
+        checkVersion();
+        try {
+          return this.#backend.packOf?.(key);
+        } catch (error) {
+          throw this.#reportFailure(error);
+        }
+      },
       put: (key, value) => this.#backend.put(key, value),
       reserve: (key, bytes) => this.#backend.reserve?.(key, bytes),
       delete: (key) => this.#backend.delete(key),
@@ -139,11 +148,8 @@ export class StateStore implements Backend {
     return this.#backend.checkpointed;
   }
   get(key: SpaceKey): Bytes | undefined {
-    return this.#read(key, "get");
-  }
-  #read(key: SpaceKey, how: "get" | "peek"): Bytes | undefined {
     try {
-      return how === "peek" && this.#backend.peek ? this.#backend.peek(key) : this.#backend.get(key);
+      return this.#backend.get(key);
     } catch (error) {
       throw this.#reportFailure(error);
     }

@@ -37,19 +37,25 @@ export class LargeResponse implements LargeReadPort {
   /** The current attempt of the read has requested these bytes. */
   #neededBytes = 0;
   #isAdmitted = false;
+  #isClosed = false;
+  /** Other transports take a unary response whole, but a stream chunk by chunk. */
+  readonly #isSentInPieces: boolean;
 
-  constructor(context: CallContext, queue: ResponseQueue | undefined) {
+  constructor(context: CallContext, queue: ResponseQueue | undefined, { isStream } = { isStream: false }) {
     this.#context = context;
     this.#queue = queue;
     this.#outlet = context.caller instanceof WireOutlet ? context.caller : undefined;
+    this.#isSentInPieces = isStream || this.#outlet !== undefined;
   }
 
   get hasEnded(): boolean {
-    return hasEnded(this.#context);
+    return this.#isClosed || hasEnded(this.#context);
   }
 
   reserve(responseBytes: number, bytesIfStreamed: number): boolean {
-    this.#neededBytes += this.#outlet === undefined ? responseBytes : bytesIfStreamed;
+    // A call that requires a leader may have failed while its read goes on.
+    if (this.#isClosed) throw new EtcdError("requestCanceled");
+    this.#neededBytes += this.#isSentInPieces ? bytesIfStreamed : responseBytes;
     if (this.#neededBytes <= UNQUEUED_BYTES_MAX) return true;
     this.#isAdmitted ||= this.#queue?.isOpen ?? true;
     if (this.#isAdmitted) this.#setReserved(Math.max(this.#reservedBytes, this.#neededBytes));
@@ -67,7 +73,8 @@ export class LargeResponse implements LargeReadPort {
   }
 
   own(stream: RecordStream): void {
-    this.#streams.push(stream);
+    if (this.#isClosed) stream.close();
+    else this.#streams.push(stream);
   }
 
   reset(): void {
@@ -87,6 +94,16 @@ export class LargeResponse implements LargeReadPort {
     this.#handOverMemory();
     for await (const piece of this.#pieces(rest, gaps)) await outlet.write(piece);
     return NO_BYTES;
+  }
+
+  /** Sends and releases the parts of a stream's next message. Without an outlet, it yields the message for the transport to send. */
+  async *sendMessage(parts: readonly Bytes[]): AsyncGenerator<Bytes> {
+    if (this.hasEnded) throw new EtcdError("requestCanceled");
+    this.#handOverMemory();
+    if (this.#outlet !== undefined) return await this.#outlet.writeMessage(parts, this.#neededBytes);
+    const message = Buffer.concat(parts);
+    for (const part of parts) releaseBuffer(part);
+    yield message;
   }
 
   /** The gateway, grpc-js and the API's thread need a whole message. */
@@ -109,6 +126,7 @@ export class LargeResponse implements LargeReadPort {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.reset();
     this.#handOverMemory();
   }

@@ -19,11 +19,12 @@ import {
 } from "../api/index.js";
 import {
   encodeLargeResult,
+  encodeRangeChunk,
+  encodeSnapshotChunk,
   fromAlarmKind,
   fromDeleteResult,
   fromHeader,
   fromMember,
-  fromRangeResult,
   fromTxnResult,
   isLargeResult,
   nestsTooDeeply,
@@ -145,6 +146,26 @@ function mayBeLarge<A extends WithHeader<OpResult>>(
 const deleteResponseBytes = (a: WithHeader<DeleteRangeResult>): Bytes =>
   pb.DeleteRangeResponse.bytes({ ...fromDeleteResult(a), header: fromHeader(a.header) });
 
+/** A stream of large messages, each of which `run` yields as parts. Borrowed parts are released once they are sent. */
+function largeStream<Q>(
+  codec: Pick<Codec<Q, never>, "path" | "request">,
+  run: (context: CallContext, request: Q) => AsyncIterable<readonly Bytes[]>,
+  queue?: ResponseQueue,
+): RpcMethod {
+  return {
+    kind: "serverStream",
+    path: codec.path,
+    async *handle(context, bytes) {
+      const largeRead = new LargeResponse(context, queue, { isStream: true });
+      try {
+        for await (const parts of run({ ...context, largeRead }, decodeWith(codec.request, bytes))) yield* largeRead.sendMessage(parts);
+      } finally {
+        largeRead.close();
+      }
+    },
+  };
+}
+
 export function kvMethods(api: EtcdApi, queue?: ResponseQueue): RpcMethod[] {
   const S = pb.KVService;
   return [
@@ -155,12 +176,13 @@ export function kvMethods(api: EtcdApi, queue?: ResponseQueue): RpcMethod[] {
       mayBeLarge(rangeResponseBytes, queue),
       { rereadable: true },
     ),
-    streamed(S.rangeStream, async function* (c, m) {
-      for await (const a of api.rangeStream(c, toRange(m))) {
-        const header = "header" in a ? fromHeader(a.header) : undefined;
-        yield { rangeResponse: { ...fromRangeResult(a), header } };
-      }
-    }),
+    largeStream(
+      S.rangeStream,
+      async function* (c, m) {
+        for await (const chunk of api.rangeStream(c, toRange(m))) yield encodeRangeChunk(chunk);
+      },
+      queue,
+    ),
     unaryBytes(
       S.put.path,
       (bytes) => simplePut(bytes) ?? toPut(decodeWith(S.put.request, bytes)),
@@ -237,7 +259,9 @@ export function maintenanceMethods(api: EtcdApi): RpcMethod[] {
       const a = await api.hashKv(c, m.revision);
       return { header: fromHeader(a.header), hash: a.hash, compactRevision: a.compactRevision, hashRevision: a.hashRevision };
     }),
-    streamed(S.snapshot, (c) => api.snapshot(c)),
+    largeStream(S.snapshot, async function* (c) {
+      for await (const chunk of api.snapshot(c)) yield [encodeSnapshotChunk(chunk)];
+    }),
     unary(S.moveLeader, async (c, m) => {
       await api.moveLeader(c, memberId(m.targetId));
       return {};

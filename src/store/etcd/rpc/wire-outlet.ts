@@ -6,7 +6,7 @@ import { statusOf } from "./status.js";
 
 type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit" | "destroy">;
 
-/** Sends the response of one unary call, either whole or in pieces at the pace of its client. */
+/** Sends the response of one call, either whole or in pieces at the pace of its client. */
 export class WireOutlet implements Caller {
   readonly #call: GrpcCall;
   hasBegun = false;
@@ -33,11 +33,24 @@ export class WireOutlet implements Caller {
   }
 
   /** Sends and releases a piece. It resolves when there is room for the next one, or the call has ended. */
-  async write(piece: Bytes): Promise<void> {
-    if (!this.#call.writePiece(piece)) await this.#untilDrained();
-    // A call that has ended may still have the piece in its queue.
+  write(piece: Bytes): Promise<void> {
+    return this.#writeAll([piece]);
+  }
+
+  /** Like `begin` and `write`, for one message of a stream. Nothing can end the call between its parts. */
+  writeMessage(parts: readonly Bytes[], heldBytes: number): Promise<void> {
+    const bytes = parts.reduce((sum, part) => sum + part.length, 0);
+    this.#call.beginMessage(bytes, heldBytes, () => this.drained());
+    return this.#writeAll(parts);
+  }
+
+  async #writeAll(pieces: readonly Bytes[]): Promise<void> {
+    let isSent = true;
+    for (const piece of pieces) isSent = this.#call.writePiece(piece);
+    if (!isSent) await this.#untilDrained();
+    // A call that has ended may still have the pieces in its queue.
     if (this.hasEnded) return;
-    releaseBuffer(piece);
+    for (const piece of pieces) releaseBuffer(piece);
     if (!this.#socket.isBusy) return;
     this.#socket.waitForDrain(this);
     await this.#untilDrained();

@@ -170,7 +170,7 @@ class WireConnection {
         });
       }
       case "serverStream":
-        return new ServerStreamCall(call, method, context, observe, this.#socket);
+        return new ServerStreamCall(call, method, withCaller(context, new WireOutlet(this.#socket, observe, call)), observe, this.#socket);
       case "bidi":
         return new BidiCall(call, method, context, observe, this.#socket);
     }

@@ -11,7 +11,7 @@ import {
 } from "../../../../src/lib/wire/socket/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { openLoopbackPort } from "../../../../src/master/process/client-ports/loopback.js";
-import { EtcdError, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
+import { EtcdError, outcomeOf, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { fromTxnResult, rangeResponseBytes } from "../../../../src/store/etcd/codec/index.js";
 import { MemberRecordStream } from "../../../../src/store/etcd/member/requests/record-stream.js";
 import { etcdMethods } from "../../../../src/store/etcd/rpc/index.js";
@@ -86,6 +86,80 @@ test("large ranges in a transaction are sent between its other results", async (
   const success = [{ requestRange: SPAN }, { requestTxn: { success: [{ requestRange: { ...SPAN, limit: 3 } }, { requestRange: SPAN }] } }];
   const { message } = await pacedCall(session(), pb.KVService.txn.path, pb.TxnRequest.bytes({ success }));
   expect(message?.equals(pb.TxnResponse.bytes({ ...fromTxnResult(txn, txn.header.revision), header: txn.header }))).toBe(true);
+});
+
+const STREAM = pb.KVService.rangeStream.path;
+
+test("a stalled stream is charged like a range, and its chunks together are the range of its revision", async () => {
+  const { header, kvs, count } = await store.api.range({}, ALL);
+  const { outcome, decide } = await stalledRange(session(), STREAM);
+  await until("the stream is charged", async () => heldBytes() > MB);
+  expect(heldBytes()).toBeLessThan(2 * MB);
+  const revision = Math.max(...(await fill("third")).map(({ header }) => header.revision));
+  await store.api.compact({}, { kind: "compact", revision, physical: true });
+  decide("more");
+  const chunks = ((await outcome).messages ?? []).map((bytes) => pb.RangeStreamResponse.from(bytes).rangeResponse);
+  expect(chunks.map((chunk) => [chunk?.header, chunk?.count])).toEqual([...Array(chunks.length - 1).fill([undefined, 0]), [header, count]]);
+  const streamed = pb.RangeResponse.bytes({ kvs: chunks.flatMap((chunk) => chunk?.kvs ?? []) });
+  expect(Buffer.compare(streamed, pb.RangeResponse.bytes({ kvs }))).toBe(0);
+  await until("nothing is held", async () => heldBytes() === 0);
+});
+
+test("a cancelled stream closes its records", async () => {
+  const close = vi.spyOn(MemberRecordStream.prototype, "close");
+  onTestFinished(() => close.mockRestore());
+  (await stalledRange(session(), STREAM)).decide("cancel");
+  await until("it is closed", async () => close.mock.calls.length > 0 && heldBytes() === 0);
+});
+
+test("a stream that loses its revision ends as compacted, as in etcd", async () => {
+  const chunks = store.api.rangeStream({}, ALL)[Symbol.asyncIterator]();
+  await chunks.next();
+  fresh().mvcc.adoptRanges(store.member.mvcc);
+  await expect(chunks.next()).rejects.toMatchObject({ code: "compacted" });
+});
+
+test("a stalled delete holds little, and returns its previous values after a compaction", async () => {
+  const { kvs } = await store.api.range({}, ALL);
+  const request = pb.DeleteRangeRequest.bytes({ ...SPAN, prevKv: true });
+  const { outcome, decide } = await stalledRange(session(), pb.KVService.deleteRange.path, request);
+  expect(heldBytes()).toBeLessThan(2 * MB);
+  const [first] = await fill("fourth");
+  await store.api.compact({}, { kind: "compact", revision: store.member.mvcc.revision(), physical: true });
+  decide("more");
+  const header = { ...first?.header, revision: (first?.header.revision ?? 0) - 1 };
+  expect((await outcome).message?.equals(pb.DeleteRangeResponse.bytes({ header, deleted: 100, prevKvs: kvs }))).toBe(true);
+});
+
+/** Starts a delete of all keys while no memory is free, and resolves when it is committed and its response waits. */
+async function waitingDelete() {
+  const [queue, caller] = [new ResponseQueue(new ConnectionMemoryBudget(100)), { hasEnded: false }];
+  queue.adjust(100);
+  const method = etcdMethods(store.api, queue).find(({ path }) => path === pb.KVService.deleteRange.path);
+  const response = method?.kind === "unary" ? method.handle({ caller }, pb.DeleteRangeRequest.bytes({ ...SPAN, prevKv: true })) : undefined;
+  await until("it waits", async () => queue.length === 1);
+  expect((await store.api.range({}, ALL)).count).toBe(0);
+  await fill("again");
+  return { queue, response: Promise.resolve(response) };
+}
+
+test("the response of a committed delete waits for memory, and loses nothing to a compaction meanwhile", async () => {
+  const expected = pb.RangeResponse.bytes({ kvs: (await store.api.range({}, ALL)).kvs });
+  const { queue, response } = await waitingDelete();
+  await store.api.compact({}, { kind: "compact", revision: store.member.mvcc.revision(), physical: true });
+  queue.adjust(-100);
+  const { prevKvs } = pb.DeleteRangeResponse.from((await response) ?? new Uint8Array(0));
+  expect(Buffer.compare(pb.RangeResponse.bytes({ kvs: prevKvs }), expected)).toBe(0);
+});
+
+test("a committed delete whose response is refused memory is not reported as not done", async () => {
+  const refusal = new EtcdError("tooManyRequests");
+  const close = vi.spyOn(MemberRecordStream.prototype, "close");
+  onTestFinished(() => close.mockRestore());
+  const largeRead = { reserve: () => false, waitForMemory: () => Promise.reject(refusal), own: () => {}, reset: () => {} };
+  const failure = await store.api.deleteRange({ largeRead }, { kind: "deleteRange", ...SPAN, prevKv: true }).catch(outcomeOf);
+  await fill("again");
+  expect([outcomeOf(refusal), failure, close.mock.calls.length]).toEqual(["notStored", "unknown", 1]);
 });
 
 const READS = Array.from({ length: 100 }, (_, n) => ({ requestRange: { key: utf8(`k${n}`) } }));

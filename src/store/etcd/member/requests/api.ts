@@ -2,23 +2,14 @@ import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfSho
 import type { Soon } from "../../../../lib/host/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Backend } from "../../../backend/types.js";
-import {
-  hasDeferredRange,
-  readDeferredRanges,
-  validateDelete,
-  validatePut,
-  validateRange,
-  validateRangeStream,
-  validateTxn,
-} from "../../../mvcc/index.js";
-import type { Mvcc } from "../../../mvcc/types.js";
+import { hasDeferredParts, validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../../mvcc/index.js";
+import type { Mvcc, RangeRecords } from "../../../mvcc/types.js";
 import type { Raft, RaftStatus } from "../../../raft/types.js";
 import {
   type AlarmMember,
   type AlarmRequest,
   type CallContext,
   type CompactRequest,
-  changed,
   type DeleteRangeRequest,
   type DeleteRangeResult,
   type DowngradeAction,
@@ -39,6 +30,7 @@ import {
   type PutResult,
   type RangeRequest,
   type RangeResult,
+  type RecordStream,
   type RequestOp,
   type ResponseHeader,
   type SnapshotChunk,
@@ -66,7 +58,7 @@ import { type AuthApiPort, MemberAuth } from "./auth-api.js";
 import { accessOf } from "./auth-faults.js";
 import { type Gate, refuse } from "./gate.js";
 import { LongReads, type StartRead } from "./long-reads.js";
-import { rangeChunks } from "./range-stream.js";
+import { FIRST_CHUNK_KEYS, firstChunkOf, type RangeChunk, rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
 import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } from "./require-leader.js";
 
@@ -168,8 +160,26 @@ export class MemberApi implements EtcdApi {
     refuse(validateRangeStream(request));
     await this.#readGate(context, request.serializable);
     const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
-    yield* rangeChunks(this.#member, request, (chunk) => this.#range(context, chunk, identity));
+    const first = firstChunkOf(request);
+    const short = this.#read((mvcc) => mvcc.shortRange(first));
+    if (short !== undefined && (!short.more || first === request)) yield { ...short, header: this.#member.header() };
+    else yield* this.#longStream(context, request, identity);
     this.#gate.stillAt(identity);
+  }
+  async *#longStream(context: CallContext, request: RangeRequest, identity: Identity | undefined): AsyncGenerator<RangeChunk> {
+    let opened: RecordStream | undefined;
+    const stream = (records: RangeRecords): RecordStream => {
+      opened = this.#longReads.open(records);
+      return opened;
+    };
+    try {
+      const range = await this.#longRead(context, identity, (mvcc, hooks) =>
+        mvcc.rangeSteps(request, { reserve: hooks?.reserve ?? (() => {}), stream, firstPieceKeysMax: FIRST_CHUNK_KEYS }),
+      );
+      yield* rangeChunks(context, range);
+    } finally {
+      opened?.close();
+    }
   }
 
   put(context: CallContext, request: PutRequest): Promise<WithHeader<PutResult>> {
@@ -453,38 +463,33 @@ export class MemberApi implements EtcdApi {
   }
 
   #write<T>(command: LogCommand, context: CallContext): Promise<T & { readonly header: ResponseHeader }> {
-    const applied = this.#gate.on || this.#mayRefuse() ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
-    return changed(applied, this.#written) as Promise<T & { readonly header: ResponseHeader }>;
+    const written = this.#gate.on || this.#mayRefuse() ? this.#checkedWrite(command, context) : this.#propose(command, context);
+    return written as Promise<T & { readonly header: ResponseHeader }>;
+  }
+  /** The result is taken inside apply, so that no compaction comes between a write and the opening of its previous values. */
+  #propose(command: LogCommand, context: CallContext, proposer = context): Promise<unknown> {
+    const mayBeLarge = command.kind === "txn" || command.kind === "deleteRange";
+    return this.#member.propose(command, proposer).as(mayBeLarge ? (applied) => this.#writtenMany(context, applied) : this.#written);
   }
   /** Where the member does not answer every request. */
   #mayRefuse(): boolean {
     return this.#member.outOfService !== undefined;
   }
-  async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
+  async #checkedWrite(command: LogCommand, context: CallContext): Promise<unknown> {
     // A member that is out of service still accepts alarm commands, so that its alarm can be cleared through it.
     if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
     const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
-    return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);
+    return this.#propose(command, context, proposer instanceof Promise ? await proposer : proposer);
   }
   readonly #written = (applied: Applied): unknown => {
     if (applied.kind === "refused") throw new EtcdError(applied.code);
     if (applied.kind !== "ok") throw new EtcdError("memberNotFound");
-    const { result } = applied;
-    const header = this.#member.header(applied.revision);
-    return result.kind === "txn" && hasDeferredRange(result) ? this.#withRanges(result, header) : withHeader(result, header);
+    return withHeader(applied.result, this.#member.header(applied.revision));
   };
-  async #withRanges(applied: TxnResult, header: ResponseHeader): Promise<WithHeader<TxnResult>> {
-    const appliedBy = this.#member.mvcc;
-    try {
-      const result = await this.#longReads.run({}, (mvcc) => {
-        if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
-        return readDeferredRanges(applied);
-      });
-      return { ...result, header };
-    } catch (error) {
-      // The transaction is already committed. A timeout is the only error that clients treat as "may have been committed".
-      throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
-    }
+  #writtenMany(context: CallContext, applied: Applied): unknown {
+    if (applied.kind !== "ok" || applied.result.kind === "done" || !hasDeferredParts(applied.result)) return this.#written(applied);
+    const header = this.#member.header(applied.revision);
+    return this.#longReads.completeWrite(context, applied.result).then((result) => ({ ...result, header }));
   }
 
   #members(): WithHeader<MembersResult> {

@@ -1,7 +1,16 @@
 import type { Steps } from "../../../../lib/base/index.js";
 import { JobQueue, RoundRobin } from "../../../../lib/host/index.js";
+import { keyValuesIn, openDeferredParts } from "../../../mvcc/index.js";
 import type { Mvcc, RangeRecords, ReadHooks } from "../../../mvcc/types.js";
-import { type CallContext, EtcdError, hasEnded, type WithHeader } from "../../api/index.js";
+import {
+  type CallContext,
+  EtcdError,
+  hasEnded,
+  type KeyValue,
+  type OpResult,
+  type RecordStream,
+  type WithHeader,
+} from "../../api/index.js";
 import type { MemberDeps } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
 import { toClientError } from "../state-store.js";
@@ -56,15 +65,47 @@ export class LongReads {
     }
   }
 
+  /** The caller must close the stream. */
+  open(records: RangeRecords): RecordStream {
+    const { clock } = this.#member.parts.host;
+    this.#scheduler ??= new RoundRobin(clock);
+    return new MemberRecordStream(records, { member: this.#member, clock, scheduler: this.#scheduler });
+  }
+
+  /** Reads the parts of a write's result that apply has deferred. It must be called before the next entry is applied. */
+  async completeWrite(context: CallContext, applied: OpResult): Promise<OpResult> {
+    const appliedBy = this.#member.mvcc;
+    // The call owns these only at the end, because it drops the streams of each attempt that has to wait.
+    const previous: RecordStream[] = [];
+    try {
+      const read = openDeferredParts(applied, (records) => {
+        const stream = this.open(records);
+        previous.push(stream);
+        return stream;
+      });
+      const result = await this.run(context, (mvcc, hooks) => {
+        if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
+        return read(hooks);
+      });
+      const { largeRead, needsKeyValues } = context;
+      if (largeRead === undefined || needsKeyValues) return await withPreviousKeyValues(result);
+      for (const stream of previous.splice(0)) largeRead.own(stream);
+      return result;
+    } catch (error) {
+      // The write is already committed. A timeout is the only error that clients treat as "may have been committed".
+      throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
+    } finally {
+      for (const stream of previous) stream.close();
+    }
+  }
+
   #hooksFor({ largeRead, needsKeyValues }: CallContext): ReadHooks | undefined {
     if (largeRead === undefined) return undefined;
     const reserve = (responseBytes: number, bytesIfStreamed: number): void => {
       if (!largeRead.reserve(responseBytes, bytesIfStreamed)) throw new MemoryShort();
     };
-    const stream = (records: RangeRecords): MemberRecordStream => {
-      const { clock } = this.#member.parts.host;
-      this.#scheduler ??= new RoundRobin(clock);
-      const opened = new MemberRecordStream(records, { member: this.#member, clock, scheduler: this.#scheduler });
+    const stream = (records: RangeRecords): RecordStream => {
+      const opened = this.open(records);
       largeRead.own(opened);
       return opened;
     };
@@ -110,4 +151,18 @@ export class LongReads {
     if (isCanceledByClient) throw new EtcdError("requestCanceled");
     if (this.#member.nowMs() >= deadlineMonotonicMs) throw new EtcdError("contextDeadline");
   }
+}
+
+/** Decodes streamed previous values for a caller that needs objects. */
+async function withPreviousKeyValues(op: OpResult): Promise<OpResult> {
+  if (op.kind === "txn") {
+    const responses: OpResult[] = [];
+    for (const response of op.responses) responses.push(await withPreviousKeyValues(response));
+    return { kind: "txn", succeeded: op.succeeded, responses };
+  }
+  if (op.kind === "range" || op.records === undefined) return op;
+  const kvs: KeyValue[] = [];
+  for (let piece = await op.records.next(); piece !== undefined; piece = await op.records.next())
+    for (const kv of keyValuesIn(piece)) kvs.push(kv);
+  return op.kind === "put" ? { kind: "put", prevKv: kvs[0] } : { kind: "deleteRange", deleted: op.deleted, prevKvs: kvs };
 }
