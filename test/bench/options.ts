@@ -9,9 +9,11 @@ export interface BenchOptions {
   readonly requests: number | undefined;
   /** Unmeasured, before the pairs: as many as there is something to gain by, and no more than this. */
   readonly warmRunsMax: number;
-  /** These two are for the workloads of etcd's benchmark program. */
+  /** These two are for `etcd-tool` and `large-calls`. */
   readonly members: number | undefined;
   readonly only: RegExp | undefined;
+  /** The data of `large-calls`, as KEYSxBYTES. */
+  readonly size?: string | undefined;
   readonly kills: number;
   readonly settleSeconds: number;
   readonly idleSeconds: number;

@@ -4,6 +4,7 @@ import { etcdToolBench } from "./etcd-tool.js";
 import { failover } from "./failover.js";
 import { ingressBench } from "./front.js";
 import { heldBench, idleNodesBench } from "./held.js";
+import { largeCallsBench } from "./large-calls.js";
 import { largeRangeBench } from "./large-range.js";
 import { hollowBench, schedulerBench } from "./loops.js";
 import { namesBench } from "./names.js";
@@ -28,6 +29,7 @@ type Bench = { readonly what: string; readonly needsH2load: boolean } & (
 /** Those with a browser or large texts are loaded when they run: that takes as long as all others together. */
 export const BENCHES: Readonly<Record<string, Bench>> = {
   "etcd-tool": { what: "the workloads of etcd's own benchmark program", needsH2load: false, own: etcdToolBench },
+  "large-calls": { what: "each call whose cost grows with the data", needsH2load: false, own: largeCallsBench },
   put: { what: "puts a second", needsH2load: false, run: (f, o) => throughput(f, putWorks(), o) },
   range: {
     what: "serializable reads a second, each of one key among many",
@@ -77,7 +79,9 @@ const WITHIN_TLS: ReadonlySet<string> = new Set(["etcd-tool", "put", "range", "l
 
 export async function runBench(name: string, options: BenchOptions): Promise<Row[]> {
   if (options.tls && !WITHIN_TLS.has(name)) throw new Error(`--tls is for ${[...WITHIN_TLS].join(", ")}`);
-  if ((options.members ?? options.only) !== undefined && name !== "etcd-tool") throw new Error("--members and --only are for etcd-tool");
+  if ((options.members ?? options.only) !== undefined && name !== "etcd-tool" && name !== "large-calls")
+    throw new Error("--members and --only are for etcd-tool and large-calls");
+  if (options.size !== undefined && name !== "large-calls") throw new Error("--size is for large-calls");
   const bench = BENCHES[name];
   if (bench === undefined) throw new Error(`no bench ${name}; there are: ${Object.keys(BENCHES).join(", ")}`);
   if (bench.needsH2load && !options.h2load) throw new Error(`${name} needs h2load: install nghttp2-client (Debian), or nghttp2 (Homebrew)`);
