@@ -188,6 +188,25 @@ A cluster's file lists its masters and their settings: [cluster-configs](../../c
 \`npx trimast up --config FILE\` takes it, and \`npx trimast config print --show-origin\` shows the effective values. Editors can complete the keys with the schema
 \`cluster-configs/cluster.schema.json\`.
 
+## Change a setting
+
+This file raises the store's limit on the size of a request. A file always lists the masters, with the addresses that they already have.
+These are the default ones; for other clusters, \`trimast config print\` shows them.
+
+\`\`\`yaml
+apiVersion: trimast.dev/v1alpha1
+kind: Cluster
+spec:
+  masters:
+    - { name: m1, client: 127.0.0.1:2379, peer: 127.0.0.1:2380, apiserver: 127.0.0.1:16443 }
+    - { name: m2, client: 127.0.0.1:22379, peer: 127.0.0.1:22380, apiserver: 127.0.0.1:26443 }
+    - { name: m3, client: 127.0.0.1:32379, peer: 127.0.0.1:32380, apiserver: 127.0.0.1:36443 }
+  front: 127.0.0.1:6443
+  store: { maxRequest: 8Mi }
+\`\`\`
+
+Save it as \`cluster.yaml\`, run \`trimast down\`, and then \`trimast up --config cluster.yaml\`. The cluster keeps its data, and later starts keep the setting.
+
 ## Precedence
 
 A flag (\`--roles\`) overrides the environment (\`TRIMAST_ROLES\`), which overrides the file. Next come the settings recorded in the data directory, and
