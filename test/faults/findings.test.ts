@@ -130,6 +130,12 @@ describe("a long fault", () => {
     ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
     ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],
     ["long-pause", "a watch waits", [WATCH, send(71, REVISION)], "failure: no pings"],
+    [
+      "long-pause",
+      "a watch waits, and its client calls only after an event",
+      [WATCH, ...CALLS, send(71, REVISION), call(72, "m2")],
+      "failure: no pings",
+    ],
     ["long-pause", "a watch was closed", [WATCH, send(71, REVISION), end(72, "by the client")], "warning: not judged"],
     ["long-cut", "a watch waits", [WATCH, send(41, REVISION)], "failure: no leader required"],
     ["long-cut", "a watch without events waits", [WATCH, send(41, REVISION + 1)], "warning: no leader required"],

@@ -103,7 +103,11 @@ export class ClientObserver {
     const clients = new Set(measured.map(({ client }) => toClientKey(client)));
     // A measured wait says more than a suspicion from the journals about the same client.
     const isSuperseded = ({ kind, client }: ClientFinding): boolean => VAGUE_KINDS.includes(kind) && clients.has(toClientKey(client));
-    const inferred = this.#fault?.failover.conclude(options).filter((finding) => !isSuperseded(finding)) ?? [];
+    const suspected = this.#fault?.failover.conclude(options) ?? [];
+    // A client whose watch is proven stuck may make no calls for that very reason, so it needs no advice to keep busy.
+    const stuck = new Set(suspected.flatMap(({ level, client }) => (level === "failure" ? toClientKey(client) : [])));
+    const isExplained = ({ kind, client }: ClientFinding): boolean => kind === "not judged" && stuck.has(toClientKey(client));
+    const inferred = suspected.filter((finding) => !isSuperseded(finding) && !isExplained(finding));
     for (const finding of [...measured, ...inferred]) this.#report(finding);
     this.#reactionCount += this.#fault?.failover.movedCount ?? 0;
     this.#fault = undefined;
