@@ -337,6 +337,20 @@ describe("a lock that expires at second 20", () => {
     expect(observe(journal.flat())).toBe(findings);
   });
 
+  test.each([
+    ["runs on", undefined, true, "warning: lock not released"],
+    ["has exited in time", 19, false, ""],
+    ["has exited late", 30, false, "warning: lock not released"],
+  ])("has a former holder that %s", (_, exitSecond, isAwaited, findings) => {
+    const observer = new ClientObserver(() => 0);
+    for (const entry of [...claim(2, 1, "job/1"), ...claim(3, 2, "job/2")]) observer.add(entry);
+    if (exitSecond !== undefined) observer.addExit("replica-1", exitSecond * 1_000);
+    observer.addStoreState({ revision: 20, leases: ["02"] }, 20_000);
+    expect(observer.mayStillWorkUnderLostLock({ ...CLIENT, user: "replica-1" })).toBe(isAwaited);
+    observer.finish(60_000, () => []);
+    expect(listFindings(observer)).toBe(findings);
+  });
+
   test("was not lost if its key had moved to another lease while the first one still lived", () => {
     const observer = new ClientObserver(() => 0);
     for (const entry of [...claim(2, 1, "job"), ...claim(5, 2, "job")]) observer.add(entry);

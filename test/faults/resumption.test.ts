@@ -1,5 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { delayOf, EventCounter, EventCounters, type FaultSpan, WatchResumptionTracker } from "../../src/faults/resumption/index.js";
+import {
+  EventCounter,
+  EventCounters,
+  type EventsQuery,
+  type FaultSpan,
+  findWatchGapMs,
+  WatchResumptionTracker,
+} from "../../src/faults/resumption/index.js";
 import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 
@@ -47,8 +54,8 @@ const OTHER_KEY = { resource: "x", scope: singleKeyScope("x") };
 function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unknown = undefined as string | undefined } = {}) {
   const ledger = new WatchResumptionTracker(() => faults);
   for (const step of steps) step(ledger);
-  const resumptions = ledger.finish(endSecond * 1_000).map(({ query, conclude }) => {
-    if (query === undefined) return conclude();
+  const count = (query: EventsQuery | undefined) => {
+    if (query === undefined) return undefined;
     const counter = new EventCounter(query.scope);
     for (const modRevision of REVISIONS.filter((revision) => revision > query.after && revision <= query.through && !unknown))
       counter.add({
@@ -56,13 +63,13 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
         kv: { key: utf8("k/a"), value: utf8(""), modRevision, version: 2 },
         prevKv: undefined,
       });
-    return conclude({ ...counter.result, ...(unknown && { unknown }) });
-  });
+    return { ...counter.result, ...(unknown && { unknown }) };
+  };
+  const resumptions = ledger.finish(endSecond * 1_000).map(({ query, gapQuery, conclude }) => conclude(count(query), count(gapQuery)));
   const verdicts = ledger
     .review(resumptions)
     .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
-  const lateEvent = ledger.lateEventsByFault.get(0);
-  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: lateEvent && delayOf(lateEvent) };
+  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: findWatchGapMs(ledger.lateEventsByFault.get(0)) };
 }
 
 describe("after its master was killed, a client", () => {
@@ -179,6 +186,11 @@ describe("after its master was killed, a client", () => {
       gapMs: 1_000,
     });
   });
+  test("is judged although an equal watch of its user has long been resumed at its revision", () => {
+    const second = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
+    const steps = [...second, ...KILLED, open(12, "m2", { after: 10 }), open(25, "m3", {})];
+    expect(judge(steps).verdicts).toEqual(["fine", "skipped 3 from 13"]);
+  });
   test("is judged although its other watches end with the command, right after the resumption", () => {
     const steps = [open(1, "m3", { present: 4 }), ...KILLED, open(12, "m2", {}), end(12.1, "m3", "by the client")];
     expect(judge(steps).verdicts).toEqual(["skipped 3 from 13"]);
@@ -191,6 +203,7 @@ describe("after its master was killed, a client", () => {
     const { resumptions, gapMs } = judge([...KILLED, open(12, "m2", { after: 10 }), send(12.5, "m2", 13)]);
     expect([gapMs, resumptions]).toMatchObject([1_500, [{ endedMs: 10_000, resumedMs: 12_000, fault: 0 }]]);
     expect(judge([...KILLED, read(13, 15), open(13, "m2", { after: 15 })]).gapMs).toBe(2_000);
+    expect(judge([...KILLED, read(14, 15), open(14.5, "m2", {})]).gapMs).toBe(3_000);
   });
 });
 
@@ -229,12 +242,8 @@ describe("a paused master", () => {
   test("ends no watch, and the gap runs from an event's commit to its delivery", () => {
     expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13)], { faults })).toMatchObject({ verdicts: [], gapMs: 3_000 });
   });
-  test.each([
-    ["may send an event that it already had to a client that has left", 10.1, undefined],
-    ["sends a later event only to a client that still waits", 11, 3_000],
-  ])("%s", (_, commitSecond, gapMs) => {
-    const steps = [...BEFORE, commit(commitSecond, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")];
-    expect(judge(steps, { faults }).gapMs).toBe(gapMs);
+  test("cannot tell how long a client waited that closed its watch", () => {
+    expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13), end(14.1, "m1", "by the client")], { faults }).gapMs).toBeUndefined();
   });
   test("cannot prove that a client is deaf", () => {
     expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["not judged"]);

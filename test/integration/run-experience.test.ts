@@ -1,5 +1,5 @@
 import { mkdtempSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import type { ChaosJson } from "../../src/cli/try/chaos-json.js";
 import { clientProgram } from "../kit/clients.js";
@@ -45,6 +45,14 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(read("run.xml")).toMatch(/<testcase classname="chaos" name="fault \d: pause of m\d".*<failure type="long wait"/s);
     expect(read("out/run.html")).toMatch(/<svg.*long wait \(fails the run\)/s);
     expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);
+  });
+
+  test("the first table shows how long a watch waited for an event", async () => {
+    const { stderr, report } = await run(
+      [...STORE, "--faults", "watch-drop"],
+      [process.execPath, resolve("examples/watcher.mjs"), "--fixed"],
+    );
+    expect(report.faults[0]?.experience?.longestWait?.method, stderr).toBe("event of jobs/*");
   });
 
   test("--always runs beside --check, fails the run with exit code 1, and counts other codes as not judged", async () => {

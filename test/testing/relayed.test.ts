@@ -5,14 +5,14 @@ import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
 
 const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
 const PUT = { ...CLIENT, instance: "replica-1", method: "Put", expects: "response", master: "m2", outcome: "answered" };
-const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, sentMs: 19_000 };
+const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, heldUntilMs: 19_000, sentMs: 19_000, isCertain: true };
 
-function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }]) {
+function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}) {
   const faults = [{ name: faultName, victims: ["m1"], startMs: 10_000, endMs: 19_000, healedMs: 20_000 }] as never[];
   const observer = new ClientObserver(() => 0);
   const relayed = new RelayedCalls(faults, observer, 5_000);
   relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
-  relayed.addLateEvent(faults, EVENT as never, "m1");
+  relayed.addLateEvent(faults, { ...EVENT, ...event } as never, "m1");
   return { experience: relayed.summary.byFault[0], findings: observer.findings.map(({ text }) => text) };
 }
 
@@ -29,4 +29,17 @@ test.each(["watch-drop", "all-down"])("no client is blamed for an event that %s 
 
 test("the waits of a client that bypasses the relay are not judged", () => {
   expect(measure("pause", [])).toMatchObject({ experience: { longestWait: undefined }, findings: [] });
+});
+
+test("a fault that withholds events excuses neither a slow call nor a slow reconnection", () => {
+  expect(measure("watch-drop", [{ ...PUT, startMs: 11_000, endMs: 18_000 }]).findings).toEqual([expect.stringContaining("7 s for Put")]);
+  expect(measure("watch-drop", undefined, { heldUntilMs: 12_000 }).findings).toEqual([expect.stringContaining("8 s for event")]);
+});
+
+test.each([
+  ["was still waiting for a lock", 19_100, 1],
+  ["had given up its lock", 15_000, 0],
+])("an event for a watch that may have been closed counts only with proof: the client %s", (_, endMs, count) => {
+  const lock = { ...PUT, method: "Lock", expects: "nothing", master: "m1", startMs: 5_000, endMs };
+  expect(measure("pause", [lock], { isCertain: false }).findings).toHaveLength(count);
 });

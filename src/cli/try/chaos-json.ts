@@ -2,7 +2,7 @@ import { waitOf } from "../../faults/calls/index.js";
 import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
 import type { FaultExperience } from "../../faults/experience/index.js";
 import type { ClientId } from "../../faults/findings/index.js";
-import { delayOf } from "../../faults/resumption/index.js";
+import { findWatchGapMs } from "../../faults/resumption/index.js";
 import { type ChaosReport, gapDurationMs } from "../../testing/chaos/index.js";
 import { listIdentityProblems } from "./chaos-application.js";
 import { listUnmeasured } from "./chaos-experience.js";
@@ -28,7 +28,6 @@ function toExperienceJson({ calls, failed, cancelled, longestWait: call, servedA
 function listFaults({ report: { faults, client, relay }, replayCommand }: ChaosResult) {
   return faults.map((fault, i) => {
     const gap = client.requestGaps.get(fault);
-    const lateEvent = client.watches.lateEventsByFault.get(i);
     const experience = relay.callCount === 0 ? undefined : relay.byFault[i];
     return {
       name: toFlagName(fault.name),
@@ -38,7 +37,7 @@ function listFaults({ report: { faults, client, relay }, replayCommand }: ChaosR
       recoveryMs: fault.healedMs - fault.endMs,
       hadEffect: fault.outcome?.hadEffect ?? false,
       requestGapMs: gap === undefined ? null : gapDurationMs(gap),
-      watchGapMs: lateEvent === undefined ? null : delayOf(lateEvent),
+      watchGapMs: findWatchGapMs(client.watches.lateEventsByFault.get(i)) ?? null,
       experience: experience === undefined ? null : toExperienceJson(experience),
       replayCommand: replayCommand(i),
     };

@@ -1,6 +1,6 @@
 import { effectOf, listUntriedFaults, SHORT_FAULT_NAMES } from "../../faults/chaos/index.js";
 import { adviceFor, type ClientId } from "../../faults/findings/index.js";
-import { delayOf } from "../../faults/resumption/index.js";
+import { findWatchGapMs } from "../../faults/resumption/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
@@ -121,12 +121,12 @@ function clientCells({ client: { requestGaps, watches }, faults, journalProblem 
   if (journalProblem !== undefined) return ["unknown", "unknown", "unknown"];
   const fault = faults[index];
   const requestGap = fault && requestGaps.get(fault);
-  const lateEvent = watches.lateEventsByFault.get(index);
+  const watchGapMs = findWatchGapMs(watches.lateEventsByFault.get(index));
   const { terminated = 0, resumed = 0, unknown = 0, maxResumeDelayMs = 0 } = watches.byFault.get(index) ?? {};
   const resumeDelay = resumed > 0 ? ` after ${formatShortDuration(maxResumeDelayMs)}` : "";
   return [
     requestGap === undefined ? EMPTY_CELL : formatShortDuration(gapDurationMs(requestGap)),
-    lateEvent === undefined ? EMPTY_CELL : formatShortDuration(delayOf(lateEvent)),
+    watchGapMs === undefined ? EMPTY_CELL : formatShortDuration(watchGapMs),
     terminated === 0 ? EMPTY_CELL : `${resumed} of ${terminated}${resumeDelay}${unknown > 0 ? `, ${unknown} unknown` : ""}`,
   ];
 }

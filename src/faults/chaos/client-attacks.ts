@@ -34,6 +34,8 @@ export interface ClientScript {
   findClients(stage: Stage): readonly ClientId[];
   /** Resolves to false if the script has seen that its effect is missing. */
   play(scene: Scene): Promise<unknown>;
+  /** This waits for evidence that comes after the fault's end. */
+  observeAfterwards?(scene: Scene): Promise<unknown>;
   /** The script has had its effect only if the journals show that one of these faults hit the client. */
   readonly provenBy: readonly ClientFault["kind"][];
   readonly whyNot: string;
@@ -41,7 +43,8 @@ export interface ClientScript {
   readonly sparesRivals?: true;
 }
 
-export function createClientAttack(stage: Stage, { findClients, play, provenBy, whyNot, sparesRivals }: ClientScript): LongAttack {
+export function createClientAttack(stage: Stage, script: ClientScript): LongAttack {
+  const { findClients, play, observeAfterwards, provenBy, whyNot, sparesRivals } = script;
   // A caller whose authentication has failed has no user name, so no fault can aim at it.
   const listClients = () =>
     [...new Map(findClients(stage).map((client) => [toClientKey(client), client])).values()].filter(({ user }) => user !== "");
@@ -61,6 +64,7 @@ export function createClientAttack(stage: Stage, { findClients, play, provenBy, 
     conclude: async () => {
       // The last hits may not have been read from the journals yet.
       await waitFor(stage, 0);
+      await Promise.all(results.map(({ client }) => observeAfterwards?.({ stage, client, startMs })));
       const wasHit = (client: ClientId): boolean => provenBy.some((kind) => stage.observer.wasHit(kind, client, startMs));
       return toOutcome(
         results.map(({ client, hadEffect }) => ({ client, hadEffect: hadEffect && wasHit(client) })),
@@ -151,9 +155,9 @@ export const LEASE_LOSS: ClientScript = {
   whyNot: "no lease ended for lack of a renewal",
   sparesRivals: true,
   findClients: (stage) => findShortLeases(stage).map(({ client }) => client),
-  play: async (scene) => {
-    const { stage, client } = scene;
-    const hadEffect = await withFault(scene, { kind: "renewals-withheld" }, async () => {
+  play: (scene) =>
+    withFault(scene, { kind: "renewals-withheld" }, async () => {
+      const { stage, client } = scene;
       const listIds = () =>
         findShortLeases(stage)
           .filter((lease) => toClientKey(lease.client) === toClientKey(client))
@@ -167,11 +171,13 @@ export const LEASE_LOSS: ClientScript = {
       const hasLostLease = listIds().filter((id) => ids.has(id)).length < ids.size;
       if (hasLostLease) await observeReaction(scene, "renewals-withheld");
       return hasLostLease;
-    });
-    const describeWait = (): string => `${client.user} to release the lock that it has lost`;
-    await stage.waitUntil(() => !stage.observer.mayStillWorkUnderLostLock(client), RELEASE_MS_MAX, describeWait);
-    return hadEffect;
-  },
+    }),
+  observeAfterwards: ({ stage, client }) =>
+    stage.waitUntil(
+      () => !stage.observer.mayStillWorkUnderLostLock(client),
+      RELEASE_MS_MAX,
+      () => `${client.user} to release the lock that it has lost`,
+    ),
 };
 
 export const LOST_RESPONSE: ClientScript = {

@@ -90,6 +90,9 @@ export class ClientObserver {
     this.#fencing.endLeases(ended, renewedIds, state.revision);
     this.#takeovers.endLeases(ended, requestedMs);
   }
+  addExit(instance: string, atMs: number): void {
+    this.#takeovers.addExit(instance, atMs);
+  }
   countReaction(): void {
     this.#reactionCount++;
   }

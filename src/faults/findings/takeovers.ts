@@ -1,4 +1,4 @@
-import { formatShortDuration, isReplicaUser, isSameResource } from "../table/index.js";
+import { formatShortDuration, isReplicaUser, isSameResource, toInstance } from "../table/index.js";
 import { type Entry, type EntryOf, type Report, toClientKey } from "./entries.js";
 import type { ClientId } from "./kinds.js";
 import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
@@ -26,6 +26,8 @@ export class TakeoverCheck {
   /** Maps each lock's name to its holder, followed by the clients that wait for it. */
   readonly #queues = new Map<string, readonly Claim[]>();
   #lostLocks: LostLock[] = [];
+  /** This has the time at which the process that made a claim has exited. */
+  readonly #exitsMs = new WeakMap<Claim, number>();
 
   constructor(report: Report) {
     this.#report = report;
@@ -36,17 +38,24 @@ export class TakeoverCheck {
     return new Set([...this.#queues.values()].map(([holder]) => holder?.lease));
   }
 
-  /** Returns whether a replica has lost a lock to a rival, and has neither released it nor contended again. */
+  /** A replica's work ends with its process. */
+  addExit(instance: string, atMs: number): void {
+    for (const claim of [...[...this.#queues.values()].flat(), ...this.#lostLocks.map((lost) => lost.claim)])
+      if (isReplicaUser(claim.user) && toInstance(claim.user) === instance && !this.#exitsMs.has(claim)) this.#exitsMs.set(claim, atMs);
+  }
+
+  /** Returns whether a running replica has lost a lock to a rival, and has neither released it nor contended again. */
   mayStillWork(client: ClientId): boolean {
-    return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client));
+    return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client) && !this.#exitsMs.has(claim));
   }
 
   /** Reports the former holders of which it is unknown when they stopped their work. Call it after the command has exited. */
   finish(endMs: number): void {
     for (const { claim, takeover } of this.#unreleased) {
-      if (takeover === undefined || endMs - takeover.atMs <= LEASE_GRACE_MS) continue;
-      const silence = formatShortDuration(endMs - takeover.atMs);
-      const text = `lost the lock ${toLockName(claim)} to ${takeover.user}, and neither released it nor asked for it again in the next ${silence}`;
+      const silenceMs = (this.#exitsMs.get(claim) ?? endMs) - (takeover?.atMs ?? endMs);
+      if (takeover === undefined || silenceMs <= LEASE_GRACE_MS) continue;
+      const loss = `lost the lock ${toLockName(claim)} to ${takeover.user}`;
+      const text = `${loss}, and ran for ${formatShortDuration(silenceMs)} more without releasing it or asking for it again`;
       this.#report({ kind: "lock not released", level: "warning", client: claim, text, atMs: takeover.atMs });
     }
   }

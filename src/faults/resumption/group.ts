@@ -50,7 +50,7 @@ export class WatchGroup {
   /** The pairs that are not final yet, oldest first. */
   #pairs: ResumptionPair[] = [];
   #openCount = 0;
-  /** The watches that have been through the pairing and were still open at the opening of the latest one. */
+  /** The open watches that may each have replaced several ended ones. */
   #established: Watch[] = [];
 
   constructor(opening: WatchOpening, faults: () => readonly FaultSpan[]) {
@@ -90,7 +90,9 @@ export class WatchGroup {
     for (const watch of this.#newWatches.splice(0, acceptedCount)) {
       this.#established = this.#established.filter(({ end }) => end === undefined || end.atMs > watch.opening.atMs);
       this.#pairWithPredecessor(watch);
-      this.#established.push(watch);
+      const pair = this.#pairs.at(-1);
+      // A watch that continues exactly one predecessor has replaced no others.
+      if (pair?.successor !== watch || !isExactMatch(pair.ended, watch)) this.#established.push(watch);
     }
     this.#dropAbandoned(nowMs - REFUSAL_MS);
     const finalPairs = this.#pairs.filter((pair) => !isRecent(pair, nowMs));

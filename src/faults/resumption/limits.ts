@@ -52,5 +52,3 @@ export const OVERDUE_MS = 1_000;
 export const UNUSED_WATCH_MS = 200;
 /** A client is suspected of an off-by-one error after this many resumptions that repeat its last event. */
 export const EARLY_RESUMPTIONS_MIN = 3;
-/** A write that is acknowledged this soon after a pause has begun may already be in the paused master's log. */
-export const IN_FLIGHT_MS = 500;

@@ -68,7 +68,7 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   const { requestedRevision, startRevision, opening } = successor;
   // The client had missed nothing up to `caughtUpRevision`. After a bookmark, that can be higher than the revision of its last event.
   const { lastEventRevision, caughtUpRevision } = ended.progressAt(opening.atMs);
-  // A fixed verdict ignores the events in the gap, but the caller still needs them to measure how long the client waited.
+  // A fixed verdict does not depend on the events in the gap.
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
     afterRevision: caughtUpRevision,
     throughRevision: startRevision,

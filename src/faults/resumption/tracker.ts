@@ -59,7 +59,9 @@ export interface Resumption {
  */
 export interface PendingResumption {
   readonly query: EventsQuery | undefined;
-  conclude(events?: MatchingEvents): Resumption;
+  /** This asks for the events between the two watches, for which the client had to wait. */
+  readonly gapQuery: EventsQuery | undefined;
+  conclude(events?: MatchingEvents, gapEvents?: MatchingEvents): Resumption;
 }
 
 interface OpenWatch {
@@ -113,9 +115,9 @@ export class WatchResumptionTracker {
     this.#delays = new DeliveryDelays(faults, this.#commits);
   }
 
-  /** Maps each fault's index to the event that took longest from its commit to its delivery. */
-  get lateEventsByFault(): ReadonlyMap<number, LateEvent> {
-    return this.#delays.longestByFault;
+  /** Maps each fault's index to the events for which each client waited longest. */
+  get lateEventsByFault(): ReadonlyMap<number, readonly LateEvent[]> {
+    return this.#delays.lateEventsByFault;
   }
 
   get earlyResumers(): readonly ResumeCounts[] {
@@ -249,27 +251,37 @@ export class WatchResumptionTracker {
     const isReaction = successor.opening.atMs < (ended.end.faultSpan?.endMs ?? 0);
     if (!isEndedByFault(ended) && !isReaction) return undefined;
 
+    if (pair.isAmbiguous) return createPendingResumption(ended, verdict, { resumedMs: "unknown" });
     // The time that the client took to reconnect counts as the delivery delay of the first event that it missed.
-    const recordReconnectionDelay = (events: MatchingEvents): void => {
-      if (!pair.isAmbiguous) this.#delays.recordReconnection(successor, caughtUpRevision, events.all.first?.revision);
-    };
-    return createPendingResumption(ended, verdict, pair.isAmbiguous ? "unknown" : successor.opening.atMs, recordReconnectionDelay);
+    const reconnection = { ended, successor, caughtUpRevision, reads: completeReads };
+    return createPendingResumption(ended, verdict, {
+      resumedMs: successor.opening.atMs,
+      gapQuery: toQuery(ended.opening, caughtUpRevision, successor.startRevision),
+      onGapCounted: ({ all }) => this.#delays.recordReconnection(reconnection, all.first?.revision),
+    });
   }
 }
+
+interface Succession {
+  readonly resumedMs?: Resumption["resumedMs"];
+  readonly gapQuery?: EventsQuery | undefined;
+  readonly onGapCounted?: (events: MatchingEvents) => void;
+}
+
+const toQuery = ({ scope }: WatchOpening, after: number, through: number): EventsQuery | undefined =>
+  scope !== undefined && through > after ? { scope, after, through } : undefined;
 
 function createPendingResumption(
   { opening, end }: EndedWatch,
   { afterRevision, throughRevision, decide }: PendingVerdict,
-  resumedMs?: Resumption["resumedMs"],
-  onEventsCounted?: (events: MatchingEvents) => void,
+  { resumedMs, gapQuery, onGapCounted }: Succession = {},
 ): PendingResumption {
-  const { scope } = opening;
-  const needsHistory = scope !== undefined && throughRevision > afterRevision;
   return {
-    query: needsHistory ? { scope, after: afterRevision, through: throughRevision } : undefined,
-    conclude: (events = NO_EVENTS) => {
-      onEventsCounted?.(events);
-      const verdict = scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
+    query: toQuery(opening, afterRevision, throughRevision),
+    gapQuery,
+    conclude: (events = NO_EVENTS, gapEvents = NO_EVENTS) => {
+      onGapCounted?.(gapEvents);
+      const verdict = opening.scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
       return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs, verdict, events };
     },
   };

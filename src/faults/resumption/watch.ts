@@ -60,7 +60,11 @@ export interface LateEvent {
   /** This identifies the master that held the event back. It is undefined if the client had to open a new watch. */
   readonly journal: string | undefined;
   readonly dueMs: number;
+  /** Until this time, the client's watch was open and silent. After that, it was up to the client to open a new one. */
+  readonly heldUntilMs: number;
   readonly sentMs: number;
+  /** This is false if the client may have closed the watch long before the event was sent. */
+  readonly isCertain: boolean;
 }
 
 /** Describes how much of the store's history a watch has sent to its client. */

@@ -71,6 +71,8 @@ export class Application {
   /** While a hook runs, this says so. */
   awaitedHook: string | undefined;
   onRestart: ((restart: Restart) => void) | undefined;
+  /** This is called when a replica has ended by itself, and its child processes are gone. */
+  onExit: ((replica: number) => void) | undefined;
   readonly #options: ApplicationOptions;
   readonly #ending = new AbortController();
   readonly #restarts: Restart[] = [];
@@ -204,6 +206,7 @@ export class Application {
     const shouldRestart = this.endsWhenCovered && !signal.aborted;
     const fault = this.#faults.at(-1);
     await stopProcessTree(child, env, STOP_GRACE_MS);
+    if (!signal.aborted) this.onExit?.(replica);
     const code = exitCodeOf(child);
     // The other replicas may be servers, which would hide this failure by never ending.
     if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });

@@ -2,6 +2,7 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AuditResult, createAttacks, type FaultRecord, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
 import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
+import { toReplicaName } from "../../faults/table/index.js";
 import { seededRandom } from "../../lib/base/index.js";
 import type { RelayProcess } from "../relay/index.js";
 import type { Application, ApplicationSummary } from "./application.js";
@@ -82,6 +83,7 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
   clientStats.onCall = (client) => relayed.addJournalClient(client);
   relay.onBatch = (batch) => relayed.addBatch(batch);
   if (application) application.onRestart = ({ replica }) => clientStats.addRestart(replica);
+  if (application) application.onExit = (replica) => clientStats.observer.addExit(toReplicaName(replica), Date.now());
 
   let readUntilMs = 0;
   const readJournals = (beforeMs: number): void => {
@@ -183,8 +185,8 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
 
 function addLateEvents({ faults, masters, clientStats, relayed }: ReturnType<typeof createObservers>): void {
   const { lateEventsByFault } = clientStats.summary.watches;
-  for (const event of new Set(lateEventsByFault.values())) {
-    const spanned = faults.filter((_, index) => lateEventsByFault.get(index) === event);
+  for (const event of new Set([...lateEventsByFault.values()].flat())) {
+    const spanned = faults.filter((_, index) => lateEventsByFault.get(index)?.includes(event));
     relayed.addLateEvent(spanned, event, event.journal === undefined ? "" : masters.findWriter(event.journal));
   }
 }

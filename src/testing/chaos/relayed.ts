@@ -14,6 +14,8 @@ const COMPARED_AGENT_CHARS = 60;
 /** The journals also have the calls after the command's end, and may note several for one request. */
 const BYPASS_FACTOR = 2;
 
+const SLOW_LOCKS_MAX = 10_000;
+
 const increment = (counts: Map<string, number>, key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
 
 export interface RelaySummary {
@@ -42,6 +44,8 @@ export class RelayedCalls {
   readonly #journalClients = new Map<string, ClientId>();
   readonly #journalCounts = new Map<string, number>();
   readonly #relayedCounts = new Map<string, number>();
+  /** These calls of Lock and Campaign prove that their clients were still waiting when a master woke from a pause. */
+  readonly #slowLocks: Call[] = [];
   readonly #problems: string[] = [];
   #last: Pick<RelayBatch, "waiting" | "notSeen" | "refusals"> = { waiting: [], notSeen: [], refusals: [] };
   #isFinished = false;
@@ -103,12 +107,15 @@ export class RelayedCalls {
   addLateEvent(faults: readonly FaultRecord[], event: LateEvent, master: string): void {
     const { side, user, agent = "", resource } = event.watch;
     const caller = { side, instance: toReplicaInstance(user), agent };
-    if (delayOf(event) < SLOW_CALL_MS || this.#hasBypassed(toMatchKey(caller), event.watch)) return;
+    if (this.#hasBypassed(toMatchKey(caller), event.watch)) return;
+    const isSameWait = (lock: Call): boolean =>
+      toMatchKey(lock) === toMatchKey(caller) && lock.master === master && lock.startMs <= event.dueMs && lock.endMs >= event.sentMs;
+    if (!event.isCertain && !this.#slowLocks.some(isSameWait)) return;
     const times = { startMs: event.dueMs, firstResponseMs: event.sentMs, endMs: event.sentMs };
     const kind = { method: `event of ${resource}`, isGrpc: false, hasDeadline: false, expects: "event" } as const;
     const wait = this.#identify({ ...caller, ...kind, ...times, master, outcome: "answered" });
-    this.#experience.addLateEvent(faults, wait);
-    this.#checkWait(wait);
+    if (delayOf(event) >= SLOW_CALL_MS) this.#experience.addLateEvent(faults, wait);
+    this.#checkWait(wait, event.heldUntilMs);
   }
 
   /** The user cannot change how Trimast's own commands, such as `status`, reach the masters. */
@@ -128,14 +135,15 @@ export class RelayedCalls {
   #addCall(call: RelayedCall): void {
     this.#experience.addCall(call);
     increment(this.#relayedCounts, toMatchKey(call));
+    const isSlowLock = call.expects === "nothing" && call.endMs - call.startMs >= SLOW_CALL_MS;
+    if (isSlowLock && this.#slowLocks.push(call) > SLOW_LOCKS_MAX) this.#slowLocks.shift();
     this.#checkWait(call);
   }
 
-  #checkWait(call: RelayedCall): void {
+  /** `heldUntilMs` is given for an event: the time until which its watch was open and silent. */
+  #checkWait(call: RelayedCall, heldUntilMs = call.startMs): void {
     if (waitOf(call) <= this.#maxWaitMs) return;
-    const excusedMs = faultsDuring(this.#faults, call)
-      .filter((fault) => isUnavoidable(fault, call))
-      .reduce((sum, fault) => sum + Math.min(call.endMs, fault.healedMs) - Math.max(call.startMs, fault.startMs), 0);
+    const excusedMs = faultsDuring(this.#faults, call).reduce((sum, fault) => sum + countUnavoidableMs(fault, call, heldUntilMs), 0);
     if (waitOf(call) - excusedMs <= this.#maxWaitMs) return;
     const where = call.master === "" ? "" : ` at ${call.master}`;
     const text = `waited ${formatShortDuration(waitOf(call))} for ${call.method}${where}, and --max-wait is ${formatShortDuration(this.#maxWaitMs)}`;
@@ -146,9 +154,11 @@ export class RelayedCalls {
 }
 
 /** No client can be blamed for the time in which there was no quorum, or in which all masters withheld what it waited for. */
-function isUnavoidable(fault: FaultRecord, call: Call): boolean {
+function countUnavoidableMs(fault: FaultRecord, call: Call, heldUntilMs: number): number {
   const effect = effectOf(fault);
-  return effect === "outage" || (effect === "renewals" && isRenewal(call)) || (effect === "watches" && call.expects === "event");
+  const overlapUntil = (endMs: number): number => Math.max(0, Math.min(endMs, fault.healedMs) - Math.max(call.startMs, fault.startMs));
+  if (effect === "watches") return overlapUntil(heldUntilMs);
+  return effect === "outage" || (effect === "renewals" && isRenewal(call)) ? overlapUntil(call.endMs) : 0;
 }
 
 const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);

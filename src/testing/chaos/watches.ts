@@ -52,8 +52,8 @@ export interface WatchSummary {
   readonly findings: readonly WatchFinding[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatchStats>;
-  /** Maps each fault's index to the event that took longest from its commit to its delivery during that fault. */
-  readonly lateEventsByFault: ReadonlyMap<number, LateEvent>;
+  /** Maps each fault's index to the events for which each client waited longest during that fault. */
+  readonly lateEventsByFault: ReadonlyMap<number, readonly LateEvent[]>;
   /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
   readonly isComplete: boolean;
 }
@@ -160,11 +160,12 @@ export class WatchStats {
   async #evaluate(pending: readonly PendingResumption[]): Promise<void> {
     // Identical watches that ended at the same time have the same query.
     const uniqueQueries = new Map<string, EventsQuery>();
-    for (const { query } of pending) if (query !== undefined) uniqueQueries.set(toQueryKey(query), query);
+    for (const query of pending.flatMap((one) => [one.query, one.gapQuery]))
+      if (query !== undefined) uniqueQueries.set(toQueryKey(query), query);
     const getResult = await this.#runQueries([...uniqueQueries.values()]);
 
-    for (const { query, conclude } of pending) {
-      const resumption = conclude(query && getResult(query));
+    for (const { query, gapQuery, conclude } of pending) {
+      const resumption = conclude(query && getResult(query), gapQuery && getResult(gapQuery));
       if (needsReview(resumption)) this.#suspects.push(resumption);
       else this.#count(resumption);
     }
