@@ -6,7 +6,7 @@ import type { Side } from "../table/index.js";
 const ADVICE = {
   "one endpoint": { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
   "no deadline": "set a deadline on each call, and reconnect when it passes",
-  "long wait": "set a shorter deadline on each call, and move to the next endpoint when it passes",
+  "long wait": "set a shorter deadline on each call, move to the next endpoint when it passes, and reopen a silent or ended watch soon",
   "no pings": { store: "turn on gRPC keep-alive pings", api: "turn on HTTP/2 pings, or reconnect when a watch outlives its timeout" },
   "no leader required": "require a leader (the metadata hasleader: true), and move to the next endpoint on an error",
   "no failover": "move to the next endpoint after an error or a timeout",
