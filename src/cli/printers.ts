@@ -211,6 +211,9 @@ export interface ReadyFacts {
   readonly clientUrls: readonly string[];
   /** Every user of this machine may read and write the store. */
   readonly isOpen: boolean;
+  /** The addresses of `--listen` and `--open-store` that the URLs do not show. */
+  readonly apiBindHost?: string;
+  readonly storeBindHost?: string;
   /** The API's address, and the file that clients of it need. */
   readonly api?: { readonly url: string; readonly kubeconfig: string };
   /** Of kubectl, in the file where it looks for contexts. */
@@ -232,7 +235,11 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const title = paint(style, "bold", `trimast v${f.version}`);
   const endpoints = f.clientUrls.map(stripHttpScheme).join(",");
   const first = f.clientUrls[0] === undefined ? "" : stripHttpScheme(f.clientUrls[0]);
-  const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}`, `  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`];
+  const apiNote = f.apiBindHost === undefined ? "" : `   also open on ${f.apiBindHost}; --listen 127.0.0.1 closes it`;
+  const localStoreNote = f.isOpen ? "   open to every user of this machine: docs/security/access.md" : "";
+  const storeNote = f.storeBindHost === undefined ? localStoreNote : `   also open on ${f.storeBindHost}`;
+  const api =
+    f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}${apiNote}`, `  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`];
   const { context } = f;
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
   if (context !== undefined)
@@ -250,7 +257,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
     "",
     ...api,
     ...page,
-    `  ${arrow}  etcd     ${endpoints}${f.isOpen ? "   open to every user of this machine: docs/security/access.md" : ""}`,
+    `  ${arrow}  etcd     ${endpoints}${storeNote}`,
     `  ${arrow}  leader   ${f.leader} in term ${f.term}   ${margin(n - majority(n))}`,
     `  ${arrow}  pids     ${f.pids.map(([name, pid]) => `${name} ${pid}`).join(dot)}`,
     `  try:  ${tries.map((t) => addDataDirToHint(t, f.dataDir)).join(`  ${sign(style, "dot")}  `)}`,

@@ -1,6 +1,6 @@
 // What the image needs of the program, in namespaces that stand in for a container. `npm run chaos -- image` tests the image itself.
 import { spawnSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
@@ -57,8 +57,11 @@ describe.skipIf(lacks(missingForContainers() ?? missingProgram("curl", "pgrep"))
     expect(at.read(".trimast/kubeconfig")).toContain("server: https://127.0.0.1:6443");
     expect((await trimast("health")).code).toBe(0);
     expect(await up("--listen", "127.0.0.1", "--open-store", ADDRESS)).toContain("--listen, --open-store: nothing changes");
+    expect(await up()).toContain("the store is open on 0.0.0.0");
     await trimast("down");
-    expect(await up()).not.toContain("the store is open");
+    const output = await up();
+    expect(output).not.toContain("the store is open");
+    expect(output).toContain("https://127.0.0.1:6443   also open on 0.0.0.0");
     expect(listOpenPorts()).toEqual(["sharedApi", "api"]);
   });
 
@@ -68,12 +71,20 @@ describe.skipIf(lacks(missingForContainers() ?? missingProgram("curl", "pgrep"))
     expect(await up("--roles", "store", "--listen", "0.0.0.0")).toContain("--listen has no effect");
     expect(listOpenPorts()).toEqual([]);
     await trimast("down");
-    await up("--open-store", ADDRESS);
+    expect(await up("--open-store", ADDRESS)).toContain(`127.0.0.1:2379   also open on ${ADDRESS}`);
     expect(listOpenPorts()).toEqual(["client"]);
     expect((await trimast("kv", "put", "a", "1")).code).toBe(0);
     await trimast("kill", "m1");
     const { stdout, stderr } = await trimast("start", "m1");
     expect(stdout + stderr).toContain(`the store is open on ${ADDRESS}`);
+  });
+
+  test("a data directory on a read-only root is reported as not writable", async () => {
+    await startContainer();
+    mkdirSync(at.path("root"));
+    expect(inside("mount", "-t", "tmpfs", "-o", "ro", "tmpfs", at.path("root")).status).toBe(0);
+    for (const command of [["etcd"], ["up", "--no-context"]])
+      expect((await trimast(...command, "--data-dir", at.path("root/data"))).stderr).toContain("TE0116");
   });
 
   test("under the name etcd, scripts find the process, and a member without a quorum is not healthy", async () => {

@@ -3,6 +3,7 @@ import { detectClusterKind, isRemovedMaster } from "../../cluster/directory/inde
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import type { MastersReady, UpEvent } from "../../operations/up/index.js";
 import { toCliError } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
@@ -67,10 +68,10 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
   const members = plan.spec.masters.filter((m) => !isRemovedMaster(plan.dataDir, m.name));
   const clientUrls = members.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
   const pids = supervisor.running.map((n) => [n, supervisor.pidOf(n) ?? 0] as const);
-  const { front } = plan.spec;
+  const { front, apiBindHost, storeBindHost } = plan.spec;
   const api = front === undefined ? {} : { api: { url: front, kubeconfig: resolve(kubeconfigPath(plan.dataDir)) } };
   const link = dashboardLink(plan.dataDir);
-  const isOpenedInPlainText = plan.spec.storeBindHost !== undefined && clientUrls.some((url) => url.startsWith("http:"));
+  const isOpenedInPlainText = storeBindHost !== undefined && clientUrls.some((url) => url.startsWith("http:"));
   const isOpen = isOpenedInPlainText || isOpenToAll(plan.spec.masters, process.platform);
   const facts = {
     version: VERSION,
@@ -86,6 +87,11 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
     pids,
   };
   report.ready(facts, (out) =>
-    readyBlock(out.style, { ...facts, keys: flags.detach !== true && canReadKeys(), detached: flags.detach === true }),
+    readyBlock(out.style, {
+      ...facts,
+      ...omitUndefined({ apiBindHost, storeBindHost }),
+      keys: flags.detach !== true && canReadKeys(),
+      detached: flags.detach === true,
+    }),
   );
 }

@@ -50,7 +50,8 @@ export function apiAddress({ front }: Pick<ClusterSpec, "front">, master: Master
 
 /** Creates or renews the certificates in a data directory for the addresses of the masters that run there. */
 export function prepareCertificates(dataDir: string, cluster: ClusterSpec, masters: readonly MasterSpec[]): void {
-  if (masters.some(usesClusterTls)) ensureStorePki(dataDir, namesOf(cluster, masters));
+  const openedHosts = [cluster.storeBindHost ?? []].flat().filter((host) => !isEverywhere(host));
+  if (masters.some(usesClusterTls)) ensureStorePki(dataDir, [...new Set([...namesOf(cluster, masters), ...openedHosts])]);
   const serving = masters.find((m) => m.apiUrl !== undefined);
   const server = serving && apiAddress(cluster, serving);
   if (server === undefined) return;

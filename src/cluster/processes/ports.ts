@@ -2,7 +2,7 @@ import { connect, createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { endpointOf, isSecure, type TlsSide } from "../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isLoopback } from "../settings/index.js";
+import { isLoopback, withBindUrls } from "../settings/index.js";
 import { reservePortBlock } from "./port-blocks.js";
 
 export interface PortTaken {
@@ -99,13 +99,15 @@ async function tryAddress(url: string): Promise<string | undefined> {
 
 /** Free ports instead of those that others use, where a member can move: peers' addresses are its identity. */
 export async function replaceTakenPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
-  const taken = [...(await findPortsInUse(cluster.masters)), await findLoadBalancerPortInUse(cluster)].flatMap((t) =>
-    t === undefined || t.use === "peer" || t.code !== "EADDRINUSE" ? [] : [t.url],
+  const bound = withBindUrls(cluster);
+  // The host of a bound URL may differ from that of the cluster's URL, so only the ports are compared.
+  const taken = [...(await findPortsInUse(bound.masters)), await findLoadBalancerPortInUse(bound)].flatMap((t) =>
+    t === undefined || t.use === "peer" || t.code !== "EADDRINUSE" ? [] : [t.port],
   );
   if (taken.length === 0) return cluster;
   const free = await freePorts(taken.length);
   const moved = (url: string): string => {
-    const i = taken.indexOf(url);
+    const i = taken.findIndex((port) => url.endsWith(`:${port}`));
     return i < 0 ? url : url.replace(/:\d+$/, `:${free[i]}`);
   };
   const masters = cluster.masters.map((m) => ({

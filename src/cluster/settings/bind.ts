@@ -5,7 +5,8 @@ import type { ClusterSpec, MasterSpec } from "./spec.js";
 // certificates, kubeconfigs and the member list name them, and no client can connect to a wildcard address.
 
 /** 0.0.0.0 and ::, on which a server can listen but to which no client can connect. */
-export const isEverywhere = (host: string): boolean => host === "0.0.0.0" || host === "::";
+const WILDCARDS = ["0.0.0.0", "::"];
+export const isEverywhere = (host: string): boolean => WILDCARDS.includes(host);
 
 /** Replaces the host of a URL. The URL of a Unix socket stays as it is. */
 export function withHost(url: string, host: string): string {
@@ -24,8 +25,15 @@ export const toApiBindUrl = ({ apiBindHost }: Pick<ClusterSpec, "apiBindHost">, 
 export function toClientBindUrls({ storeBindHost }: Pick<ClusterSpec, "storeBindHost">, { clientUrls }: MasterSpec): readonly string[] {
   if (storeBindHost === undefined) return clientUrls;
   const kept = clientUrls.filter((url) => !includesHostOf(storeBindHost, url));
-  return [...new Set([...kept, ...clientUrls.map((url) => withHost(url, storeBindHost))])];
+  // A configuration file may already name a wildcard, beside which the same port cannot be bound again.
+  const isCovered = (url: string): boolean =>
+    kept.some((own) => WILDCARDS.some((all) => own === withHost(url, all) && includesHostOf(all, url)));
+  const added = clientUrls.map((url) => withHost(url, storeBindHost)).filter((url) => !isCovered(url));
+  return [...new Set([...kept, ...added])];
 }
+
+/** The user opened these listeners for one data directory. Backups and the masters of other machines do not get them. */
+export const withoutBindHosts = ({ apiBindHost: _api, storeBindHost: _store, ...spec }: ClusterSpec): ClusterSpec => spec;
 
 /** Returns the cluster with the URLs that its processes bind, in order to test whether their ports are free. */
 export const withBindUrls = (spec: ClusterSpec): ClusterSpec => ({

@@ -3,7 +3,7 @@ export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
-export { isEverywhere, toApiBindUrl, toClientBindUrls, withBindUrls, withHost } from "./bind.js";
+export { isEverywhere, toApiBindUrl, toClientBindUrls, withBindUrls, withHost, withoutBindHosts } from "./bind.js";
 export { AUTO_COMPACTION } from "./compaction.js";
 export {
   type ChildProcessComponent,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { ClusterFile, NodeGroup } from "../../cluster/directory/index.js";
 import { type LocalVolume, localVolumes, pkiDirectory, readClusterFile, replaceFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { type ClusterSpec, withoutBindHosts } from "../../cluster/settings/index.js";
 
 /** What a snapshot does not hold, since it holds the store's keys alone: what the masters did, which nodes there were, and the keys that
  *  earlier kubeconfigs, certificates and tokens need. */
@@ -57,7 +57,7 @@ export function buildClusterBackup(dataDir: string, file: Pick<ClusterFile, "spe
   const volumes = localVolumes(dataDir);
   return {
     formatVersion: BACKUP_VERSION,
-    spec: file.spec,
+    spec: withoutBindHosts(file.spec),
     ...(file.provenance && { provenance: file.provenance }),
     addedNodes: file.addedNodes ?? [],
     ...(config === undefined ? {} : { schedulerConfig: config }),

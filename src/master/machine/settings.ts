@@ -8,6 +8,7 @@ import {
   readSettingsFile,
   resolveSpec,
   storedSpecToLayer,
+  withoutBindHosts,
 } from "../../cluster/settings/index.js";
 import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl } from "./address.js";
@@ -107,7 +108,8 @@ export const toListedMasters = ({ masters }: Pick<ClusterSpec, "masters">): read
  * Derives the settings for joining masters from a cluster's spec. If the cluster does not support joining, returns the
  * reason as a string, which the caller appends to a message such as "this cluster does not accept more masters: ".
  */
-export function deriveMasterSettings({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
+export function deriveMasterSettings(spec: ClusterSpec): MasterSettings | string {
+  const { masters, ...cluster } = withoutBindHosts(spec);
   const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};
   if (apiUrl === undefined || client === undefined || peer === undefined) return "its masters serve no Kubernetes API";
   if (tls?.client?.kind !== "cluster" || tls.peer?.kind !== "cluster")

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { type ClusterFile, type SpareMaster, updateClusterFile } from "../../cluster/directory/index.js";
 import { findPortsInUse, freePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, defaultClusterSpec, type MasterSpec, type SettingsLayer } from "../../cluster/settings/index.js";
+import { type ClusterSpec, defaultClusterSpec, type MasterSpec, type SettingsLayer, withBindUrls } from "../../cluster/settings/index.js";
 import { assertDefined, omitUndefined } from "../../lib/base/index.js";
 
 // These functions choose the names and addresses of new masters, and move masters between the two lists of cluster.json: `spec.masters`,
@@ -79,7 +79,8 @@ export async function chooseAddresses({ spec, spareMasters = [], provenance }: C
     const needsApiPort = first.apiUrl !== undefined && preferred.apiUrl === undefined;
     const apiPort = needsApiPort ? (await freePorts(1))[0] : portOf(preferred.apiUrl);
     const spare = atPorts([portOf(preferred.clientUrl), portOf(preferred.peerUrl), apiPort]);
-    if ((await findPortsInUse([toMasterSpec(spec, spare)])).length === 0) return spare;
+    const { masters } = withBindUrls({ ...spec, masters: [toMasterSpec(spec, spare)] });
+    if ((await findPortsInUse(masters)).length === 0) return spare;
   }
   return atPorts(await freePorts(3));
 }

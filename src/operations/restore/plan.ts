@@ -103,6 +103,9 @@ function describeChanges(
 
   // A setting that has changed back to its default was not carried over.
   const droppedKeys = changedKeys(previous, next).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
+  const { apiBindHost, storeBindHost } = previous;
+  if (apiBindHost !== next.apiBindHost) droppedKeys.push(`--listen ${apiBindHost}`);
+  if (storeBindHost !== next.storeBindHost) droppedKeys.push(`--open-store ${storeBindHost}`);
   const source = existing === undefined ? "backup" : "directory";
   if (droppedKeys.length > 0) warnings.push(`settings of the ${source}'s cluster that are not carried over: ${droppedKeys.join(", ")}`);
 

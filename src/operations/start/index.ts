@@ -10,4 +10,4 @@ export {
 } from "./data-directory.js";
 export { throwIfCannotStartAgain } from "./next-start.js";
 export { readSchedulerWarnings, syncSchedulerConfigCopy, writeSchedulerConfigCopy } from "./scheduler-config.js";
-export { storedSettingsWarnings } from "./stored-warnings.js";
+export { openStoreWarnings, storedSettingsWarnings } from "./stored-warnings.js";

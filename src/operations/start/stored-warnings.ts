@@ -22,8 +22,8 @@ export async function storedSettingsWarnings(cluster: Cluster): Promise<readonly
   ].flat();
 }
 
-/** `start` and `restart` keep the store as open as the last `up` made it, so they repeat its warning. */
-function openStoreWarnings({ storeBindHost, front }: Cluster["spec"]): readonly string[] {
+/** `start`, `restart` and an `up` that finds the cluster running leave the store open, so they repeat the warning. */
+export function openStoreWarnings({ storeBindHost, front }: Cluster["spec"]): readonly string[] {
   if (storeBindHost === undefined) return [];
   const rights = front === undefined ? "read and write all keys" : "read and write all keys, and so has every right over the API";
   return [`the store is open on ${storeBindHost}: unless it requires certificates or a login, whoever reaches its ports can ${rights}`];

@@ -2,6 +2,7 @@ import { type ClusterFile, claimName, detectClusterKind } from "../../cluster/di
 import { type ClusterView, createDeadlockCheck, hasQuorum, pollUntil, restoreSupervisor, verdictOf } from "../../cluster/members/index.js";
 import { startCluster } from "../lifecycle/index.js";
 import { observeLocalCluster } from "../observe/index.js";
+import { openStoreWarnings } from "../start/index.js";
 import { contextFor } from "./context.js";
 import type { UpOptions, UpOutcome } from "./options.js";
 import { findPendingSettings } from "./plan.js";
@@ -16,7 +17,7 @@ export async function completeRunningCluster(file: ClusterFile, options: UpOptio
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, options);
   await reportPendingSettings(file, options);
   await restoreSupervisor(dataDir, report);
-  await startDownMasters(options);
+  await startDownMasters(file, options);
   const hasLostQuorum = isOutage(await observeSettled(dataDir));
   if (!hasLostQuorum) await changeNumber(dataDir, file, settings.overrides.containerNodes, report);
   const hasNodes = !hasLostQuorum && (await startMissing(dataDir, report));
@@ -38,11 +39,15 @@ async function reportPendingSettings(file: ClusterFile, { settings, report }: Up
 }
 
 /** A master that cannot start is reported, but is no reason to fail while the others serve. */
-async function startDownMasters({ dataDir, report }: UpOptions): Promise<void> {
+async function startDownMasters({ spec }: ClusterFile, { dataDir, report }: UpOptions): Promise<void> {
   const { members } = await observeLocalCluster(dataDir);
   const names = members.filter(({ state }) => state === "down").map(({ name }) => name);
   // Masters that were started by hand or by a service manager are started again in the same way.
-  if (names.length === 0 || detectClusterKind(dataDir) !== "up") return;
+  if (names.length === 0 || detectClusterKind(dataDir) !== "up") {
+    // Otherwise `startCluster` reports this.
+    for (const text of openStoreWarnings(spec)) report({ kind: "warning", text });
+    return;
+  }
   report({ kind: "startingMasters", names });
   await startCluster({ dataDir, names, all: false, report: (event) => (event.kind === "startsDone" ? undefined : report(event)) }).catch(
     (error: unknown) => report({ kind: "startFailed", error }),

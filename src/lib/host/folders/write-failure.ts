@@ -1,4 +1,4 @@
-import { existsSync, statfsSync } from "node:fs";
+import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { errnoName } from "./errno-name.js";
 
@@ -24,7 +24,20 @@ export function classifyWriteFailure(error: unknown): WriteFailure | undefined {
   const { syscall = "", address = "" } = failure;
   const code = errnoName(failure);
   if (syscall === "listen" && address.startsWith("/") && NO_SOCKETS.has(code)) return "unfit";
+  if (code === "ENOENT" && isMkdirOnReadOnlyDisk(failure)) return "notWritable";
   return OTHER_CALLS.has(syscall.split(" ")[0] ?? "") ? undefined : OF_CODE[code];
+}
+
+/** Node's recursive `mkdir` reports ENOENT in place of EROFS. */
+function isMkdirOnReadOnlyDisk(error: NodeJS.ErrnoException): boolean {
+  const { syscall, path } = (error.cause ?? error) as NodeJS.ErrnoException;
+  if (syscall !== "mkdir" || path === undefined) return false;
+  try {
+    accessSync(existingFolder(path), constants.W_OK);
+    return false;
+  } catch (refusal) {
+    return (refusal as NodeJS.ErrnoException).code === "EROFS";
+  }
 }
 
 /** The folder itself, or the nearest one above it: it will be made there. */
