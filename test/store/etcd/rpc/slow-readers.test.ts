@@ -1,6 +1,7 @@
 import { connect } from "node:http2";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { utf8 } from "../../../../src/lib/base/index.js";
+import { LockRequest, LockService } from "../../../../src/lib/wire/gen/etcd-lock.js";
 import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
 import {
   ConnectionMemoryBudget,
@@ -205,4 +206,21 @@ test("a connection that is closed for a limit is logged with its client and the 
   expect(warn.mock.calls).toEqual([
     [expect.any(String), { client: expect.stringContaining("127.0.0.1:"), port: port.port, why: "too much" }],
   ]);
+});
+
+test("a lock call that is cancelled as it joins a long queue leaves no key behind", async () => {
+  const { api, member } = store;
+  const queued = Array.from({ length: 5_000 }, (_, n) => putRequest({ key: utf8(`mutex/waiter${n}`), value: utf8("") }));
+  while (queued.length > 0) await api.txn({}, { kind: "txn", compare: [], success: queued.splice(0, 100), failure: [] });
+  const before = member.mvcc.revision();
+  const caller = {
+    get hasEnded() {
+      return member.mvcc.revision() > before;
+    },
+  };
+  const method = etcdMethods(api).find(({ path }) => path === LockService.lock.path);
+  const locking = method?.kind === "unary" ? method.handle({ caller }, LockRequest.bytes({ name: utf8("mutex") })) : undefined;
+  await expect(locking).rejects.toThrow("request canceled");
+  const { count, header } = await api.range({}, rangeRequest({ key: utf8("mutex/"), rangeEnd: utf8("mutex0"), countOnly: true }));
+  expect([count, header.revision]).toEqual([5_000, before + 2]);
 });

@@ -83,11 +83,12 @@ export class LongReads {
         previous.push(stream);
         return stream;
       });
-      const result = await this.run(context, (mvcc, hooks) => {
+      const { largeRead, needsKeyValues } = context;
+      // A caller inside the process, such as the lock service, needs the result to undo its write after a cancellation.
+      const result = await this.run(largeRead === undefined ? {} : context, (mvcc, hooks) => {
         if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
         return read(hooks);
       });
-      const { largeRead, needsKeyValues } = context;
       if (largeRead === undefined || needsKeyValues) return await withPreviousKeyValues(result);
       for (const stream of previous.splice(0)) largeRead.own(stream);
       return result;
