@@ -164,7 +164,7 @@ export class OpenRange implements RangeRecords {
     if (unread === undefined || !isVisible(this.#store, pos, view)) return;
     if (keys !== undefined) {
       // The plan has all that it needs, but it may now be the last owner of the key's string.
-      this.rescuedBytes += key.length;
+      if (isWithin((pieces[0] as Piece).remainingKeys, key)) this.rescuedBytes += key.length;
       return;
     }
     if (!isWithin(unread, key)) return;

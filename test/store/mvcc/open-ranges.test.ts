@@ -82,6 +82,19 @@ test.each([{}, { limit: 700 }, { revision: 3 }, { sortTarget: "version", sortOrd
   },
 );
 
+test("keys alone are not charged for the compaction of keys outside their range", async () => {
+  const { mvcc } = fresh();
+  mvcc.apply(txn({ success: Array.from({ length: 700 }, (_, n) => put(`k${n}`)) }));
+  const otherKeyBytes = 1024 * 1024;
+  mvcc.apply(put("z".repeat(otherKeyBytes)));
+  const request = { ...ALL, keysOnly: true };
+  const expected = encoded(mvcc, request);
+  const ranges = Array.from({ length: RESCUED_BYTES_MAX / otherKeyBytes + 1 }, () => open(mvcc, request).records);
+  mvcc.apply(del("z", "\0"));
+  compactAway(mvcc);
+  for (const records of ranges) expect((await readAll(records)).equals(expected)).toBe(true);
+});
+
 test("previous values outlast a compaction that comes before their response is admitted", async () => {
   const { mvcc } = filled();
   const prevKvs = [...mvcc.range(ALL).kvs];
