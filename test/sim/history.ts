@@ -136,9 +136,18 @@ function checkRealTime(operations: readonly Operation[]): void {
   }
 }
 
+/** A step is limited in bytes too, so a large state takes several. */
+function hashOf(mvcc: State["mvcc"]): number {
+  const run = mvcc.beginHash(0);
+  for (;;) {
+    const result = run.step(Number.MAX_SAFE_INTEGER);
+    if (result !== undefined) return result.hash;
+  }
+}
+
 /** What no member may differ in. */
 function describe({ mvcc, auth, members, appliedIndex }: State): string {
-  const hash = mvcc.beginHash(0).step(Number.MAX_SAFE_INTEGER)?.hash;
+  const hash = hashOf(mvcc);
   const leases = mvcc.leases().map((lease) => `${lease.id}/${lease.ttl}/${lease.remainingTtl}`);
   const names = members.list().map((m) => `${m.id}${m.isLearner ? " (learner)" : ""}`);
   const store = `revision ${mvcc.revision()} hash ${hash} size ${mvcc.sizeBytes()} alarms ${mvcc.alarms().length} leases ${leases.sort()}`;
