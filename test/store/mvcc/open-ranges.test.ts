@@ -126,6 +126,14 @@ test("a range between a transaction's writes keeps its view through a compaction
   expect((await readAll(recordsOf(range), () => compactAway(mvcc))).equals(encoded(twin))).toBe(true);
 });
 
+test("a range between a transaction's writes fails if that revision is compacted before it is read", () => {
+  const { mvcc } = filled();
+  const complete = write(mvcc, [put("k1", "seen"), ALL, put("k99", "unseen")]);
+  mvcc.apply(compact(mvcc.revision()));
+  sweep(mvcc);
+  expect(complete).toThrow("compacted");
+});
+
 test("a member without the client reads no record, and reaches the same state", () => {
   const [answering, other] = [filled(), filled()];
   const command = txn({ success: [get("k1"), put("z", "new", { prevKv: true }), get("k2", "k3"), { ...del("k", "l"), prevKv: true }] });

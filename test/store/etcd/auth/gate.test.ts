@@ -66,6 +66,13 @@ describe("the gate and the apply chain", () => {
     expect(outcomes).toMatchObject([{ kind: "ok" }, { kind: "refused", code: "authOldRevision" }]);
   });
 
+  test("a user's write returns its previous value and its ranges", async () => {
+    const { revision: modRevision } = (await store.api.put(ann, put("a"))).header;
+    const success = [rangeRequest({ key: fromLatin1("a") }), { ...put("a"), prevKv: true }];
+    const { responses } = await store.api.txn(ann, { kind: "txn", compare: [], success, failure: [] });
+    expect(responses).toMatchObject([{ kvs: [{ modRevision }] }, { prevKv: { modRevision } }]);
+  });
+
   test("who may not write costs no place in the log", async () => {
     const before = store.member.state.appliedIndex;
     for (let i = 0; i < 10; i++) expect(await codeOf(store.api.put(ann, put("b")))).toBe("permissionDenied");
