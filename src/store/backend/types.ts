@@ -22,7 +22,7 @@ export interface Space {
   delete(key: SpaceKey): void;
 }
 
-/** @internal Walks through neighbouring pairs without an object for each. It begins before the first one. */
+/** Walks through neighbouring pairs without an object for each. It begins before the first one. */
 export interface PairCursor {
   /** Returns false after the last pair. */
   next(): boolean;
