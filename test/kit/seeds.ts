@@ -12,6 +12,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "safety", seed: 2142, found: "a replay raised an alarm again that was disarmed" },
   { campaign: "safety", seed: 154688885, found: "the checker wanted a verdict about a successor from an old member without a state" },
   { campaign: "safety", seed: 161357404, found: "the late end of a fault healed a disk that the accident had filled" },
+  { campaign: "safety", seed: 122776, found: "voters with torn logs split the vote in term after term over slow links" },
   { campaign: "starts", seed: 500565, found: "force did not ask a member that had been added since the last checkpoint" },
   { campaign: "starts", seed: 500791, found: "the checker took a verdict that had been overruled for the next one" },
   { campaign: "starts", seed: 500893, found: "the checker took the leaders of two clusters with different IDs for those of one" },

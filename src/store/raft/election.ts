@@ -103,8 +103,9 @@ export function onVoteRequest(s: State, m: VoteRequest): void {
   // A vote with an objection may count, so it also uses up this term's vote.
   if (ballot === true || (ballot !== false && s.faults.objectionKeepsVote !== true)) castVote(s, m.from);
   if (typeof ballot === "string") s.config.onRule?.("objectionSpendsVote");
-  if (ballot === true) resetRandomizedElectionTimeout(s);
-  else if (s.leader === NO_MEMBER && s.role.kind === "follower") {
+  // A member that has voted leaves the next attempt to the candidates. With objections, a single rival can spoil an election.
+  if (ballot !== false) resetRandomizedElectionTimeout(s);
+  else if (s.leader === NO_MEMBER && s.role.kind === "follower" && s.vote === NO_MEMBER) {
     // The candidate raised our term but cannot win our vote: a member with a more complete log must campaign soon.
     s.campaignAt = Math.min(s.campaignAt, s.now + retryDelay(s, 0));
   } else if (s.role.kind === "candidate" && m.from < s.id && s.log.isUpToDate(m)) {
@@ -187,9 +188,11 @@ function outcomeOf(s: State, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   return outcome;
 }
 
+/** A candidate that has left the next attempt to a rival with a lower ID keeps that delay (see `onVoteRequest`). */
 function lose(s: State): void {
+  const notBefore = s.role.kind === "candidate" ? s.campaignAt : 0;
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
-  s.campaignAt = s.now + retryDelay(s, s.lostElections);
+  s.campaignAt = Math.max(notBefore, s.now + retryDelay(s, s.lostElections));
 }
 
 function becomeLeader(s: State): void {

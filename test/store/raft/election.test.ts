@@ -77,6 +77,34 @@ describe("when a member campaigns", () => {
     expect(deadline(s)).toBe(ticks);
   });
 
+  test("a candidate that has yielded still waits after a refusal has ended its election", () => {
+    const s = candidate({ floor: floorAt(1, 9, false) }, { id: id(2) });
+    ask(s, 1, 2);
+    answer(s, 1, false);
+    expect([role(s), deadline(s)]).toEqual(["follower", 2 * RETRY]);
+  });
+
+  test("a pre-candidate that has lost waits for one retry, however long it would have waited for answers", () => {
+    const s = member();
+    s.do({ kind: "roundTrip", ticks: 10 });
+    expire(s);
+    s.do({ kind: "roundTrip", ticks: 0 });
+    for (const from of [2, 3]) answer(s, from, false, true);
+    expect([role(s), deadline(s)]).toEqual(["follower", RETRY]);
+  });
+
+  test.each([
+    { name: "a vote", floor: undefined },
+    { name: "a vote with an objection", floor: floorAt(1, 9, false) },
+  ])("after $name, a follower waits for a whole timeout, even if it refuses a second candidate", ({ floor }) => {
+    const s = member({ term: 2, floor });
+    s.tick(10);
+    ask(s, 2, 2);
+    expect(deadline(s)).toBe(TIMEOUT);
+    ask(s, 3, 2);
+    expect(deadline(s)).toBe(TIMEOUT);
+  });
+
   test.each([
     { name: "grants and was about to campaign lets the other go first", waited: TIMEOUT - 1, last: 2, ticks: RETRY },
     { name: "grants does not campaign earlier", waited: 1, last: 2, ticks: TIMEOUT - 1 },
