@@ -56,6 +56,18 @@ test("journals are merged by time, half a line waits, and a dead master's file g
   expect([reader.problem, readdirSync(folder)]).toEqual([undefined, [living]]);
 });
 
+test("a long backlog is read in pieces, and still in order", () => {
+  const linesOf = (count: number, stepMs: number) => Array.from({ length: count }, (_, i) => `{"atMs":${i * stepMs}}\n`).join("");
+  appendFileSync(join(folder, `${process.pid}-1-api`), linesOf(100_000, 1));
+  appendFileSync(join(folder, `${process.pid}-1-store`), linesOf(50_000, 2));
+  const reader = new JournalReader(folder);
+  const pieces: number[][] = [];
+  while (reader.readUntilMs < 200_000) pieces.push(reader.read(200_000).map(({ atMs }) => atMs));
+  const times = pieces.flat();
+  expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(50_000);
+  expect([times.length, times.every((atMs, i) => atMs >= (times[i - 1] ?? 0))]).toEqual([150_000, true]);
+});
+
 test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (state) => {
   const [injector, reader] = [new Injector(createNodeClock()), new JournalReader(folder)];
   startJournalFile(injector, "store", folder, 200);

@@ -85,13 +85,20 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
   if (application) application.onRestart = ({ replica }) => clientStats.addRestart(replica);
   if (application) application.onExit = (replica) => clientStats.observer.addExit(toReplicaName(replica), Date.now());
 
-  let readUntilMs = 0;
-  const readJournals = (beforeMs: number): void => {
-    readUntilMs = beforeMs;
+  /** Returns whether the journals have been read up to that time. */
+  const readJournals = (beforeMs: number): boolean => {
     for (const entry of reader.read(beforeMs)) addEntry(entry, clientStats, audit);
+    return reader.readUntilMs >= beforeMs;
   };
   const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal }).catch(() => {});
-  const stage: StageOptions = { masters, observer: clientStats.observer, signal, wait, readUntilMs: () => readUntilMs, waits: new Set() };
+  const stage: StageOptions = {
+    masters,
+    observer: clientStats.observer,
+    signal,
+    wait,
+    readUntilMs: () => reader.readUntilMs,
+    waits: new Set(),
+  };
   return { masters, audit, reader, faults, clientStats, relayed, stage, readJournals };
 }
 
@@ -115,13 +122,20 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
       // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
       await masters.heal();
       await audit.check();
-      if (!stage.signal.aborted) await clientStats.evaluateWatches(stage.readUntilMs());
+      // Watches can be paired only once the journals have been read beyond the last fault.
+      const hasReadLastFault = stage.readUntilMs() >= (faults.at(-1)?.healedMs ?? 0);
+      if (!stage.signal.aborted && hasReadLastFault) await clientStats.evaluateWatches(stage.readUntilMs());
     },
   });
   const describeWait = (): string | undefined =>
     [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
   if (announce) void announceWaits({ faults, countRemaining: () => nemesis.remaining, describeWait }, announce, stage.signal);
   return { nemesis, schedule };
+}
+
+async function followJournals(read: (beforeMs: number) => boolean, { signal, wait }: StageOptions): Promise<void> {
+  // The newest entries are left for the next read, because another master may still write an entry that precedes them.
+  for (await wait(READ_EVERY_MS); !signal.aborted; ) await wait(read(Date.now() - READ_EVERY_MS) ? READ_EVERY_MS : 0);
 }
 
 function describeDefaultWait(fault: FaultRecord | undefined): string | undefined {
@@ -141,8 +155,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   const { nemesis, schedule } = createNemesis(options, observers);
 
   readJournals(startMs);
-  // The newest entries are left for the next read, because another master may still write an entry that precedes them.
-  const readTimer = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
+  void followJournals(readJournals, stage);
 
   const masterProblems: string[] = [];
   const leaders: LeaderChange[] = [];
@@ -153,10 +166,9 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   await commandExited;
 
   const endMs = Date.now();
-  clearInterval(readTimer);
   nemesis.stop();
   stopping.abort();
-  readJournals(Number.POSITIVE_INFINITY);
+  while (!readJournals(Number.POSITIVE_INFINITY));
   await relay.sync();
   if (relay.hasFailed) relayed.addProblem("the relay's process ended, which also cut the command's connections");
   relayed.finish(endMs);

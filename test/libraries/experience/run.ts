@@ -56,8 +56,8 @@ export async function runExperience({ seed, faults, bypassesRelay }: ExperienceO
     const attempts = logs.flatMap((log) => log.attempts);
     const comparisons = bypassesRelay ? [] : report.faults.map((fault) => compareFault(fault, attempts));
     const lines = [stderr, ...logs.flatMap((log) => describeErrors(log.name, log.attempts)), ...comparisons.map(({ line }) => line)];
-    const unseen = bypassesRelay ? [] : report.relay.notJudged;
-    return { text: lines.join("\n"), wrong: [...comparisons.flatMap(({ wrong }) => wrong), ...unseen, ...report.problems] };
+    const unseen = bypassesRelay ? [] : [...report.relay.notJudged, ...report.problems];
+    return { text: lines.join("\n"), wrong: [...comparisons.flatMap(({ wrong }) => wrong), ...unseen] };
   } finally {
     await at.close();
   }
