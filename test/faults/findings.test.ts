@@ -332,6 +332,11 @@ describe("a lock that expires at second 20", () => {
 
   test.each([
     ["is never released after its takeover", [claim(2, 1, "job/1"), claim(21, 2, "job/2")], "warning: lock not released"],
+    [
+      "is read again, and has its new holder",
+      [claim(2, 1, "job"), claim(21, 2, "job"), asReplica(1, [at(22, "m2", { kind: "read", shown: [{ name: "job", revision: 99 }] })])],
+      "",
+    ],
     ["is asked for again instead", [claim(2, 1, "job/1"), claim(21, 2, "job/2"), claim(22, 1, "job/1")], ""],
   ])("%s", (_, journal, findings) => {
     expect(observe(journal.flat())).toBe(findings);

@@ -13,6 +13,8 @@ interface LostLock {
   takeover: { readonly user: string; readonly atMs: number } | undefined;
   /** The key got another lease at this time, and no poll has shown yet whether the old lease had ended. */
   unconfirmedSinceMs?: number | undefined;
+  /** The former holder has since been shown the rival's key, as one is that stays on as a standby. */
+  hasSeenRival?: true;
 }
 
 /** In etcd's lock recipe, each contender has a key that ends with its lease's ID, and the oldest key holds the lock. */
@@ -63,13 +65,15 @@ export class TakeoverCheck {
   /** Only a replica is known to be one process, whose next request for the lock shows that it knows of its loss. */
   get #unreleased(): readonly LostLock[] {
     return this.#lostLocks.filter(
-      ({ claim, takeover, unconfirmedSinceMs }) => takeover !== undefined && unconfirmedSinceMs === undefined && isReplicaUser(claim.user),
+      ({ claim, takeover, unconfirmedSinceMs, hasSeenRival }) =>
+        takeover !== undefined && !hasSeenRival && unconfirmedSinceMs === undefined && isReplicaUser(claim.user),
     );
   }
 
   add(entry: Entry): void {
     if (entry.kind === "stored" && entry.isGuarded && entry.lease !== undefined) this.#addClaim(entry);
     if (entry.kind === "deletion") this.#addDeletion(entry);
+    if (entry.kind === "read" || entry.kind === "sent") this.#addSighting(entry);
     if (entry.kind !== "lease revocation") return;
     this.#removeClaims(({ lease }) => lease === entry.lease);
     this.#release(entry, ({ lease }) => lease === entry.lease);
@@ -105,6 +109,14 @@ export class TakeoverCheck {
     const isOwn = (claim: Claim): boolean => toClientKey(claim) === toClientKey(deletion);
     const holders = deletion.isStored ? this.#removeClaims(({ resource }) => isSameResource("store", resource, deletion.resource)) : [];
     if (!holders.some(isOwn)) this.#release(deletion, (claim) => isOwn(claim) && claim.resource === deletion.resource);
+  }
+
+  #addSighting(entry: EntryOf<"read" | "sent">): void {
+    for (const lost of this.#lostLocks) {
+      const [holder] = entry.user === lost.claim.user ? (this.#queues.get(toLockName(lost.claim)) ?? []) : [];
+      if (holder !== undefined && entry.shown.some(({ name, revision }) => name === holder.resource && revision >= holder.revision))
+        lost.hasSeenRival = true;
+    }
   }
 
   #addLoss(lost: LostLock): void {
