@@ -5,7 +5,7 @@ import { OperationError } from "../base/index.js";
 export interface ListenSettings {
   /** An IP address of this machine at which other machines can reach the Kubernetes API, or a wildcard address. */
   readonly listen: Pick<Resolved<string>, "value" | "from"> | undefined;
-  /** The same for the store's client ports. */
+  /** The store's client ports also listen at this IP address, which may be a wildcard. */
   readonly openStore?: string | undefined;
 }
 
@@ -26,6 +26,11 @@ export function withListenAddress(spec: ClusterSpec, { listen }: ListenSettings)
 export function withOpenStore(spec: ClusterSpec, { openStore }: ListenSettings): ClusterSpec {
   if (openStore === undefined || openStore === "127.0.0.1") return spec;
   throwIfNotLocal(openStore, "--open-store", "--open-store");
+  const withoutPort = spec.masters.find(({ clientUrls }) => !clientUrls.some((url) => url.startsWith("http")));
+  if (withoutPort !== undefined)
+    throw new OperationError("wrongValue", `--open-store cannot open ${withoutPort.name}, which serves clients only at a Unix socket`, {
+      fix: "give it a client address with a port in the cluster file, or leave the flag out",
+    });
   return { ...spec, storeBindHost: openStore };
 }
 
