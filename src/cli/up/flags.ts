@@ -11,7 +11,7 @@ export interface UpFlags extends SettingFlags {
   readonly ports?: string;
   /** An IP address of this machine at which other machines can reach the Kubernetes API, or a wildcard address. */
   readonly listen?: string;
-  /** The same for the store's client ports. It has no environment variable, so that nothing inherited can open the store. */
+  /** The store's client ports also listen at this address. It has no environment variable, so that an inherited one cannot open them. */
   readonly openStore?: string;
   /** If true, `up` restarts masters that exit. */
   readonly restart?: boolean;

@@ -59,7 +59,7 @@ export interface Resumption {
  */
 export interface PendingResumption {
   readonly query: EventsQuery | undefined;
-  /** This asks for the events between the two watches, for which the client had to wait. */
+  /** This query counts the events between the two watches, which are needed to measure the client's wait. */
   readonly gapQuery: EventsQuery | undefined;
   conclude(events?: MatchingEvents, gapEvents?: MatchingEvents): Resumption;
 }

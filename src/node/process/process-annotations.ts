@@ -37,7 +37,8 @@ export function startProcessAnnotations(
     if (node?.metadata.annotations?.[NODE_ANNOTATIONS.restart] === instanceId) process.send?.("restart", undefined, undefined, () => {});
   };
   const syncAnnotations = async (): Promise<boolean> => {
-    // The service refuses while no release is installed. A repeated `trimast restart` does not change the Node, so this has to ask again.
+    // The service ignores a restart request while no release is installed. A second `trimast restart` causes no update of the Node, so the
+    // request is repeated at each resync.
     restartIfRequested(nodes.lister.get(nodeName));
     const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
     if (Object.entries(desiredAnnotations).some(([key, value]) => (annotations[key] ?? null) !== value))

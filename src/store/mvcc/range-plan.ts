@@ -90,7 +90,7 @@ class Planner {
       : undefined;
   }
 
-  /** Plans keys until the meter asks for a pause, and returns true after the last one. */
+  /** Adds keys to the plan until this step's work budget is used up. Returns true once all keys have been added. */
   advance(meter: WorkMeter): boolean {
     const { log, table } = this.#store;
     const { slots, view, firstPieceKeysMax } = this.#selection;

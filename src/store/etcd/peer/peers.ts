@@ -505,7 +505,7 @@ export class Peers {
       peer.denied = undefined;
       peer.saysRemoved = false;
     }
-    // A member that is down is no news; certificates and protocols that do not fit stay wrong until somebody reads of them.
+    // A failed connection is normal while a member is down. A certificate or protocol mismatch needs an operator, so it is logged.
     if (!wasUp && reason !== peer.toldReason && /tls|ssl|certificate|HTTP\/1/i.test(reason)) {
       peer.toldReason = reason;
       this.#options.log.warn("cannot connect to a peer", { peer: hexId(peer.id), url: peer.urls.join(","), why: reason });

@@ -3,7 +3,7 @@ import { keyValuesIn, RangeOvertaken } from "../../../mvcc/index.js";
 import type { RangeRequest, RangeResult, RecordStream, WithHeader } from "../../api/index.js";
 import { type CallContext, EtcdError, hasEnded } from "../../api/index.js";
 
-/** As in etcd, the first chunk has at most this many keys. */
+/** As in etcd, the first response of a RangeStream call has at most this many keys. */
 export const FIRST_CHUNK_KEYS = 10;
 
 export type RangeChunk = WithHeader<RangeResult> | RangeResult;
