@@ -40,7 +40,7 @@ export function statusJson(view: StatusView) {
       clientUrl: m.clientUrl,
       peerUrl: m.peerUrl,
       rssBytes: m.rssBytes,
-      ...omitUndefined({ release: m.status?.version }),
+      ...omitUndefined({ release: m.status?.version, lastTerm: m.status?.lastTerm }),
       ...omitUndefined({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
       ...omitUndefined({
         sickness: m.status?.sickness,
@@ -111,16 +111,18 @@ function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): read
 }
 
 export function statusWide(style: Style, view: StatusView): string {
-  const head = ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
+  const head = ["MEMBER", "STATE", "ROLE", "TERM", "LOG TERM", "INDEX", "APPLIED"];
+  const more = ["LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
     const lag = String(replicationLag(m, view) ?? "-");
     const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? formatAge(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
-    return [name, state, role, term, index, applied, ...extra, client, stripHttpScheme(m.peerUrl), m.status?.version ?? "-"];
+    const log = [String(m.status?.lastTerm ?? "-"), index, applied];
+    return [name, state, role, term, ...log, ...extra, client, stripHttpScheme(m.peerUrl), m.status?.version ?? "-"];
   });
   const day = view.certificatesExpire?.split("T")[0];
   const expiry = day === undefined ? [] : [`    the first certificate of this machine expires on ${day}; it is renewed in its last month`];
-  return [table([head, ...rows]), "", ...nodeLines(style, view), ...summaryLines(style, view), ...expiry].join("\n");
+  return [table([[...head, ...more], ...rows]), "", ...nodeLines(style, view), ...summaryLines(style, view), ...expiry].join("\n");
 }
 
 function shownState(m: MemberView): string {
@@ -225,6 +227,8 @@ export interface ReadyFacts {
   readonly pids: readonly (readonly [string, number])[];
   readonly keys: boolean;
   readonly detached: boolean;
+  /** The container image has neither kubectl nor etcdctl, and its files are not those of the user's machine. */
+  readonly isInImage?: boolean;
 }
 
 /** At most twelve lines: what runs, where, and what to type next. */
@@ -244,10 +248,11 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
   if (context !== undefined)
     api.push(`  ${arrow}  context  ${context.name}${context.isCurrent ? ", which kubectl uses now" : ""}   in ${fromHome(context.file)}`);
+  const apiHint = f.isInImage ? "trimast kubeconfig --for NAME --server PUBLISHED_URL" : `${kubectl} get namespaces`;
   const tries = [
-    ...(f.api === undefined ? [] : [`${kubectl} get namespaces`]),
+    ...(f.api === undefined ? [] : [apiHint]),
     // With TLS it would need the names of three files more; ours finds them.
-    first.includes("://") ? "trimast kv put hello world" : `etcdctl --endpoints ${first} put hello world`,
+    f.isInImage || first.includes("://") ? "trimast kv put hello world" : `etcdctl --endpoints ${first} put hello world`,
     "trimast kill leader",
     f.detached ? "trimast down" : f.keys ? "press h + enter for help" : "ctrl-c stops",
   ];

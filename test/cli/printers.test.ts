@@ -21,6 +21,7 @@ const STATUS: MasterStatus = {
   id: "1",
   role: "follower",
   term: 7,
+  lastTerm: 7,
   leader: "m2",
   raftIndex: 20,
   commitIndex: 20,
@@ -322,6 +323,26 @@ test("the ready block has at most twelve lines", () => {
       try:  etcdctl --endpoints 127.0.0.1:2379 put hello world  ·  trimast kill leader  ·  press h + enter for help"
   `);
   expect(block.split("\n").length).toBeLessThanOrEqual(12);
+});
+
+test("in the container image, the ready block suggests only programs that the image has", () => {
+  const block = readyBlock(PLAIN, {
+    version: "0.1.0",
+    dataDir: ".trimast",
+    readyMs: 1,
+    clientUrls: ["http://127.0.0.1:2379"],
+    api: { url: "https://127.0.0.1:6443", kubeconfig: "/var/lib/etcd/.trimast/kubeconfig" },
+    isOpen: false,
+    leader: "m1",
+    term: 2,
+    pids: [["m1", 1]],
+    keys: false,
+    detached: false,
+    isInImage: true,
+  });
+  expect(block.split("\n").at(-1)).toBe(
+    "  try:  trimast kubeconfig --for NAME --server PUBLISHED_URL  ·  trimast kv put hello world  ·  trimast kill leader  ·  ctrl-c stops",
+  );
 });
 
 test("log lines lose what the prefix says", () => {

@@ -246,6 +246,16 @@ const etcdFlags = (n: number, dataDir: string): readonly string[] => [
   ...memberFlags({ name: `m${n}`, dataDir, endpoint: `http://${lan.client(n)}`, peerUrl: `http://${lan.peer(n)}` }),
 ];
 
+test("status counts the masters that run on this machine with other data directories, and shows each log's last term", async () => {
+  await startThree();
+  const status = async () => JSON.parse((await at.run(["status", "--data-dir", "h1", "-o", "json"])).stdout);
+  await until("m1 is connected to both", async () => (await status()).quorum.up === 3);
+  const { members } = await status();
+  expect(members).toMatchObject([{ state: "running", lastTerm: expect.any(Number) }, { state: "connected" }, { state: "connected" }]);
+  await lan.kill(3);
+  await until("m3 is missed", async () => (await status()).quorum.up === 2);
+});
+
 describe(FORCE, () => {
   test("is refused while a majority answers, and acts once; that of `trimast etcd` asks the stored members", async () => {
     await startThree();

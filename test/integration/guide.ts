@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 
 interface Step {
@@ -9,11 +9,21 @@ interface Step {
   readonly exit: number;
   /** Excerpts of the output, in order. */
   readonly lines: readonly string[];
+  /** The reader presses Ctrl-C once the command has printed this. */
+  readonly stopAfter: string | undefined;
+}
+
+/** Unlike the guide, a reference page describes in prose the state in which an example begins. */
+export interface Situation {
+  /** These shell commands bring that state about. There is one for each block of the page. */
+  readonly before?: readonly string[];
+  /** This matches further parts of the output that differ from run to run. It needs the flag `g`. */
+  readonly varying?: RegExp;
 }
 
 const PATIENCE = { timeout: 150_000, interval: 250 };
 /** These commands read what a program in the background writes, so a reader would repeat them. */
-const READS_LOG = /^(head|grep) /;
+const READS_LOG = /^(head|grep) .*\.log\b/;
 
 function stepsIn(block: string): Step[] {
   return block
@@ -21,18 +31,20 @@ function stepsIn(block: string): Step[] {
     .slice(1)
     .map((part) => {
       const [first = "", ...lines] = part.trimEnd().split("\n");
-      const [command = "", exit = "0"] = first.split("# exits with ");
-      return { command: command.trim(), exit: Number(exit), lines };
+      const [head = "", stopAfter] = first.split(/# press Ctrl-C after "(.*)"/);
+      const [command = "", exit = "0"] = head.split("# exits with ");
+      return { command: command.trim(), exit: Number(exit), lines, stopAfter };
     });
 }
 
 /** Names of masters, pids, terms and times differ from run to run. All other numbers must be the same. */
 const withoutChance = (text: string): string => text.replace(/(\bm|pid |term |t=\+)\d+/g, "$1N").replace(/ +/g, " ");
 
-function missingIn(output: string, { lines }: Step): string[] {
-  let rest = withoutChance(output);
+function missingIn(output: string, { lines }: Step, { varying }: Situation): string[] {
+  const normalize = (text: string): string => withoutChance(varying === undefined ? text : text.replace(varying, "0"));
+  let rest = normalize(output);
   return lines
-    .flatMap((line) => withoutChance(line).split("..."))
+    .flatMap((line) => line.split("...").map(normalize))
     .filter((excerpt) => {
       const at = rest.indexOf(excerpt.trim());
       if (at >= 0) rest = rest.slice(at + excerpt.trim().length);
@@ -40,18 +52,25 @@ function missingIn(output: string, { lines }: Step): string[] {
     });
 }
 
-/** Follows a page of the guide in a project that has installed the package. Its clusters get free ports instead of the usual ones. */
-export async function followGuide(page: string, project: string): Promise<void> {
-  const env: NodeJS.ProcessEnv = { ...process.env, TRIMAST_PORTS: "auto", NO_COLOR: "1" };
+/** Follows a page of the manual in a project that has installed the package. Its clusters get free ports instead of the usual ones. */
+export async function followGuide(page: string, project: string, situation: Situation = {}): Promise<void> {
+  const path = `${join(project, "node_modules/.bin")}${delimiter}${process.env["PATH"]}`;
+  const env: NodeJS.ProcessEnv = { ...process.env, PATH: path, TRIMAST_PORTS: "auto", NO_COLOR: "1" };
   // npx would only add a start of npm to each command.
   const start = (command: string) =>
     spawn("sh", ["-c", `exec 2>&1; exec ${command.replace(/^npx /, "node_modules/.bin/")}`], { cwd: project, env });
-  const run = async (command: string) => {
-    const child = start(command);
-    const [chunks, [exit]] = await Promise.all([child.stdout.toArray(), once(child, "close")]);
-    return { exit, output: Buffer.concat(chunks).toString() };
-  };
   const background: ChildProcess[] = [];
+  const run = async (command: string, stopAfter?: string) => {
+    const child = start(command);
+    background.push(child);
+    let output = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      if (stopAfter !== undefined && output.includes(stopAfter) && !child.killed) child.kill("SIGINT");
+    });
+    const [exit] = await once(child, "close");
+    return { exit, output };
+  };
   onTestFinished(async () => {
     for (const child of background) child.kill("SIGKILL");
     for (const folder of [".trimast", "restored"])
@@ -60,7 +79,10 @@ export async function followGuide(page: string, project: string): Promise<void> 
 
   const text = readFileSync(page, "utf8");
   for (const [, name = "", code = ""] of text.matchAll(/^```js title="(.+)"\n([\s\S]*?)^```$/gm)) writeFileSync(join(project, name), code);
-  const steps = [...text.matchAll(/^```console\n([\s\S]*?)^```$/gm)].flatMap(([, block = ""]) => stepsIn(block));
+  const steps = [...text.matchAll(/^```console\n([\s\S]*?)^```$/gm)].flatMap(([, block = ""], at) => {
+    const before = situation.before?.[at];
+    return stepsIn(before ? `$ sh -ec '${before}'\n${block}` : block);
+  });
   expect(steps).not.toEqual([]);
   let endpoints: string | undefined;
   for (const step of steps) {
@@ -70,8 +92,8 @@ export async function followGuide(page: string, project: string): Promise<void> 
     else if (READS_LOG.test(command))
       await expect.poll(async () => (await run(command)).output.trim().split("\n"), PATIENCE).toEqual(step.lines);
     else {
-      const { exit, output } = await run(command);
-      expect({ exit, missing: missingIn(output, step) }, `${command}\n${output}`).toEqual({ exit: step.exit, missing: [] });
+      const { exit, output } = await run(command, step.stopAfter);
+      expect({ exit, missing: missingIn(output, step, situation) }, `${command}\n${output}`).toEqual({ exit: step.exit, missing: [] });
       endpoints ??= / etcd +(\S+)/.exec(output)?.[1];
     }
   }

@@ -23,11 +23,12 @@ import { startCluster } from "../../src/testing/cluster/index.js";
 import { CHECKS, type CheckName, runCheck, writePrograms } from "../journey/tools/checks.js";
 import { examplesOf } from "../kit/examples.js";
 import { withExtraCertificates } from "../kit/extra-certificates.js";
-import { longCases } from "../kit/long.js";
+import { longCases, sampleUnlessLong } from "../kit/long.js";
 import { missingForMachines } from "../kit/machines.js";
 import { missingProgram } from "../kit/missing.js";
+import { slashed } from "../kit/systems.js";
 import { playService } from "./example-service.js";
-import { followGuide } from "./guide.js";
+import { followGuide, type Situation } from "./guide.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const MODULES = join(ROOT, "node_modules");
@@ -56,6 +57,20 @@ console.log(empty.length, namespace.metadata.name);
 const EXAMPLES = examplesOf(ROOT, "overview.md");
 /** Examples that do not end by themselves, by their title, and what runs them. */
 const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = { "service.ts": playService };
+
+const UP = "trimast up --detach --roles store";
+const loseDisks = (...names: readonly string[]): string => names.map((name) => `trimast kill ${name}; rm -r .trimast/${name}`).join("; ");
+/** These are the pages outside the guide that show commands with their output. */
+const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
+  "store/guarantees.md": { before: [UP], varying: /(?<=revision )\d+/g },
+  "security/limits.md": { before: [UP] },
+  "operations/resize.md": { before: [UP], varying: /(?<=:)\d+/g },
+  "operations/recovery.md": {
+    before: [`${UP}; ${loseDisks("m2")}`, `${loseDisks("m2", "m3")}; until trimast status | grep -q preCandidate; do sleep 0.2; done`],
+    varying: /\b[\da-f]{9,16}\b|\d+ ms|(?<=:|term=| {2})\d+/g,
+  },
+  "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?|Put, at m\d|event of \S+/g },
+};
 
 describe("the packed package", () => {
   const folder = mkdtempSync(join(tmpdir(), "trimast-install-"));
@@ -210,6 +225,20 @@ describe("the packed package", () => {
   test.for(readdirSync(join(ROOT, "docs/guide")))("the commands of the guide's %s print what it shows", async (page, { skip }) => {
     if (!isThere) skip("no registry can be reached");
     await followGuide(join(app, "node_modules/trimast/docs/guide", page), app);
+  });
+
+  test("every other page that shows commands with their output is followed too", () => {
+    const pages = readdirSync(join(ROOT, "docs"), { recursive: true, encoding: "utf8" }).filter((name) => /^(?!guide).*\.md$/.test(name));
+    const withOutput = pages.filter((name) => readFileSync(join(ROOT, "docs", name), "utf8").includes("```console"));
+    expect(withOutput.map(slashed).sort()).toEqual(Object.keys(REFERENCE_PAGES).sort());
+  });
+
+  const sample = ["store/guarantees.md", "security/limits.md", "operations/recovery.md"];
+  test.for(sampleUnlessLong(Object.keys(REFERENCE_PAGES), sample))("the commands of %s print what it shows", async (page, { skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    const missing = page === "testing/chaos.md" && missingProgram("etcdctl");
+    if (missing) skip(missing);
+    await followGuide(join(app, "node_modules/trimast/docs", page), app, REFERENCE_PAGES[page]);
   });
 
   test.for<CheckName>([

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { isInImage } from "../../cluster/control/index.js";
 import { detectClusterKind, isRemovedMaster } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink } from "../../cluster/processes/index.js";
@@ -92,6 +93,7 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
       ...omitUndefined({ apiBindHost, storeBindHost }),
       keys: flags.detach !== true && canReadKeys(),
       detached: flags.detach === true,
+      isInImage: isInImage(),
     }),
   );
 }

@@ -28,4 +28,4 @@ export {
   type SupervisorStatus,
 } from "./control-protocol.js";
 export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.js";
-export { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets, serveHealth } from "./health-socket.js";
+export { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets, isInImage, serveHealth } from "./health-socket.js";

@@ -9,10 +9,12 @@ import {
   findPathBeforeMove,
   findUnfinishedSetup,
   hasLostData,
+  hasTrimastWal,
   isRemoteMaster,
   isRemovedMaster,
   listLiveMasters,
   listLiveProcesses,
+  masterDirectory,
   processState,
 } from "../directory/index.js";
 import { listMastersInOtherContainers } from "../lock/index.js";
@@ -38,6 +40,8 @@ export async function observeMembers(dataDir: string, file: ClusterFile): Promis
   // Masters that were started by hand may share the directory from several containers. Only one that its peers hear is worth a probe.
   const heard = views.filter((m) => m.state === "down" && !elsewhere.has(m.name) && isSeenBy(views, m.name)).map((m) => m.name);
   for (const name of await listMastersInOtherContainers(dataDir, heard)) elsewhere.add(name);
+  // They may also run on this machine with data directories of their own.
+  for (const name of heard) if (!hasTrimastWal(masterDirectory(dataDir, name)) && !hasLostData(dataDir, name)) elsewhere.add(name);
   const members = views.map((m): MemberView => {
     const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSameMember(m, member));
     if (isRemoved) return { ...m, state: "removed" };

@@ -17,8 +17,8 @@ export const hostNames = form("string", (value) => trimmed(value).map((name) => 
 export const boolean = form("bool", isTrue);
 export const number = form("number", Number);
 export const milliseconds = number;
-export const seconds = form("number", (value) => Number(value) * 1_000);
-export const duration = form("duration", parseGoDuration);
+export const seconds: FlagForm<number> = { kind: "number", read: (value) => Number(value) * 1_000, write: (ms) => ms / 1_000 };
+export const duration: FlagForm<number> = { kind: "duration", read: parseGoDuration, write: (ms) => `${ms}ms` };
 /** 0 is the default size; below it the quota is off. */
 export const quota = form("number", (value) =>
   Number(value) === 0 ? undefined : Number(value) < 0 ? Number.MAX_SAFE_INTEGER : Number(value),

@@ -27,6 +27,8 @@ export interface FlagForm<T> {
   /** etcd's own check, before `read` sees the text. */
   readonly kind: FlagKind;
   read(text: string): T | undefined | InvalidValue;
+  /** @internal Converts a setting's number back, if the flag has another unit. */
+  write?(value: number): number | string;
 }
 export type FlagKind = "string" | "bool" | "number" | "duration";
 

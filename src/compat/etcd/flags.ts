@@ -212,12 +212,13 @@ export const noEffectNote = (flag: string, instead: string): Note => ({
   fields: { flag, instead },
 });
 
-/** What the store's settings have come to, by the names of etcd's flags: numbers and texts, times in milliseconds. */
+/** Returns the store's numbers and texts as etcd's flags would set them. */
 export const storeFlags = (store: StoreSettings): LogFields =>
   Object.fromEntries(
     Object.entries(STORE).flatMap(([setting, { etcd }]) => {
       const value = store[setting as keyof StoreSettings];
-      return etcd === undefined || typeof value === "object" ? [] : [[etcd.names[0], value]];
+      if (etcd === undefined || typeof value === "object") return [];
+      return [[etcd.names[0], typeof value === "number" ? (etcd.form.write?.(value) ?? value) : value]];
     }),
   );
 

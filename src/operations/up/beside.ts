@@ -1,4 +1,4 @@
-import type { ControlRoutes } from "../../cluster/control/index.js";
+import { type ControlRoutes, isInImage } from "../../cluster/control/index.js";
 import { listLiveProcesses, readClusterFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import {
@@ -83,7 +83,7 @@ export class Beside {
     return [...(nodes === 0 ? [] : [`${nodes} hollow nodes joined: their pods run nothing${this.#wayToRealOnes}`]), ...others];
   }
   get #wayToRealOnes(): string {
-    const hasWay = process.platform === "linux" && this.#plan.spec.runtime === undefined;
+    const hasWay = process.platform === "linux" && this.#plan.spec.runtime === undefined && !isInImage();
     return hasWay ? "   real ones: --runtime containers" : "";
   }
   async ready(): Promise<void> {

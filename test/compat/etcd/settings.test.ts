@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { etcdSettings, inUsersFormat, prepareMember, readConfigFile } from "../../../src/compat/etcd/index.js";
+import { etcdSettings, inUsersFormat, prepareMember, readConfigFile, storeFlags } from "../../../src/compat/etcd/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import { OperationError } from "../../../src/operations/base/index.js";
 
@@ -214,4 +214,13 @@ test("advice to run etcdutl keeps its flags for a user who gave a file", () => {
   const fix = "etcdutl snapshot restore FILE --data-dir d --name a";
   const error = new OperationError("wrongDirectory", "d was restored for b", { fix });
   expect(inUsersFormat(error, ["--config-file", "etcd.yml"], {})).toMatchObject({ fix });
+});
+
+test("the log shows each time in the unit of its flag", async () => {
+  const given = "--auth-token-ttl 7 --election-timeout 2000 --watch-progress-notify-interval 3s";
+  expect(storeFlags(await prepare({ flags: given }))).toMatchObject({
+    "auth-token-ttl": 7,
+    "election-timeout": 2000,
+    "watch-progress-notify-interval": "3000ms",
+  });
 });
