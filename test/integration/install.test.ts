@@ -66,7 +66,10 @@ const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
   "security/limits.md": { before: [UP] },
   "operations/resize.md": { before: [UP], varying: /(?<=:)\d+/g },
   "operations/recovery.md": {
-    before: [`${UP}; ${loseDisks("m2")}`, `${loseDisks("m2", "m3")}; until trimast status | grep -q preCandidate; do sleep 0.2; done`],
+    before: [
+      `${UP}; ${loseDisks("m2")}`,
+      `${loseDisks("m2", "m3")}; timeout 60 sh -c "until trimast status | grep -q sick.*preCandidate; do sleep 0.2; done"`,
+    ],
     varying: /\b[\da-f]{9,16}\b|\d+ ms|(?<=:|term=| {2})\d+/g,
   },
   "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?|Put, at m\d|event of \S+/g },
