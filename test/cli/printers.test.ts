@@ -21,7 +21,7 @@ const STATUS: MasterStatus = {
   id: "1",
   role: "follower",
   term: 7,
-  lastTerm: 7,
+  lastTerm: 6,
   leader: "m2",
   raftIndex: 20,
   commitIndex: 20,
@@ -73,6 +73,7 @@ describe("status", () => {
           state: "running",
           role: "follower",
           term: 7,
+          lastTerm: 6,
           raftIndex: 20,
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:2379",
@@ -86,6 +87,7 @@ describe("status", () => {
           state: "running",
           role: "leader",
           term: 7,
+          lastTerm: 6,
           raftIndex: 20,
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:22379",
@@ -121,10 +123,10 @@ describe("status", () => {
   });
   test("wide", () => {
     expect(statusWide(PLAIN, HEALTHY)).toMatchInlineSnapshot(`
-      "  MEMBER  STATE    ROLE      TERM  INDEX  APPLIED  LAG  RSS    CPU   UP  PID  CLIENT           PEER             RELEASE
-        m1      running  follower  7     20     20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   -
-        m2      running  leader    7     20     20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  -
-        m3      running  follower  7     20     18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  -
+      "  MEMBER  STATE    ROLE      TERM  LOG TERM  INDEX  APPLIED  LAG  RSS    CPU   UP  PID  CLIENT           PEER             RELEASE
+        m1      running  follower  7     6         20     20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   -
+        m2      running  leader    7     6         20     20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  -
+        m3      running  follower  7     6         20     18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  -
 
         ✓ 3 of 3 up, m2 leads in term 7: can lose 1 more"
     `);

@@ -252,6 +252,12 @@ test("status counts the masters that run on this machine with other data directo
   await until("m1 is connected to both", async () => (await status()).quorum.up === 3);
   const { members } = await status();
   expect(members).toMatchObject([{ state: "running", lastTerm: expect.any(Number) }, { state: "connected" }, { state: "connected" }]);
+  for (const verb of ["start", "restart", "kill"])
+    expect((await at.run([verb, "m2", "--data-dir", "h1"])).stderr).toContain("TE0203 m2 runs on another machine, or with another data");
+  // A master that has its data in this directory can only be running if it has a process here.
+  cpSync(at.path("h2/m2/wal"), at.path("h1/m2/wal"), { recursive: true });
+  expect((await status()).members[1].state).toBe("down");
+  wipe("h1/m2");
   await lan.kill(3);
   await until("m3 is missed", async () => (await status()).quorum.up === 2);
 });

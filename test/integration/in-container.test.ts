@@ -65,6 +65,13 @@ describe.skipIf(lacks(missingForContainers() ?? missingProgram("curl", "pgrep"))
     expect(listOpenPorts()).toEqual(["sharedApi", "api"]);
   });
 
+  test("up suggests only programs that the image has", async () => {
+    await startContainer();
+    const output = await up("--nodes", "0");
+    expect(output).toContain("try:  trimast kubeconfig --for NAME");
+    expect(output).not.toContain("etcdctl");
+  });
+
   test("without an API --listen warns, and one address of --open-store is served beside loopback", async () => {
     await startContainer();
     expect((await trimast("up", "--open-store", "10.79.0.3")).stderr).toContain("must be an address of this machine");

@@ -60,16 +60,14 @@ const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise
 
 const UP = "trimast up --detach --roles store";
 const loseDisks = (...names: readonly string[]): string => names.map((name) => `trimast kill ${name}; rm -r .trimast/${name}`).join("; ");
+const UNTIL_SICK = "for try in $(seq 300); do trimast status | grep -q sick.*preCandidate && break; sleep 0.2; done";
 /** These are the pages outside the guide that show commands with their output. */
 const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
   "store/guarantees.md": { before: [UP], varying: /(?<=revision )\d+/g },
   "security/limits.md": { before: [UP] },
   "operations/resize.md": { before: [UP], varying: /(?<=:)\d+/g },
   "operations/recovery.md": {
-    before: [
-      `${UP}; ${loseDisks("m2")}`,
-      `${loseDisks("m2", "m3")}; timeout 60 sh -c "until trimast status | grep -q sick.*preCandidate; do sleep 0.2; done"`,
-    ],
+    before: [`${UP}; ${loseDisks("m2")}`, `${loseDisks("m2", "m3")}; ${UNTIL_SICK}`],
     varying: /\b[\da-f]{9,16}\b|\d+ ms|(?<=:|term=| {2})\d+/g,
   },
   "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?|Put, at m\d|event of \S+/g },

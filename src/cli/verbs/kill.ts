@@ -8,6 +8,7 @@ import {
   requireClusterFile,
   requireLocalProcess,
   requireMasterName,
+  runsElsewhereError,
 } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
@@ -74,8 +75,7 @@ export function chosen(view: ClusterView, who: string): MemberView {
   const name = resolveName(view, who);
   const member = view.members.find((m) => m.name === name);
   if (member?.state === "removed") throw new CliError("TE0203", `${name} was removed from the cluster`, { fix: "trimast status" });
-  if (member?.process === undefined && (member?.state === "connected" || member?.state === "unreachable"))
-    throw new CliError("TE0203", `${name} runs on another machine`, { fix: "repeat the command there" });
+  if (member?.process === undefined && (member?.state === "connected" || member?.state === "unreachable")) throw runsElsewhereError(name);
   if (!member || member.state === "down") throw new CliError("TE0203", `${name} is down already`, { fix: fixFor("down", name) });
   return member;
 }

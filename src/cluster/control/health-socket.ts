@@ -8,7 +8,7 @@ import { CONTAINER_HEALTH_MS_MAX } from "../limits/index.js";
 /** The image sets this variable. Without it a master opens no such socket, because any process of its network namespace can connect. */
 export const HEALTH_VARIABLE = "TRIMAST_HEALTH_SOCKET";
 export const hasHealthSockets = (): boolean => process.platform === "linux" && process.env[HEALTH_VARIABLE] === "1";
-/** Nothing but the image has a reason to set the variable. This only chooses which hints are printed. */
+/** Only the container image sets the variable. The result only selects the hints that are printed. */
 export const isInImage = hasHealthSockets;
 
 const HEALTHY = "ok";

@@ -136,7 +136,9 @@ function adviseForLostData({ members }: ClusterView, dataDir: string, kind: Clus
   if (2 * survivors.length > voters.length) return rejoin;
   const [survivor, ...others] = survivors;
   if (survivor === undefined) return advise("allDataLost", kind);
-  return `put the data back, or: ${advise("majorityLost", kind, others.length === 0 ? { name: survivor.name } : {})}; then ${rejoin}`;
+  const force = advise("majorityLost", kind, others.length === 0 ? { name: survivor.name } : {});
+  const choice = others.length === 0 || kind === "init" ? "" : "choose NAME as docs/operations/recovery.md says, then ";
+  return `put the data back, or: ${choice}${force}; then ${rejoin}`;
 }
 
 function downMaster(view: ClusterView, kind: ClusterKind, name: string): ClusterProblem {

@@ -14,8 +14,8 @@ export const ENGINE_FLAGS = [
   "--heap-growing-percent=70",
   // Buffers count towards a heap's limit, so under large values a small heap would be collected all the time.
   "--initial-old-space-size=64",
-  // If one collection finds all objects of a literal alive, V8 allocates them as old from then on. A collection that `noteGarbage` starts
-  // in the middle of a batch looks like that. Dead objects then held their buffers, and each later snapshot took twice the CPU time.
+  // If all objects from one allocation site survive a collection, V8 allocates that site's later objects in the old generation. This can
+  // happen when `noteGarbage` collects in the middle of a batch. Dead objects then keep their buffers, which doubles a snapshot's CPU time.
   "--no-allocation-site-pretenuring",
   // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
   ...(process.platform === "win32" ? ["--title=trimast"] : []),

@@ -1,10 +1,12 @@
 import {
   type ClusterFile,
   hasLostData,
+  hasTrimastWal,
   isRemoteMaster,
   isRemovedMaster,
   listLiveMasters,
   listLiveProcesses,
+  masterDirectory,
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
@@ -15,6 +17,7 @@ import {
   observeLocalCluster,
   parseMasterNames,
   requireClusterFile,
+  runsElsewhereError,
   StartedProcesses,
   throwIfCopyOfRunningCluster,
 } from "../observe/index.js";
@@ -62,7 +65,10 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   if (requested.length + nodes.length === 0)
     throw new OperationError("usage", "start needs the name of a master or node, or --all", { fix: "trimast start --all" });
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
-  const stoppedNames = selectLocalMembers(dataDir, file, requested, { hasExplicitNames: !all }).filter((n) => !runningNames.has(n));
+  // Only a master without data here can be running with another directory, and its peers know whether it does.
+  const members = requested.every((name) => hasDataHere(dataDir, name)) ? [] : (await observeLocalCluster(dataDir)).members;
+  const localNames = selectLocalMembers(dataDir, { file, members }, requested, { hasExplicitNames: !all });
+  const stoppedNames = localNames.filter((name) => !runningNames.has(name));
 
   const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
   // If this command had to bind the socket itself, the handover to a supervisor may have failed.
@@ -124,20 +130,22 @@ async function hasQuorumOnceConnected(dataDir: string, report: Report<StartEvent
   return (await pollUntil(CONNECT_TIMEOUT_MS, checkQuorum, CONNECT_POLL_MS)) ?? false;
 }
 
+const hasDataHere = (dataDir: string, name: string): boolean => hasTrimastWal(masterDirectory(dataDir, name));
+
 /**
- * Filters out masters that were removed or run on other machines. If the user listed the names explicitly, such a master
+ * Filters out masters that were removed or run elsewhere. If the user listed the names explicitly, such a master
  * causes an error instead.
  */
 export function selectLocalMembers(
   dataDir: string,
-  { spec }: ClusterFile,
+  { file: { spec }, members }: Pick<ClusterView, "file" | "members">,
   names: readonly string[],
   { hasExplicitNames }: { readonly hasExplicitNames: boolean },
 ): readonly string[] {
   const remoteNames = new Set(spec.masters.filter((m) => isRemoteMaster(dataDir, m)).map((m) => m.name));
+  for (const { name, state } of members) if (state === "connected" && !hasDataHere(dataDir, name)) remoteNames.add(name);
   const remoteName = names.find((name) => remoteNames.has(name));
-  if (hasExplicitNames && remoteName !== undefined)
-    throw new OperationError("wrongMasterState", `${remoteName} runs on another machine`, { fix: "repeat the command there" });
+  if (hasExplicitNames && remoteName !== undefined) throw runsElsewhereError(remoteName);
   const removed = names.find((name) => isRemovedMaster(dataDir, name));
   if (hasExplicitNames && removed !== undefined)
     throw new OperationError("wrongMasterState", `${removed} was removed from the cluster, and cannot be started`, {

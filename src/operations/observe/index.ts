@@ -10,6 +10,7 @@ export {
   requireClusterFile,
   requireLocalProcess,
   requireRunningKubeconfigPath,
+  runsElsewhereError,
   throwIfCopyOfRunningCluster,
   withRemoteMembers,
 } from "./view.js";

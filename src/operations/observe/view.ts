@@ -101,13 +101,18 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
 export const observeWholeCluster = async (dataDir: string): Promise<ClusterView> =>
   withRemoteMembers(dataDir, await observeLocalCluster(dataDir));
 
+export const runsElsewhereError = (name: string): OperationError =>
+  new OperationError("wrongMasterState", `${name} runs on another machine, or with another data directory`, {
+    fix: "repeat the command there",
+  });
+
 /** Returns the process of a member that runs on this machine, or throws an error that explains why there is none. */
 export const requireLocalProcess = (m: MemberView): ProcessRef & { readonly socket: string } => {
   if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
   // A member on another machine has no local process. Its state is "connected" or "unreachable", whereas a working local member is
   // "running".
   const isRemote = m.state === "connected" || (m.state === "unreachable" && m.process === undefined);
-  if (isRemote) throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });
+  if (isRemote) throw runsElsewhereError(m.name);
   if (!m.process) throw new OperationError("wrongMasterState", `${m.name} is down`, { fix: fixFor("down", m.name) });
   return m.process;
 };

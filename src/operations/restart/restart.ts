@@ -131,7 +131,7 @@ function selectLocalMasterNames(masters: readonly MemberView[], { dataDir, hasEx
   const { spec } = view.file;
   const isConfigured = (name: string): boolean => spec.masters.some((m) => m.name === name);
   const names = masters.map((m) => m.name).filter((name) => hasExplicitNames || isConfigured(name));
-  return selectLocalMembers(dataDir, view.file, parseMasterNames(spec, names), { hasExplicitNames });
+  return selectLocalMembers(dataDir, view, parseMasterNames(spec, names), { hasExplicitNames });
 }
 
 function findMaster({ members }: ClusterView, name: string): MemberView {
