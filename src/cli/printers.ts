@@ -111,8 +111,8 @@ function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): read
 }
 
 export function statusWide(style: Style, view: StatusView): string {
-  const head = ["MEMBER", "STATE", "ROLE", "TERM", "LOG TERM", "INDEX", "APPLIED"];
-  const more = ["LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
+  const logHead = ["LOG TERM", "INDEX", "APPLIED"];
+  const head = ["MEMBER", "STATE", "ROLE", "TERM", ...logHead, "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
     const lag = String(replicationLag(m, view) ?? "-");
@@ -122,7 +122,7 @@ export function statusWide(style: Style, view: StatusView): string {
   });
   const day = view.certificatesExpire?.split("T")[0];
   const expiry = day === undefined ? [] : [`    the first certificate of this machine expires on ${day}; it is renewed in its last month`];
-  return [table([[...head, ...more], ...rows]), "", ...nodeLines(style, view), ...summaryLines(style, view), ...expiry].join("\n");
+  return [table([head, ...rows]), "", ...nodeLines(style, view), ...summaryLines(style, view), ...expiry].join("\n");
 }
 
 function shownState(m: MemberView): string {
@@ -251,7 +251,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const apiHint = f.isInImage ? "trimast kubeconfig --for NAME --server PUBLISHED_URL" : `${kubectl} get namespaces`;
   const tries = [
     ...(f.api === undefined ? [] : [apiHint]),
-    // With TLS it would need the names of three files more; ours finds them.
+    // The image has no etcdctl. With TLS, etcdctl needs three more files, which `trimast kv` finds by itself.
     f.isInImage || first.includes("://") ? "trimast kv put hello world" : `etcdctl --endpoints ${first} put hello world`,
     "trimast kill leader",
     f.detached ? "trimast down" : f.keys ? "press h + enter for help" : "ctrl-c stops",

@@ -40,7 +40,7 @@ export async function observeMembers(dataDir: string, file: ClusterFile): Promis
   // Masters that were started by hand may share the directory from several containers. Only one that its peers hear is worth a probe.
   const heard = views.filter((m) => m.state === "down" && !elsewhere.has(m.name) && isSeenBy(views, m.name)).map((m) => m.name);
   for (const name of await listMastersInOtherContainers(dataDir, heard)) elsewhere.add(name);
-  // They may also run on this machine with data directories of their own.
+  // A master that its peers hear, but that has never had data in this directory, runs on this machine with another one.
   for (const name of heard) if (!hasTrimastWal(masterDirectory(dataDir, name)) && !hasLostData(dataDir, name)) elsewhere.add(name);
   const members = views.map((m): MemberView => {
     const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSameMember(m, member));

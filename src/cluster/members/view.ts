@@ -26,6 +26,7 @@ export interface Quorum {
 /**
  * A member on another machine is `connected` if it responded or a peer has a connection to it, and otherwise `unreachable`. A local member
  * is `unreachable` if its process exists but does not respond. `removed` means that it has left the cluster's member list.
+ * A member that runs on this machine with another data directory is also `connected` while a peer has a connection to it.
  */
 export type MemberState = "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
 
