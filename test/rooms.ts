@@ -1458,7 +1458,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "operations/store-tls": {
-    may: ["cluster/directory", "cluster/settings", "lib/host", "operations/base", "store/etcd/rpc/client"],
+    may: [
+      "cluster/control",
+      "cluster/directory",
+      "cluster/members",
+      "cluster/settings",
+      "lib/base",
+      "lib/host",
+      "operations/base",
+      "store/etcd/rpc/client",
+    ],
     node: true,
   },
   "compat/etcd": {

@@ -1,10 +1,10 @@
 // Each state of a cluster meets what the commands print about it. `test/integration/outages.test.ts` has the cells that need processes.
 import { describe, expect, test, vi } from "vitest";
-import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/kv/kv.js";
 import type { Out } from "../../src/cli/out.js";
 import { killText, statusText } from "../../src/cli/printers.js";
 import { status as statusCommand } from "../../src/cli/status/status.js";
 import { holds } from "../../src/cli/status/wait.js";
+import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/store-target.js";
 import { PLAIN } from "../../src/cli/style.js";
 import { alreadyRunningText } from "../../src/cli/up/running.js";
 import { heal } from "../../src/cli/verbs/faults.js";

@@ -1,14 +1,8 @@
-import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterView, observeMembers, pause, verdictOf } from "../../cluster/members/index.js";
-import { advise, type Fix, fixFor, readFlagOrEnv } from "../../cluster/settings/index.js";
+import { pause } from "../../cluster/members/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
-import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { isQuorumLost, toStoreOperationError } from "../../operations/observe/remote/index.js";
-import { type TlsFlags, tlsFor } from "../../operations/store-tls/index.js";
+import { toStoreOperationError } from "../../operations/observe/remote/index.js";
 import {
-  type Credentials,
   GRPC,
   isUnavailable,
   type KeyRange,
@@ -19,12 +13,11 @@ import {
   type TxnRequest,
   type WatchResponse,
 } from "../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { CliError, ERRORS, EXIT, type ExitCode } from "../errors.js";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { KV_RESYNC_RETRY_MS, KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { readSecretFlag } from "../secrets.js";
+import { createClientOptionsFactory, resolveStoreEndpoints, type StoreFlags, withStore } from "../store-target.js";
 import { parseDurationFlag } from "../verbs/faults.js";
 import {
   deleteRequest,
@@ -40,13 +33,7 @@ import {
   wholeNumber,
 } from "./values.js";
 
-export interface KvFlags extends RangeFlags, TlsFlags {
-  readonly dataDir?: string;
-  readonly endpoints?: string;
-  readonly timeout?: string;
-  readonly user?: string;
-  readonly password?: string;
-  readonly passwordFile?: string;
+export interface KvFlags extends RangeFlags, StoreFlags {
   readonly output?: "text" | "json" | "value";
   readonly rev?: string;
   readonly limit?: string;
@@ -62,90 +49,6 @@ export interface KvFlags extends RangeFlags, TlsFlags {
   readonly then?: readonly string[];
   readonly else?: readonly string[];
 }
-
-/** Where clients connect: --endpoints, TRIMAST_ENDPOINTS, the cluster of the data directory, etcd's default. */
-export function resolveStoreEndpoints(flags: KvFlags): readonly string[] {
-  const named = readFlagOrEnv(flags.endpoints, "endpoints", process.env)?.value;
-  if (named !== undefined) return named.split(",").map((e) => e.trim());
-  const dataDir = dataDirOf(flags.dataDir, process.env);
-  const file = readClusterFile(dataDir);
-  if (file === undefined) return ["http://127.0.0.1:2379"];
-  // Whatever listens on the ports of a stopped cluster is another one, such as the original of a copied folder.
-  if (isStopped(dataDir, file)) throw new CliError("TE0501", `no master runs in ${dataDir}`, { fix: fixFor("needsStart") });
-  return file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
-}
-
-/**
- * Returns a function that builds connection options with the flags' credentials. The password is read only once, because it may come from
- * standard input.
- */
-export function createClientOptionsFactory(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
-  const dataDir = dataDirOf(flags.dataDir, process.env);
-  const user = readStoreCredentials(flags);
-  // The masters of the directory's cluster reach each other without a proxy, so this machine does too.
-  const ignoreProxy = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined;
-  return (endpoints) => {
-    const tls = tlsFor(flags, endpoints, { dataDir, file: endpoints.some(isSecure) ? readClusterFile(dataDir) : undefined });
-    return { endpoints, ignoreProxy, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) };
-  };
-}
-
-/** As etcdctl: `--user name:password`, or the password by itself; TRIMAST_USER and TRIMAST_PASSWORD keep it out of the shell's history. */
-export function readStoreCredentials(flags: KvFlags): Credentials | undefined {
-  const user = readFlagOrEnv(flags.user, "user", process.env)?.value;
-  if (user === undefined) return undefined;
-  const password = readFlagOrEnv(readSecretFlag("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
-  if (password !== undefined) return { name: user, password };
-  const at = user.indexOf(":");
-  if (at < 0) throw new CliError("TE0002", "--user names nobody's password", { fix: `--user ${user}:PASSWORD, or --password-file FILE` });
-  return { name: user.slice(0, at), password: user.slice(at + 1) };
-}
-
-interface Call {
-  readonly api: RemoteEtcd;
-  readonly context: { readonly deadlineMonotonicMs: number };
-}
-
-export async function withStore(flags: KvFlags, run: (call: Call) => Promise<ExitCode>): Promise<ExitCode> {
-  const endpoints = resolveStoreEndpoints(flags);
-  const remotes = createClientOptionsFactory(flags);
-  const api = new RemoteEtcd(remotes(endpoints));
-  const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
-  try {
-    return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
-  } catch (error) {
-    const failure = toStoreOperationError(error, endpoints, timeoutMs);
-    const isLate = failure instanceof OperationError && failure.reason === "unavailable";
-    if (!isLate) throw failure;
-    const view = await observeOwnCluster(flags);
-    const isLost = (view !== undefined && provesLostQuorum(view)) || (await isQuorumLost(endpoints, remotes));
-    if (!isLost) throw failure;
-    throw new CliError("TE0401", failure.message, { cause: error, fix: adviseOnLostQuorum(view) });
-  } finally {
-    api.close();
-  }
-}
-
-/** Over the network, a paused master looks like a slow one. Only the state of its local process tells them apart. */
-async function observeOwnCluster(flags: KvFlags): Promise<ClusterView | undefined> {
-  const dataDir = dataDirOf(flags.dataDir, process.env);
-  const file = readFlagOrEnv(flags.endpoints, "endpoints", process.env) === undefined ? readClusterFile(dataDir) : undefined;
-  return file === undefined ? undefined : observeMembers(dataDir, file);
-}
-
-export const provesLostQuorum = (view: ClusterView): boolean =>
-  verdictOf(view) === "noQuorum" && view.members.every(({ state }) => state !== "unreachable");
-
-export function adviseOnLostQuorum(view: ClusterView | undefined): Fix {
-  if (view === undefined || !hasInjectedFault(view)) return ERRORS.TE0401.fix;
-  const isAnyDown = view.members.some(({ state }) => state === "down");
-  return isAnyDown ? (kind) => `trimast heal; then ${advise("mastersDown", kind)}` : "trimast heal";
-}
-
-const hasInjectedFault = ({ members }: ClusterView): boolean =>
-  members.some(
-    ({ state, status }) => state === "paused" || status?.ownFaults?.disk !== undefined || status?.faults.some(({ drop }) => drop),
-  );
 
 const json = (value: unknown): string => JSON.stringify(value);
 

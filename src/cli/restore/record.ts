@@ -1,9 +1,9 @@
 import { checkRecordable, recordCluster } from "../../testing/recorder/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { withStore } from "../store-target.js";
 import { ok } from "../style.js";
 import { parseDurationFlag } from "../verbs/faults.js";
 

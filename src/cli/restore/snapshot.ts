@@ -1,15 +1,17 @@
 import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
 import { stripHttpScheme } from "../../cluster/settings/index.js";
 import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
+import { isServedByCluster } from "../../operations/store-tls/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { type KvFlags, resolveStoreEndpoints, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
+import { explicitEndpoints, type StoreFlags, withStore } from "../store-target.js";
 import { ok, table, warn } from "../style.js";
 
-export interface SaveFlags extends KvFlags {
+export interface SaveFlags extends StoreFlags {
+  readonly output?: string;
   readonly volumes?: boolean;
 }
 
@@ -20,7 +22,7 @@ export interface SaveFlags extends KvFlags {
  */
 export const saveSnapshot = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
-    const saved = await saveBackup({ store: api, file, dataDir: findLocalDataDir(flags), withVolumes: flags.volumes === true });
+    const saved = await saveBackup({ store: api, file, dataDir: await findLocalDataDir(flags), withVolumes: flags.volumes === true });
     if (flags.output === "json") out.print(formatSavedAsJson(file, saved));
     else printSaved(file, saved, out);
     return EXIT.done;
@@ -57,13 +59,14 @@ function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPush
 }
 
 /** Returns the local data directory, or undefined if `--endpoints` points to a different cluster than the one in that directory. */
-function findLocalDataDir(flags: KvFlags): string | undefined {
+async function findLocalDataDir(flags: StoreFlags): Promise<string | undefined> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const cluster = readClusterFile(dataDir);
-  const clusterUrls = cluster?.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(stripHttpScheme) ?? [];
-  return cluster !== undefined && resolveStoreEndpoints(flags).every((url) => clusterUrls.includes(stripHttpScheme(url)))
-    ? dataDir
-    : undefined;
+  const file = readClusterFile(dataDir);
+  if (file === undefined) return undefined;
+  const clusterUrls = file.spec.masters.flatMap((m) => [...m.advertiseClientUrls, ...m.clientUrls]).map(stripHttpScheme);
+  const isOwn = async (url: string): Promise<boolean> =>
+    clusterUrls.includes(stripHttpScheme(url)) && (await isServedByCluster({ dataDir, file }, url));
+  return (await Promise.all((explicitEndpoints(flags) ?? []).map(isOwn))).includes(false) ? undefined : dataDir;
 }
 
 /** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */

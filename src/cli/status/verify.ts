@@ -1,12 +1,11 @@
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
-import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { createClientOptionsFactory, explicitEndpoints, type StoreFlags } from "../store-target.js";
 import { bad, ok, type Style, warn } from "../style.js";
 import { parseDurationFlag } from "../verbs/faults.js";
 
@@ -14,11 +13,10 @@ import { parseDurationFlag } from "../verbs/faults.js";
  * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.
  * It reports which data is sound and how to fix the rest, and changes nothing.
  */
-export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
-  const hasEndpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) !== undefined;
-  const endpoints = hasEndpoints ? resolveStoreEndpoints(flags) : undefined;
+export async function verify(flags: StoreFlags & { readonly output?: string }, out: Out): Promise<ExitCode> {
+  const endpoints = explicitEndpoints(flags);
   // Endpoints may belong to any cluster, so with them a data directory is checked only if the user names it.
-  const checksDataDir = !hasEndpoints || flags.dataDir !== undefined;
+  const checksDataDir = endpoints === undefined || flags.dataDir !== undefined;
   const dataDir = checksDataDir ? dataDirOf(flags.dataDir, process.env) : undefined;
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
 

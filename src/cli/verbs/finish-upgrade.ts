@@ -1,15 +1,15 @@
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.js";
 import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { createClientOptionsFactory, explicitEndpoints, resolveStoreEndpoints, type StoreFlags } from "../store-target.js";
 import { ok, warn } from "../style.js";
 import { parseDurationFlag } from "./faults.js";
 
-export interface FinishUpgradeFlags extends KvFlags {
+export interface FinishUpgradeFlags extends StoreFlags {
+  readonly output?: string;
   readonly yes?: boolean;
 }
 
@@ -22,8 +22,7 @@ const NO_ROLLBACK_NOTICE = "release 0.3.0 and earlier ones can no longer open th
 export async function finishUpgrade(flags: FinishUpgradeFlags, out: Out): Promise<ExitCode> {
   // Require explicit endpoints or a local cluster. The upgrade cannot be undone, and etcd's default address might belong
   // to another cluster.
-  const hasExplicitEndpoints = readFlagOrEnv(flags.endpoints, "endpoints", process.env) !== undefined;
-  if (!hasExplicitEndpoints) requireClusterFile(dataDirOf(flags.dataDir, process.env));
+  if (explicitEndpoints(flags) === undefined) requireClusterFile(dataDirOf(flags.dataDir, process.env));
 
   const endpoints = resolveStoreEndpoints(flags);
   const timeoutMs = parseDurationFlag(flags.timeout, "--timeout");

@@ -3,16 +3,16 @@ import { readFlagOrEnv } from "../../cluster/settings/index.js";
 import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { type KvFlags, readStoreCredentials } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
 import { resolveMasterSettings } from "../settings.js";
 import { printStartEvents } from "../start-events.js";
+import { explicitEndpoints, readStoreCredentials, type StoreFlags } from "../store-target.js";
 import { ok } from "../style.js";
 import { parseDurationFlag } from "./faults.js";
 
-export interface RejoinFlags extends KvFlags {
+export interface RejoinFlags extends StoreFlags {
   readonly config?: string;
 }
 
@@ -29,9 +29,7 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
     // This is the cluster spec from the --config file. Resolve it as the master will at startup, so that a file that would drop
     // a security setting is rejected before the member is replaced.
     configuredSpec: hasConfigFile ? (await resolveMasterSettings(flags, readClusterFile(dataDir))).spec : undefined,
-    endpoints: readFlagOrEnv(flags.endpoints, "endpoints", process.env)
-      ?.value.split(",")
-      .map((url) => url.trim()),
+    endpoints: explicitEndpoints(flags),
     tls: flags,
     user: readStoreCredentials(flags),
     timeoutMs: parseDurationFlag(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS,

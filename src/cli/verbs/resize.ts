@@ -1,14 +1,14 @@
 import { isMastersCount } from "../../cluster/settings/index.js";
 import { type ResizeEvent, resizeCluster } from "../../operations/resize/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { type KvFlags, readStoreCredentials } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
+import { readStoreCredentials, type StoreFlags } from "../store-target.js";
 import { ok, warn } from "../style.js";
 
 /** Implements `trimast resize`, which changes the number of masters of a running local cluster. */
-export async function resize(masters: string, flags: KvFlags, out: Out): Promise<ExitCode> {
+export async function resize(masters: string, flags: StoreFlags, out: Out): Promise<ExitCode> {
   const count = Number(masters);
   if (!isMastersCount(count))
     throw new CliError(

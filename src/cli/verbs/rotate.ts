@@ -5,9 +5,9 @@ import { requireClusterFile } from "../../operations/observe/index.js";
 import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
-import { createClientOptionsFactory, type KvFlags, resolveStoreEndpoints } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { createClientOptionsFactory, resolveStoreEndpoints, type StoreFlags } from "../store-target.js";
 import { ok, warn } from "../style.js";
 import { parseDurationFlag } from "./faults.js";
 
@@ -15,7 +15,7 @@ import { parseDurationFlag } from "./faults.js";
 // tokens, and `trimast rotate authority` replaces the certificate authorities (CAs). A rotation has three phases: all components first
 // "trust" the new keys, then "sign" with them, and finally "drop" the old ones. A master is a control-plane process.
 
-export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
+export interface RotateFlags extends Pick<StoreFlags, "dataDir" | "user" | "passwordFile"> {
   readonly until?: Phase;
   readonly grace?: string;
   readonly timeout: string;

@@ -67,6 +67,8 @@ export interface MasterStatus {
   readonly lacksSharedSocket?: boolean;
   /** The master has sent its clients away, because it is about to be stopped or removed. It serves none until it is started again. */
   readonly hasLeft?: boolean;
+  /** @internal The member started without a state, and has not opened its client ports yet. */
+  readonly isWaiting?: boolean;
 }
 
 export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>

@@ -293,7 +293,7 @@ const readRemoteOptions = objectOf({
   user: optional(objectOf({ name: requireString, password: requireString })),
   ignoreProxy: optional(requireBoolean),
   nowMs: optional(callback<() => number>),
-}) as readers.Validator<RemoteOptions>;
+}) as readers.Validator<Omit<RemoteOptions, "checkServer">>;
 
 export interface RemoteStore extends KvApi {
   readonly kv: Kv;

@@ -135,6 +135,7 @@ export function statusOf(watched: WatchedMember & Pick<ControlOptions, "isWaitin
     ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
     ...(departure?.hasBegun && { hasLeft: true }),
+    ...(isWaiting?.() && { isWaiting: true }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };

@@ -6,7 +6,7 @@ import type { Credentials } from "../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../base/index.js";
 import { isQuorumLost, toStoreOperationError } from "../observe/remote/index.js";
-import { type TlsFlags, tlsFor } from "../store-tls/index.js";
+import { clusterClientOptions, type TlsFlags, tlsFor } from "../store-tls/index.js";
 
 // `trimast rejoin` replaces the store member of a stopped master (control-plane process). It sends that membership change to one of the
 // other members. This module connects to them, chooses one, and explains a failed request.
@@ -35,14 +35,18 @@ export interface ConnectionOptions {
 }
 
 export function createClients(
-  { dataDir, spec, master }: RejoinTarget,
+  { dataDir, spec, master, isLocalCluster }: RejoinTarget,
   { endpoints: explicitEndpoints, tls, user }: ConnectionOptions,
 ): readonly MemberClient[] {
   const endpoints = explicitEndpoints ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
   // `tlsFor` takes a cluster file but reads only its spec, so the other fields are placeholders.
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
-  const options = omitUndefined({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: explicitEndpoints === undefined });
-  return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
+  const connection =
+    explicitEndpoints === undefined && isLocalCluster
+      ? clusterClientOptions({ dataDir, file }, endpoints, tls)
+      : omitUndefined({ tls: tlsFor(tls, endpoints, { dataDir, file }), ignoreProxy: explicitEndpoints === undefined });
+  const options = { ...connection, ...omitUndefined({ user }) };
+  return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ ...options, endpoints: [endpoint] }) }));
 }
 
 /**

@@ -6,7 +6,7 @@ import { retryStoreRequest } from "../../master/machine/index.js";
 import { type CallContext, EtcdError, type Member } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../base/index.js";
-import { type TlsFlags, tlsFor } from "../store-tls/index.js";
+import { clusterClientOptions, type TlsFlags } from "../store-tls/index.js";
 
 // Each master (control-plane process) runs one member of the etcd-compatible store. These steps of `trimast remove` and `resize`
 // take that member out of the Raft cluster without losing the quorum.
@@ -59,8 +59,7 @@ export async function withStoreClients<T>(
   const opened: { close(): void }[] = [];
   const open = <Client extends { close(): void }>(kind: new (options: RemoteOptions) => Client, members: readonly MemberView[]): Client => {
     const endpoints = members.map((m) => m.clientUrl || m.peerUrl);
-    const tls = tlsFor(access.tls, endpoints, { dataDir, file });
-    const client = new kind({ endpoints, ignoreProxy: true, ...omitUndefined({ tls, user: access.user }) });
+    const client = new kind({ ...clusterClientOptions({ dataDir, file }, endpoints, access.tls), ...omitUndefined({ user: access.user }) });
     opened.push(client);
     return client;
   };

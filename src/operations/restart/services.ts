@@ -2,12 +2,11 @@ import { existsSync } from "node:fs";
 import { argumentsPath, detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
 import { advise } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
 import { GRPC } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../base/index.js";
 import { requireClusterFile } from "../observe/index.js";
-import { tlsFor } from "../store-tls/index.js";
+import { clusterClientOptions } from "../store-tls/index.js";
 
 // A master (control-plane process) that runs under a service manager such as systemd must be restarted through it, or there would be
 // two processes for one master. `trimast restart` therefore only asks such a master to exit, and its service starts it again.
@@ -46,8 +45,7 @@ export function prepareServiceRestart(dataDir: string, { name, status, clientUrl
     });
 
   return async () => {
-    const tls = tlsFor(/* flags */ {}, [clientUrl], { dataDir, file: requireClusterFile(dataDir) });
-    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...omitUndefined({ tls }) });
+    const admin = new RemoteAdmin(clusterClientOptions({ dataDir, file: requireClusterFile(dataDir) }, [clientUrl]));
     await admin
       .restart({ deadlineMonotonicMs: performance.now() + RESTART_REQUEST_TIMEOUT_MS })
       .catch((error: Error) => Promise.reject(toRestartError(name, error)))

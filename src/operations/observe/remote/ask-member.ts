@@ -4,7 +4,7 @@ import { type FetchMemberStatus, STATUS_TIMEOUT_MS } from "../../../cluster/memb
 import { hexId } from "../../../lib/base/index.js";
 import { type CallContext, GRPC, RemoteError } from "../../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
-import { tlsFor } from "../../store-tls/index.js";
+import { clusterClientOptions } from "../../store-tls/index.js";
 
 /** This matches OpenSSL's message, because grpc-js passes on no error code of a failed handshake. */
 const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;
@@ -18,9 +18,7 @@ export function createStatusFetcher(dataDir: string, clusterFile: ClusterFile, o
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
-      const noTlsFlags = {};
-      const tls = tlsFor(noTlsFlags, [url], { dataDir, file: clusterFile });
-      const options = { endpoints: [url], ignoreProxy: true, ...(tls === undefined ? {} : { tls }) };
+      const options = clusterClientOptions({ dataDir, file: clusterFile }, [url]);
       return await fetchAdminStatus(options, context).catch((error: unknown) => {
         if (error instanceof RemoteError && error.code === GRPC.unimplemented) return fetchEtcdStatus(options, context);
         throw error;

@@ -1,6 +1,7 @@
 import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
 import { proxyAdviceIn } from "../../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../../base/index.js";
+import { OTHER_SERVER } from "../../store-tls/index.js";
 
 const NO_QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
 /** These are gRPC status codes. */
@@ -14,6 +15,10 @@ export function toStoreOperationError(error: unknown, endpoints: readonly string
   if (!(error instanceof RemoteError)) return error;
   const advice = proxyAdviceIn(error, endpoints);
   const asked = `${endpoints.join(", ")}${advice === undefined ? "" : ` (${advice})`}`;
+  if (error.code === UNAVAILABLE && error.message.includes(OTHER_SERVER))
+    return new OperationError("noEndpoint", `no answer from ${asked}: a server there ${OTHER_SERVER}, and was sent nothing`, {
+      cause: error,
+    });
   if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${asked}`, { cause: error });
   if (error.code === DEADLINE_EXCEEDED)
     return new OperationError("unavailable", `no answer within ${timeoutMs} ms from ${asked}`, { cause: error });

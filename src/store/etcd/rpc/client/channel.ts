@@ -5,6 +5,7 @@ import * as grpc from "@grpc/grpc-js";
 import { asBuffer, tlsTrustOptions } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
 import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.js";
+import { CheckedCredentials } from "./checked-credentials.js";
 
 // Creates the grpc-js client for one etcd endpoint, with its TLS credentials and its HTTP proxy settings.
 
@@ -22,6 +23,7 @@ export interface ChannelOptions {
   /** Applies to https and unixs endpoints. If it is set, endpoints without a scheme use TLS too. */
   readonly tls?: RemoteTls;
   readonly ignoreProxy?: boolean;
+  readonly checkServer?: (url: string) => Promise<void>;
 }
 
 function toGrpcTarget(url: string): string {
@@ -110,9 +112,14 @@ export function failureMessage(client: grpc.Client, error: grpc.ServiceError): s
 export const proxyAdviceIn = ({ message }: Error, endpoints: readonly string[]): string | undefined =>
   endpoints.flatMap((url) => resolveProxyRoute(url, false).advice ?? []).find((advice) => message.includes(advice));
 
-export function createGrpcClient(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
+export function createGrpcClient(
+  endpoint: string,
+  { tls, receiveBytesMax, ignoreProxy = false, checkServer }: ChannelOptions,
+): grpc.Client {
   const { target, options, advice } = resolveProxyRoute(endpoint, ignoreProxy);
-  const client = new grpc.Client(target, createCredentials(endpoint, tls), {
+  const unchecked = createCredentials(endpoint, tls);
+  const credentials = checkServer === undefined ? unchecked : new CheckedCredentials(unchecked, () => checkServer(endpoint));
+  const client = new grpc.Client(target, credentials, {
     ...options,
     ...serverNameOptions(endpoint),
     "grpc.enable_http_proxy": 0,

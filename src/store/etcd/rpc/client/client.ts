@@ -22,6 +22,8 @@ export interface RemoteOptions {
   readonly user?: Credentials;
   /** Connects directly. Otherwise endpoints on other machines follow `HTTPS_PROXY` and `NO_PROXY`, as with etcdctl. */
   readonly ignoreProxy?: boolean;
+  /** @internal Runs on each new connection before anything is sent on it. If it rejects, the endpoint counts as unreachable. */
+  readonly checkServer?: (url: string) => Promise<void>;
   /** The clock to which the deadlines of calls refer. It defaults to `performance.now`. */
   readonly nowMs?: () => number;
 }
