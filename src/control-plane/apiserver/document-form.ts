@@ -1,4 +1,4 @@
-import type { Json, KubeObject } from "../../kube/meta/index.js";
+import { type Json, type KubeObject, parseJson } from "../../kube/meta/index.js";
 import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.js";
 import { utf8, utf8Text } from "../../lib/base/index.js";
 import { type ApiResponse, JSON_TYPE } from "./chain/index.js";
@@ -16,7 +16,7 @@ export const inClientsFormat =
   };
 
 function converted(answer: Extract<ApiResponse, { kind: "bytes" }>, format: "yaml" | "protobuf"): ApiResponse {
-  const document = JSON.parse(answer.body.map((bytes) => utf8Text(bytes)).join("")) as Json;
+  const document = parseJson(answer.body.map((bytes) => utf8Text(bytes)).join("")) as Json;
   // The list of core versions is the one document without a version of its own.
   const object = { apiVersion: "v1", ...(document as object) } as KubeObject;
   const body = format === "yaml" ? utf8(encodeYaml(document)) : encodeProtobuf(object, findKindSchema(object));

@@ -1,4 +1,4 @@
-import { KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.js";
+import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.js";
 import { EXPOSITION_TYPE, type Family, familiesText, type Labels } from "../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, JSON_TYPE, jsonText } from "./chain/index.js";
 import { HEALTH_CHECKS } from "./health.js";
@@ -59,7 +59,7 @@ export const versionPath: PathHandler = (_request, info) => {
 /** OpenID discovery of the token issuer, and its public keys. */
 export function issuerPaths(of: Issuer): PathHandler {
   return (_request, info) => {
-    if (isPath(info.path, JWKS)) return bytesResponse(200, "application/jwk-set+json", JSON.stringify(of.keys), CACHED);
+    if (isPath(info.path, JWKS)) return bytesResponse(200, "application/jwk-set+json", encodeJson(of.keys), CACHED);
     if (!isPath(info.path, OPENID)) return undefined;
     const document = {
       issuer: of.issuer,
@@ -68,7 +68,7 @@ export function issuerPaths(of: Issuer): PathHandler {
       subject_types_supported: ["public"],
       id_token_signing_alg_values_supported: [...new Set(of.keys.keys.map(({ alg }) => alg))].sort(),
     };
-    return bytesResponse(200, JSON_TYPE, JSON.stringify(document), CACHED);
+    return bytesResponse(200, JSON_TYPE, encodeJson(document), CACHED);
   };
 }
 
@@ -76,7 +76,7 @@ export function issuerPaths(of: Issuer): PathHandler {
 export function indexPath(table: ResourceTable): PathHandler {
   return (_request, info) => {
     if (info.path !== "/" && info.path !== "/index.html" && info.path !== "") return undefined;
-    return bytesResponse(200, JSON_TYPE, JSON.stringify({ paths: indexOf(table) }, null, 2));
+    return bytesResponse(200, JSON_TYPE, encodeJson({ paths: indexOf(table) }, undefined, 2));
   };
 }
 function indexOf(table: ResourceTable): readonly string[] {

@@ -1,11 +1,11 @@
-import { utf8 } from "../../lib/base/index.js";
+import { encodeJson, utf8 } from "../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, requestWith } from "./chain/index.js";
 
 /** The distribution API of images. */
 const PATH = /^\/v2(?:[/?]|$)/;
 export const isForImages = (url: string): boolean => PATH.test(url);
 
-const REFUSED = JSON.stringify({
+const REFUSED = encodeJson({
   errors: [{ code: "UNAUTHORIZED", message: "log in with any name, and a token of the cluster as the password" }],
 });
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../kube/meta/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
 import { answerText, type ClientTls, HttpClient, type Target } from "../../lib/http/index.js";
 import { type Candidate, candidateOf, type NodeInfo, type PodInfo, resourcesNamed } from "./cycle/index.js";
@@ -95,7 +95,7 @@ export class Extender {
   }
   async #ask<T>(verb: string, body: object): Promise<T> {
     const url = new URL(`${this.settings.urlPrefix}/${verb}`);
-    const bytes = Buffer.from(JSON.stringify(body));
+    const bytes = Buffer.from(encodeJson(body));
     const { response } = await this.#client.send({
       target: targetOf(url, this.settings.tls),
       method: "POST",
@@ -109,7 +109,7 @@ export class Extender {
       response.destroy();
       throw new Error(`extender at URL ${url} answered ${code}`);
     }
-    return inLowerCase(JSON.parse(await answerText(response, EXTENDER_ANSWER_BYTES_MAX)) as Json) as T;
+    return inLowerCase(parseJson(await answerText(response, EXTENDER_ANSWER_BYTES_MAX)) as Json) as T;
   }
 }
 /** Programs in Go write "NodeNames", others "nodenames" or "nodeNames": kube-scheduler reads all of them. Values are left as they are. */

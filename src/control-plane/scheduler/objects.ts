@@ -1,6 +1,6 @@
 import { RESOURCES, type Service, type VolumeAttachment } from "../../kube/api/index.js";
 import { type ApiObject, controllerOf, type InformerFactory, type Lister } from "../../kube/client/index.js";
-import type { KubeObject, LabelSelector } from "../../kube/meta/index.js";
+import { encodeJson, type KubeObject, type LabelSelector } from "../../kube/meta/index.js";
 import { type BudgetShape, type ClusterObjects, type Labels, type PodInfo, selectorOf } from "./cycle/index.js";
 import type { DeviceFinder } from "./devices/index.js";
 import type { StorageKind } from "./hints/index.js";
@@ -71,7 +71,7 @@ function ownersSelectors(informers: InformerFactory): (pod: PodInfo) => LabelSel
   return (pod) => {
     const requirements = new Map<string, LabelSelector[number]>();
     const add = (selector: LabelSelector): void => {
-      for (const r of selector) requirements.set(JSON.stringify(r), r);
+      for (const r of selector) requirements.set(encodeJson(r), r);
     };
     for (const service of services.inNamespace(pod.namespace)) {
       const selector = service.spec?.selector ?? NO_LABELS;

@@ -1,4 +1,4 @@
-import { type Bytes, isRecord, utf8, utf8Text } from "../../lib/base/index.js";
+import { type Bytes, encodeJson, isRecord, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 
 const SECRETS = "/registry/secrets/";
 type Fields = Readonly<Record<string, unknown>>;
@@ -16,7 +16,7 @@ export function withoutValues(key: Bytes, value: Bytes): Bytes {
   const { kind = "Secret", apiVersion = "v1", metadata = namedBy(key), type, data } = parsed(value) ?? {};
   const names = isRecord(data) ? Object.keys(data) : [];
   const kept = Object.fromEntries(Object.entries(isRecord(metadata) ? metadata : {}).filter(([name]) => META.includes(name)));
-  return utf8(JSON.stringify({ kind, apiVersion, metadata: kept, type, data: Object.fromEntries(names.map((name) => [name, ""])) }));
+  return utf8(encodeJson({ kind, apiVersion, metadata: kept, type, data: Object.fromEntries(names.map((name) => [name, ""])) }));
 }
 function namedBy(key: Bytes): Fields {
   const [namespace, name] = utf8Text(key).slice(SECRETS.length).split("/");
@@ -24,7 +24,7 @@ function namedBy(key: Bytes): Fields {
 }
 function parsed(value: Bytes): Fields | undefined {
   try {
-    const object: unknown = JSON.parse(utf8Text(value));
+    const object: unknown = parseJson(utf8Text(value));
     return isRecord(object) ? object : undefined;
   } catch {
     return undefined;

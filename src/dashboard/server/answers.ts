@@ -1,4 +1,4 @@
-import { utf8 } from "../../lib/base/index.js";
+import { encodeJson, utf8 } from "../../lib/base/index.js";
 import type { HttpResponse } from "../../lib/http/types.js";
 
 /** Browsers may neither guess another type, nor show the page in a frame of another one, nor keep what belongs to a session. */
@@ -15,5 +15,5 @@ export const answer = (code: number, type: string, body: Uint8Array, more: reado
   body: [body],
 });
 export const jsonAnswer = (code: number, value: object, more: readonly (readonly [string, string])[] = []): HttpResponse =>
-  answer(code, "application/json", utf8(JSON.stringify(value)), more);
+  answer(code, "application/json", utf8(encodeJson(value)), more);
 export const refusal = (code: number, message: string): HttpResponse => jsonAnswer(code, { code, message });

@@ -1,3 +1,4 @@
+import { bigintIfAltered, parseJson } from "../../lib/base/json/index.js";
 import { headers, leave } from "./session.js";
 
 /** A field that the API does not accept, and why. */
@@ -44,7 +45,8 @@ export async function fetchApi(
   const causes = (details?.causes ?? []).flatMap(({ field, message: why = "" }) => (field === undefined ? [] : [{ field, message: why }]));
   throw new Refused(response.status, message, causes);
 }
-export const fetchJson = async <T>(path: string, asked?: Asked): Promise<T> => (await fetchApi(path, asked)).json() as Promise<T>;
+export const fetchJson = async <T>(path: string, asked?: Asked): Promise<T> =>
+  parseJson(await (await fetchApi(path, asked)).text(), bigintIfAltered) as T;
 
 interface Status {
   readonly message?: string;
@@ -52,7 +54,7 @@ interface Status {
 }
 function statusIn(text: string): Status {
   try {
-    return JSON.parse(text) as Status;
+    return parseJson(text) as Status;
   } catch {
     return text === "" ? {} : { message: text };
   }

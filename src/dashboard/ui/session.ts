@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { encodeJson } from "../../lib/base/json/index.js";
 
 /** The half of the session that only this page knows; the browser sends the other one, a cookie, by itself. */
 const KEPT = "trimast-page";
@@ -24,7 +25,7 @@ export async function enter(): Promise<void> {
 
 export async function signIn(credential: { readonly link: string } | { readonly token: string }): Promise<void> {
   try {
-    const response = await fetch("/session", { method: "POST", body: JSON.stringify(credential) });
+    const response = await fetch("/session", { method: "POST", body: encodeJson(credential) });
     const { page, message } = (await response.json()) as { readonly page?: string; readonly message?: string };
     if (page === undefined) return leave(message ?? "The dashboard did not accept it.");
     localStorage.setItem(KEPT, page);

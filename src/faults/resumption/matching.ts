@@ -1,4 +1,11 @@
-import { type FieldSelector, type LabelSelector, matchesLabels, parseFieldSelector, parseLabelSelector } from "../../kube/meta/index.js";
+import {
+  type FieldSelector,
+  type LabelSelector,
+  matchesLabels,
+  parseFieldSelector,
+  parseJson,
+  parseLabelSelector,
+} from "../../kube/meta/index.js";
 import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
 import { hasKey, isSingleKey } from "./scope.js";
@@ -134,7 +141,7 @@ export class EventCounters {
 
 function parseObject(value: Bytes): unknown {
   try {
-    return JSON.parse(utf8Text(value));
+    return parseJson(utf8Text(value));
   } catch {
     return undefined;
   }

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../lib/base/index.js";
 import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
 import { WatchGroup } from "./group.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
@@ -26,7 +27,7 @@ export class UserGroups {
   /** Returns the group for a new watch, or undefined if the watch needs a new group and the user has too many already. */
   getOrCreate(opening: WatchOpening, faults: () => readonly FaultSpan[]): WatchGroup | undefined {
     // The log omits a scope whose keys are too long. Such watches are grouped by resource and `selection` (namespace and filters).
-    const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
+    const key = encodeJson(opening.scope ?? [opening.resource, opening.selection]);
     if (!this.#byScope.has(key) && this.#byScope.size < SCOPES_PER_USER_MAX) this.#add(key, new WatchGroup(opening, faults));
     return this.#byScope.get(key);
   }

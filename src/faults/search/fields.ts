@@ -1,4 +1,4 @@
-import { isRecord } from "../../lib/base/index.js";
+import { encodeJson, isRecord, parseJson } from "../../lib/base/index.js";
 import { type Item, isPlainKey } from "./types.js";
 
 // Flattens an item (an API object or a key of the store) into field paths and values, so that `trimast try` can compare
@@ -48,7 +48,7 @@ const TOKEN_VOLUME = /kube-api-access-[a-z0-9]{5}/g;
 /** Parses the item's value as JSON, or returns it as a string if it is not valid JSON. */
 export function parseItem({ text }: Pick<Item, "text">): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     return text;
   }
@@ -62,7 +62,7 @@ function withSortedKeys(text: string): string {
   const value = text.startsWith("{") ? parseItem({ text }) : undefined;
   const sorted = (_: string, inner: unknown) =>
     isRecord(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner;
-  return isRecord(value) ? JSON.stringify(value, sorted) : text;
+  return isRecord(value) ? encodeJson(value, sorted) : text;
 }
 
 /** The first letter is left out, so that this matches both `conditions` and names such as `nodeConditions`. */

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../lib/base/index.js";
 import { type Baseline, firstRunOf, selectReconcileWrites } from "./baseline.js";
 import { childPlans } from "./child-plans.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
@@ -28,7 +29,7 @@ export function generatePlans(baseline: Baseline, endpointCount = 1): readonly P
   // Without any plan so far, the controller neither writes nor watches, so failed reads and outages would have no visible effect.
   if (all.length > 0) all.push(...readPlans(baseline), ...createOutagePlans(baseline, endpointCount));
 
-  const distinct = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()];
+  const distinct = [...new Map(all.map((plan) => [encodeJson(plan.actions), plan])).values()];
   return startWithOneOfEachFamily(interleaveKinds(distinct));
 }
 

@@ -1,7 +1,7 @@
 import { isRecord } from "../../lib/base/index.js";
 import { readYamlDocuments } from "../../lib/base/yaml/index.js";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
-import { apiVersionOf, failure, StatusError } from "../meta/index.js";
+import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.js";
 import { parseManifestYaml } from "../schema/index.js";
 import { isNotFound } from "./errors.js";
 import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.js";
@@ -73,7 +73,7 @@ function readManifests(input: unknown): readonly Manifest[] {
   const objects = values.flatMap((value) => (isRecord(value) && value["kind"] === "List" ? (value["items"] ?? []) : [value]));
   return objects.map((object: unknown, index) => {
     if (!isRecord(object))
-      throw new TypeError(`apply expects objects or a YAML string, not ${JSON.stringify(object)}. To apply a file, pass its contents`);
+      throw new TypeError(`apply expects objects or a YAML string, not ${encodeJson(object)}. To apply a file, pass its contents`);
     const { apiVersion, kind, metadata } = object;
     const requiredFields = { apiVersion, kind, "metadata.name": isRecord(metadata) ? metadata["name"] : undefined };
     for (const [field, value] of Object.entries(requiredFields))

@@ -1,5 +1,5 @@
 import { type Bytes, utf8Text } from "../../lib/base/index.js";
-import { failure, isObject, type Json, STATUS_CODES, type Status, StatusError, type StatusReason } from "../meta/index.js";
+import { failure, isObject, type Json, parseJson, STATUS_CODES, type Status, StatusError, type StatusReason } from "../meta/index.js";
 import type { TransportResponse } from "./transport.js";
 
 const REASONS: Readonly<Record<number, StatusReason>> = {
@@ -30,7 +30,7 @@ export function refusalOf(response: TransportResponse, body: Bytes): StatusError
 }
 function parsedStatus(text: string): Status | undefined {
   try {
-    const value = JSON.parse(text) as Json;
+    const value = parseJson(text) as Json;
     return isStatus(value) ? value : undefined;
   } catch {
     return undefined;

@@ -1,6 +1,5 @@
 import { asBuffer, type Bytes, concatBytes, NO_BYTES, utf8 } from "../../lib/base/index.js";
-import type { Json } from "../meta/index.js";
-import { encodeJson } from "../schema/index.js";
+import { encodeJson, type Json } from "../meta/index.js";
 import { ByteQueue } from "./byte-queue.js";
 import { LOOPBACK_QUEUE_BYTES } from "./limits.js";
 import { deepFreeze } from "./objects.js";

@@ -1,5 +1,5 @@
 import { ProgramError, runProgram } from "../../lib/host/programs/index.js";
-import { isObject, type Json, type JsonObject } from "../meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../meta/index.js";
 import { CREDENTIALS_MS_MAX } from "./limits.js";
 
 /** What a program says about its user: a token, a certificate with its key, or both. */
@@ -57,7 +57,7 @@ export class ProgramCredentialSource implements CredentialSource {
 
 async function ask({ apiVersion, command, args, env, installHint, cluster }: CredentialProgram): Promise<Held> {
   const info = { kind: "ExecCredential", apiVersion, spec: { interactive: false, ...(cluster === undefined ? {} : { cluster }) } };
-  const options = { env: { ...process.env, ...env, KUBERNETES_EXEC_INFO: JSON.stringify(info) }, timeoutMs: CREDENTIALS_MS_MAX };
+  const options = { env: { ...process.env, ...env, KUBERNETES_EXEC_INFO: encodeJson(info) }, timeoutMs: CREDENTIALS_MS_MAX };
   const said = await runProgram(command, args, options).catch((error: unknown) => {
     const isMissing = error instanceof ProgramError && error.result === undefined && installHint !== undefined;
     throw new Error(`getting credentials: exec: ${(error as Error).message}${isMissing ? `\n${installHint}` : ""}`, { cause: error });
@@ -91,7 +91,7 @@ function heldIn(text: string, apiVersion: string, command: string): Held {
 }
 function parsed(text: string): JsonObject | undefined {
   try {
-    const value = JSON.parse(text) as Json;
+    const value = parseJson(text) as Json;
     return isObject(value) ? value : undefined;
   } catch {
     return undefined;

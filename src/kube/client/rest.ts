@@ -1,9 +1,10 @@
 import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.js";
 import { type Clock, stage } from "../../lib/host/index.js";
 import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.js";
-import { asRead, equalJson, type Json } from "../meta/index.js";
-import { decodeStoredJson, encodeJson } from "../schema/index.js";
+import { asRead, encodeJson, equalJson, type Json } from "../meta/index.js";
+import { decodeStoredJson } from "../schema/index.js";
 import { type ApplyOptions, applyAll } from "./apply.js";
+import { encodeBody } from "./body.js";
 import { refusalOf } from "./errors.js";
 import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.js";
 import type { ClientMetrics } from "./loop-metrics.js";
@@ -163,7 +164,7 @@ export class RestClient {
       method: request.method,
       path: `${request.path}${queryText(request.query)}`,
       headers,
-      body: request.body === undefined || value !== undefined ? undefined : utf8(encodeJson(request.body as Json)),
+      body: request.body === undefined || value !== undefined ? undefined : utf8(encodeBody(request.body)),
       value,
       signal: request.signal,
       ...answer,

@@ -1,3 +1,4 @@
+import { encodeJson, parseJson } from "../../lib/base/index.js";
 import { isObject, type Json } from "./json.js";
 
 // Add-ons are the optional services that a Trimast node provides in addition to running pods. This file defines the labels and
@@ -83,7 +84,7 @@ export function readPortReport(node: NodeView, addon: Addon): PortReport | undef
  */
 export function addonFingerprint(node: NodeView): string {
   const report = node.metadata.annotations?.[OPEN_PORTS_KEY];
-  return JSON.stringify([isNodeReady(node), ADDONS.map((addon) => hasAddon(node, addon)), report, node.status?.addresses]);
+  return encodeJson([isNodeReady(node), ADDONS.map((addon) => hasAddon(node, addon)), report, node.status?.addresses]);
 }
 
 const PORT_MAX = 65_535;
@@ -94,7 +95,7 @@ const filterValidPorts = (ports: Json | undefined): Readonly<Record<string, numb
   Object.fromEntries(Object.entries(isObject(ports) ? ports : {}).flatMap(([key, port]) => (isPort(port) ? [[key, port]] : [])));
 function parseReport(text: string): Json | undefined {
   try {
-    return JSON.parse(text) as Json;
+    return parseJson(text) as Json;
   } catch {
     return undefined;
   }

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../lib/base/index.js";
 import type { Json } from "./json.js";
 import { failure, type StatusCause, type StatusError } from "./status.js";
 
@@ -56,7 +57,7 @@ export const quote = (text: string): string =>
 
 export function sortedJson(value: Json): string {
   if (typeof value === "bigint") return value.toString();
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return encodeJson(value);
   if (Array.isArray(value)) return `[${value.map(sortedJson).join(",")}]`;
   const keys = Object.keys(value).sort();
   return `{${keys.map((k) => `${JSON.stringify(k)}:${sortedJson(value[k] as Json)}`).join(",")}}`;

@@ -1,3 +1,5 @@
+export { encodeJson, parseJson } from "../../lib/base/index.js";
+
 /**
  * JSON values of objects. Integers beyond 2^53 are bigint, so that a 64-bit field is never rounded. Values from a cache are shared: copy
  * before you change one. Keys are own properties, even "__proto__".

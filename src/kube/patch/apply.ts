@@ -1,4 +1,4 @@
-import { equalJson, isObject, type Json, type JsonObject, type KubeObject, sortedJson } from "../meta/index.js";
+import { equalJson, isObject, type Json, type JsonObject, type KubeObject, parseJson, sortedJson } from "../meta/index.js";
 import { typeProblems } from "./check-typed.js";
 import { compareObjects } from "./compare.js";
 import { pathText } from "./elements.js";
@@ -180,7 +180,7 @@ function takeover(base: KubeObject, write: Write): Fields | undefined {
   if (!text) return undefined;
   let last: Json;
   try {
-    last = JSON.parse(text) as Json;
+    last = parseJson(text) as Json;
   } catch {
     // The annotation is not validated, so it may be invalid JSON; then it gives no ownership.
     return undefined;

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, sortedJson } from "../meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson, sortedJson } from "../meta/index.js";
 import { type Schema, zeroOf } from "../schema/index.js";
 import type { Type, Typing } from "./typing.js";
 
@@ -63,13 +63,13 @@ export function elementText(element: string): string {
     case "f":
       return `.${rest}`;
     case "k": {
-      const keys = JSON.parse(rest) as JsonObject;
+      const keys = parseJson(rest) as JsonObject;
       return `[${Object.keys(keys)
-        .map((k) => `${k}=${JSON.stringify(keys[k])}`)
+        .map((k) => `${k}=${encodeJson(keys[k])}`)
         .join(",")}]`;
     }
     case "v":
-      return `[=${JSON.stringify(JSON.parse(rest))}]`;
+      return `[=${encodeJson(parseJson(rest))}]`;
     default:
       return `[${rest}]`;
   }
@@ -82,7 +82,7 @@ export function canonicalElement(element: string): string | undefined {
     case "f":
       return element;
     case "k": {
-      const keys = JSON.parse(rest) as Json;
+      const keys = parseJson(rest) as Json;
       if (!isObject(keys)) throw new SyntaxError("no keys");
       const parts = Object.keys(keys)
         .sort()
@@ -90,7 +90,7 @@ export function canonicalElement(element: string): string | undefined {
       return `k:{${parts.join(",")}}`;
     }
     case "v":
-      return `v:${jsonOf(JSON.parse(rest) as Json)}`;
+      return `v:${jsonOf(parseJson(rest) as Json)}`;
     case "i":
       if (!/^[+-]?\d+$/.test(rest)) throw new SyntaxError(`no index: ${rest}`);
       return `i:${Number(rest)}`;

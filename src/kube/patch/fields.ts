@@ -1,4 +1,4 @@
-import { copyFields, type Json, type JsonObject } from "../meta/index.js";
+import { copyFields, type Json, type JsonObject, parseJson } from "../meta/index.js";
 import type { Type, Typing } from "./typing.js";
 
 /**
@@ -133,8 +133,8 @@ function compareElements(a: string, b: string): number {
   const rank = RANKS.indexOf(kind) - RANKS.indexOf(b[0] as string);
   if (rank !== 0) return rank;
   if (kind === "i") return Number(a.slice(2)) - Number(b.slice(2));
-  if (kind === "v") return compareValues(JSON.parse(a.slice(2)) as Json, JSON.parse(b.slice(2)) as Json);
-  if (kind === "k") return compareKeys(JSON.parse(a.slice(2)) as JsonObject, JSON.parse(b.slice(2)) as JsonObject);
+  if (kind === "v") return compareValues(parseJson(a.slice(2)) as Json, parseJson(b.slice(2)) as Json);
+  if (kind === "k") return compareKeys(parseJson(a.slice(2)) as JsonObject, parseJson(b.slice(2)) as JsonObject);
   return compareText(a, b);
 }
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

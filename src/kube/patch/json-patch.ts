@@ -1,4 +1,4 @@
-import { copyJson, equalJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
+import { copyJson, encodeJson, equalJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
 import { PatchError, PatchTestFailed } from "./errors.js";
 import { COPIED_BYTES_MAX, OPERATIONS_MAX } from "./limits.js";
 import { isTooDeep, TOO_DEEP } from "./nesting.js";
@@ -93,7 +93,7 @@ function apply(root: JsonObject, operation: JsonObject, limited: (value: Json) =
     case "copy": {
       const copy = copyJson(limited(get(root, pathOf(operation, "from"), "copy")));
       add(place(root, path, `copy operation does not apply: doc is missing destination path: ${path}`), path, "copy", copy);
-      return JSON.stringify(copy, (_k, v) => (typeof v === "bigint" ? v.toString() : v)).length;
+      return encodeJson(copy).length;
     }
     default:
       test(root, path, value);

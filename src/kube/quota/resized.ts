@@ -1,4 +1,4 @@
-import { type Amounts, amountsJson, amountsOf, isObject, type JsonObject, type KubeObject, maxAmounts } from "../meta/index.js";
+import { type Amounts, amountsJson, amountsOf, encodeJson, isObject, type JsonObject, type KubeObject, maxAmounts } from "../meta/index.js";
 import { listOf, specOf, statusOf } from "./objects.js";
 
 const amounts = (holder: unknown, which: string): Amounts =>
@@ -21,7 +21,7 @@ export function specWhileResized(pod: KubeObject): JsonObject {
   const infeasible = isInfeasible(status);
   const taking = (container: JsonObject): JsonObject => {
     const now = given.get(container["name"]);
-    if (now === undefined || JSON.stringify(now["resources"]) === JSON.stringify(container["resources"])) return container;
+    if (now === undefined || encodeJson(now["resources"]) === encodeJson(container["resources"])) return container;
     const most = (which: string): Amounts => {
       const actual = amounts(now["resources"], which);
       return infeasible ? actual : maxAmounts(amounts(container["resources"], which), actual);

@@ -1,4 +1,4 @@
-import type { Json } from "../meta/index.js";
+import { type Json, parseJson } from "../meta/index.js";
 import { type PackageInfo, type PackedField, type PackedMessage, packageAt, readMessage } from "./messages.js";
 import type { AnySchema, FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarSchema, ScalarType, Schema } from "./types.js";
 
@@ -70,7 +70,7 @@ export class BuiltinField implements FieldSchema {
     this.required = packed.flags.includes("r");
     this.enum = packed.enum;
     this.patch = patchOf(packed);
-    this.default = packed.default === undefined ? undefined : (JSON.parse(packed.default) as Json);
+    this.default = packed.default === undefined ? undefined : (parseJson(packed.default) as Json);
     this.inlinedIn = inlinedIn;
     this.#packed = packed;
     this.#package = pkg;

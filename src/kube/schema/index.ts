@@ -8,7 +8,7 @@ export { asVersion, inKeyOrder, settleStored } from "./custom.js";
 export { applyDefaults, mirrorAliases } from "./defaults/apply.js";
 export { decodeProtobuf, protobufKind } from "./envelope.js";
 export { DecodeError } from "./errors.js";
-export { type Decoded, decodeJson, decodeStoredJson, encodeJson, parseJsonBody, toNormalForm } from "./json.js";
+export { type Decoded, decodeJson, decodeStoredJson, parseJsonBody, toNormalForm } from "./json.js";
 export { allKinds, allTypes, kindSchema, schemaOf } from "./kinds.js";
 export { NESTING_MAX } from "./limits.js";
 export { unionsOf } from "./messages.js";

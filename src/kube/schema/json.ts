@@ -1,9 +1,9 @@
 import { type Bytes, utf8Text } from "../../lib/base/index.js";
-import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../meta/index.js";
 import { BuiltinSchema } from "./build.js";
 import { decodeCustom } from "./custom.js";
 import { DecodeError } from "./errors.js";
-import { Decoding, type Emptied, type FieldValidation, normalize, withoutExact, wordOf } from "./normalize.js";
+import { Decoding, type Emptied, type FieldValidation, normalize, wordOf } from "./normalize.js";
 import { type ParsedText, parseJsonText } from "./parse.js";
 import type { KindSchema } from "./types.js";
 
@@ -112,40 +112,4 @@ export function toNormalForm(value: Json, kind: KindSchema, options: DecodeOptio
 }
 
 /** For JSON that this program stored: it contains no repeated keys and no numbers like 1.0. Integers beyond 2^53 keep their exact value. */
-export function decodeStoredJson(text: string): KubeObject {
-  return (holdsLongNumber(text) ? withoutExact(parseJsonText(text).value) : JSON.parse(text)) as KubeObject;
-}
-/** Digits that a double holds in any case are one fewer. */
-const LONG_DIGITS = 16;
-const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
-/**
- * Whether the text contains that many digits in a row. It only checks positions that far apart, because any such run covers one of them.
- */
-function holdsLongNumber(text: string): boolean {
-  for (let at = LONG_DIGITS - 1; at < text.length; at += LONG_DIGITS) {
-    if (!isDigit(text.charCodeAt(at))) continue;
-    let [first, last] = [at, at];
-    while (first > 0 && isDigit(text.charCodeAt(first - 1))) first--;
-    while (last + 1 < text.length && isDigit(text.charCodeAt(last + 1))) last++;
-    if (last - first + 1 >= LONG_DIGITS) return true;
-  }
-  return false;
-}
-
-/** An object in its normal form as text: JSON.stringify does all of it, but for integers beyond 2^53. */
-export function encodeJson(object: Json | KubeObject, _kind?: KindSchema): string {
-  try {
-    return JSON.stringify(object);
-  } catch (error) {
-    if (error instanceof TypeError) return withBigints(object as Json);
-    throw error;
-  }
-}
-function withBigints(value: Json): string {
-  if (typeof value === "bigint") return value.toString();
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(withBigints).join(",")}]`;
-  const there = Object.keys(value).filter((key) => value[key] !== undefined);
-  const parts = there.map((key) => `${JSON.stringify(key)}:${withBigints(value[key] as Json)}`);
-  return `{${parts.join(",")}}`;
-}
+export const decodeStoredJson = (text: string): KubeObject => parseJson(text) as KubeObject;

@@ -1,6 +1,7 @@
 import {
   canonicalQuantity,
   canonicalTime,
+  encodeJson,
   formatDuration,
   type Json,
   type JsonObject,
@@ -242,7 +243,7 @@ function normalizeQuantity(value: Parsed): Json {
   try {
     if (typeof value === "string") return canonicalQuantity(value.trim());
     if (value instanceof ExactNumber) return canonicalQuantity(value.digits);
-    return canonicalQuantity(typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value));
+    return canonicalQuantity(typeof value === "number" || typeof value === "bigint" ? String(value) : encodeJson(value));
   } catch (error) {
     if (error instanceof QuantityError) throw refuse(error.message);
     throw error;

@@ -1,7 +1,6 @@
 import { type Bytes, check } from "../../lib/base/index.js";
-import { isObject, type Json, type JsonObject, type KubeObject, parseDuration, parseTime } from "../meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseDuration, parseTime } from "../meta/index.js";
 import { type BuiltinField, BuiltinSchema, UnionSchema, type WireField, WrappedListSchema } from "./build.js";
-import { encodeJson } from "./json.js";
 import type { KindSchema, ScalarType, Schema } from "./types.js";
 
 const VARINT = 0;

@@ -30,7 +30,7 @@ export type { Family, Labels, MetricType } from "./exposition.js";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.js";
 export { noteGarbage, setYoungCollector } from "./garbage.js";
 export { Heap } from "./heap.js";
-export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./json-reader.js";
+export * from "./json/index.js";
 export { keptBytes, keptRoom } from "./kept.js";
 export { listKey } from "./list-key.js";
 export { lookupTable } from "./lookup-table.js";

@@ -1,4 +1,14 @@
-import { assertDefined, type Bytes, type LeaseId, leaseId, NO_BYTES, NO_LEASE, utf8 } from "../../lib/base/index.js";
+import {
+  assertDefined,
+  type Bytes,
+  bigintIfAltered,
+  type LeaseId,
+  leaseId,
+  NO_BYTES,
+  NO_LEASE,
+  parseJson,
+  utf8,
+} from "../../lib/base/index.js";
 import {
   type Compare,
   type DeleteRangeRequest,
@@ -33,7 +43,7 @@ export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "cr
   const text = toText(kv.value);
   const json = <T>(): T => {
     try {
-      return JSON.parse(text) as T;
+      return parseJson(text, bigintIfAltered) as T;
     } catch (cause) {
       throw new SyntaxError(`the value of "${key}" is not JSON`, { cause });
     }

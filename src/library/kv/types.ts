@@ -11,7 +11,7 @@ export interface Entry {
   /** The value, read as UTF-8. */
   readonly text: string;
   readonly bytes: Uint8Array;
-  /** Parses the value. The type is not checked. */
+  /** Parses the value. The type is not checked. An integer whose digits a number would change is returned as a bigint. */
   json<T = unknown>(): T;
   /** The store's revision at the last change of this key. `ifRevision` is compared with it. */
   readonly revision: number;

@@ -9,6 +9,7 @@ import {
 } from "../../cluster/members/index.js";
 import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.js";
 import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.js";
+import { parseJson } from "../../lib/base/index.js";
 import { ActionRejectedError } from "./acts.js";
 import { runDetachedCli } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
@@ -50,7 +51,7 @@ export const FAULT_COMMAND_USAGE = `POST {"act": "end", "id": ID}, or {"act": "s
  */
 export function parseFaultCommand(text: string): FaultCommand | undefined {
   try {
-    const { act, id, fault } = JSON.parse(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
+    const { act, id, fault } = parseJson(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
     if (act === "end") return typeof id === "string" ? { act, id } : undefined;
     if (act !== "set" || typeof fault !== "object" || fault === null) return undefined;
     const isWellTyped = Object.entries(fault).every(([name, value]) => typeof value === FAULT_FIELD_TYPES[name]);

@@ -1,6 +1,6 @@
 import { encryptedBy } from "../../control-plane/apiserver/index.js";
 import { type Change, changeOf, type HistoryPage, type Value } from "../../dashboard/server/history/index.js";
-import { asBuffer, type Bytes, utf8, utf8Text } from "../../lib/base/index.js";
+import { asBuffer, type Bytes, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 import { type EtcdApi, prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../store/etcd/api/index.js";
 
 const ROOT = utf8("/registry/");
@@ -61,7 +61,7 @@ function changeIn({ type, kv, prevKv }: WatchEvent): Change | undefined {
 function objectIn(bytes: Bytes | undefined): Value | undefined {
   if (bytes === undefined || bytes.length === 0) return undefined;
   try {
-    return JSON.parse(asBuffer(bytes).toString("utf8")) as Value;
+    return parseJson(asBuffer(bytes).toString("utf8")) as Value;
   } catch {
     // Counters of addresses and the like are no objects.
     return undefined;

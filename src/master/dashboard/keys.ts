@@ -91,8 +91,15 @@ function stateOf({ modRevision, version, lease, value }: KeyValue): KeyState {
   const bytes = asBuffer(value);
   const text = bytes.toString("utf8");
   const isBinary = !Buffer.from(text, "utf8").equals(bytes);
-  const shown = (isBinary ? bytes.toString("base64") : text).slice(0, VALUE_CHARS_MAX);
-  return { revision: modRevision, version, lease: lease === 0n ? "" : hexId(lease), value: shown, ...(isBinary ? { isBinary } : {}) };
+  const whole = isBinary ? bytes.toString("base64") : text;
+  return {
+    revision: modRevision,
+    version,
+    lease: lease === 0n ? "" : hexId(lease),
+    value: whole.slice(0, VALUE_CHARS_MAX),
+    ...(isBinary ? { isBinary } : {}),
+    ...(whole.length > VALUE_CHARS_MAX ? { totalBytes: bytes.length } : {}),
+  };
 }
 
 export async function leasesIn(etcd: EtcdApi): Promise<readonly LeaseFrame[]> {

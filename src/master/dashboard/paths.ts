@@ -4,7 +4,7 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { PathHandler } from "../../control-plane/apiserver/index.js";
 import { ACTS, CLIENT_FAULTS_PATH, isAct } from "../../dashboard/server/feed/index.js";
 import type { Sources } from "../../dashboard/server/index.js";
-import { utf8, utf8Text } from "../../lib/base/index.js";
+import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 import type { BytesResponse } from "../../lib/http/types.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { whyPod } from "../loops/index.js";
@@ -19,7 +19,7 @@ const json = (code: number, value: object): BytesResponse => ({
   kind: "bytes",
   code,
   headers: new Map([["content-type", "application/json"]]),
-  body: [utf8(JSON.stringify(value))],
+  body: [utf8(encodeJson(value))],
 });
 const refused = (code: number, message: string): BytesResponse =>
   json(code, { kind: "Status", apiVersion: "v1", status: "Failure", code, message });
@@ -89,7 +89,7 @@ async function order(act: typeof actOn, { dataDir }: PathParts, name: string, bo
 }
 function askedIn(text: string): Omit<Parameters<typeof actOn>[1], "name"> | undefined {
   try {
-    const { act, delayMs, peer } = JSON.parse(text) as Readonly<Partial<Record<"act" | "delayMs" | "peer", unknown>>>;
+    const { act, delayMs, peer } = parseJson(text) as Readonly<Partial<Record<"act" | "delayMs" | "peer", unknown>>>;
     if (typeof act !== "string" || !isAct(act)) return undefined;
     return { act, ...(typeof delayMs === "number" && delayMs > 0 ? { delayMs } : {}), ...(typeof peer === "string" ? { peer } : {}) };
   } catch {

@@ -1,7 +1,7 @@
 import { isSchedulerCopy } from "../../cluster/directory/index.js";
 import { type Profiles, parseSchedulerConfig } from "../../control-plane/scheduler/index.js";
-import { isObject, type Json } from "../../kube/meta/index.js";
-import { encodeJson, parseLegacyYaml } from "../../kube/schema/index.js";
+import { encodeJson, isObject, type Json } from "../../kube/meta/index.js";
+import { parseLegacyYaml } from "../../kube/schema/index.js";
 import { readText } from "../../lib/host/text/index.js";
 
 /**

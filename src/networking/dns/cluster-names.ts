@@ -1,6 +1,6 @@
 import { type ConfigMap, type EndpointSlice, type Namespace, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
-
 import type { InformerFactory } from "../../kube/client/index.js";
+import { parseJson } from "../../lib/base/index.js";
 
 import type { ServerAddress } from "./forwarder.js";
 import type { OtherServers } from "./resolver.js";
@@ -45,7 +45,7 @@ export function otherServers(informers: InformerFactory, ofMachine: () => readon
 }
 function parse(text: string | undefined): unknown {
   try {
-    return text === undefined ? undefined : JSON.parse(text);
+    return text === undefined ? undefined : parseJson(text);
   } catch {
     return undefined;
   }

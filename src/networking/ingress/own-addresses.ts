@@ -1,5 +1,6 @@
 import { type EndpointSlice, RESOURCES, type Service } from "../../kube/api/index.js";
 import { type InformerFactory, isNotFound, type RestClient } from "../../kube/client/index.js";
+import { encodeJson } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import type { Gateway } from "./gateway/index.js";
 
@@ -27,7 +28,7 @@ export class OwnAddresses {
     if (ports.size === 0) return undefined;
     const name = nameOf(gateway);
     const { namespace = "" } = gateway.metadata;
-    const text = JSON.stringify([...ports]);
+    const text = encodeJson([...ports]);
     const written = this.#written.get(name);
     if (written?.ports === text && this.#service(gateway) !== undefined) return written.address;
     const list = [...ports].map(([port, target]) => ({ name: `port-${port}`, port, target }));

@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { CounterVec, type Family } from "../../lib/base/index.js";
+import { CounterVec, encodeJson, type Family } from "../../lib/base/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
 import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
 import { OpenPorts } from "./open-ports.js";
@@ -94,14 +94,14 @@ export class HealthServer {
     const report = this.#options.health.report(isEligible);
     const code = codeOf(report.healthy && isEligible !== false);
     this.#answers[path].add(`${code}`, () => ({ code: `${code}` }));
-    response.writeHead(code, JSON_HEADERS).end(JSON.stringify(report));
+    response.writeHead(code, JSON_HEADERS).end(encodeJson(report));
   }
   #tellService({ socket }: IncomingMessage, response: ServerResponse): void {
     const { service, localEndpoints = 0 } = this.#services.get(socket.localPort ?? 0) ?? {};
     const serviceProxyHealthy = this.#options.health.isHealthy;
     const headers = { ...JSON_HEADERS, "x-load-balancing-endpoint-weight": localEndpoints };
     response.writeHead(codeOf(localEndpoints > 0 && serviceProxyHealthy), headers);
-    response.end(JSON.stringify({ service, localEndpoints, serviceProxyHealthy }, undefined, "\t"));
+    response.end(encodeJson({ service, localEndpoints, serviceProxyHealthy }, undefined, "\t"));
   }
 }
 const COMMON = { "x-content-type-options": "nosniff", connection: "close" };

@@ -1,5 +1,6 @@
 import { type Namespace, type NetworkPolicy, type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
 import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
+import { encodeJson } from "../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { ManagedNftTable, NodeNetwork } from "../network/index.js";
 import { KernelTable } from "./kernel-table.js";
@@ -123,13 +124,7 @@ export class NetworkPolicies {
     this.#pods = undefined;
   }
 }
-const addressesOf = ({ spec, status }: Node): string => JSON.stringify([spec.podCIDRs, status?.addresses]);
+const addressesOf = ({ spec, status }: Node): string => encodeJson([spec.podCIDRs, status?.addresses]);
 /** What policies look at: pods report their status all the time. */
 const factsOf = ({ metadata, spec, status }: Pod): string =>
-  JSON.stringify([
-    metadata.labels,
-    spec.nodeName,
-    status?.podIP,
-    status?.podIPs,
-    status?.phase === "Succeeded" || status?.phase === "Failed",
-  ]);
+  encodeJson([metadata.labels, spec.nodeName, status?.podIP, status?.podIPs, status?.phase === "Succeeded" || status?.phase === "Failed"]);

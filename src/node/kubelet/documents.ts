@@ -1,4 +1,4 @@
-import { EXPOSITION_TYPE, type Family, familiesText, gauge } from "../../lib/base/index.js";
+import { EXPOSITION_TYPE, encodeJson, type Family, familiesText, gauge } from "../../lib/base/index.js";
 import { processFamilies } from "../../lib/host/process/index.js";
 import { configurationOf } from "./configuration.js";
 import type { NodeContext } from "./pods/context.js";
@@ -15,7 +15,7 @@ export interface DocumentSources {
   /** Where the node's endpoint listens. */
   readonly port: () => number;
 }
-const json = (value: unknown): NodeDocument => ({ type: "application/json", text: JSON.stringify(value) });
+const json = (value: unknown): NodeDocument => ({ type: "application/json", text: encodeJson(value) });
 const metrics = (families: readonly Family[]): NodeDocument => ({ type: EXPOSITION_TYPE, text: familiesText(families) });
 
 /** The pages about a node that are made on request. */

@@ -1,5 +1,5 @@
 import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
-import { nearest } from "../../lib/base/index.js";
+import { encodeJson, nearest } from "../../lib/base/index.js";
 import type { FailoverOptions } from "./types.js";
 
 // Validates the options that a test passes to `startCluster`.
@@ -12,7 +12,7 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
   const { masters, loops, nodes, apply, addresses } = options;
   if (addresses !== undefined && addresses !== "per-master")
     throw new RangeError(`addresses must be "per-master", or left out for a shared address, not ${JSON.stringify(addresses)}`);
-  if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${JSON.stringify(masters)}`);
+  if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${encodeJson(masters)}`);
   if (nodes !== undefined) checkNodes(nodes);
   const isListOfLoops = Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop));
   if (loops && loops !== true && !isListOfLoops)

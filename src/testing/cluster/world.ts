@@ -1,6 +1,7 @@
 import type { temporaryPki } from "../../cluster/pki/index.js";
 import { parseDuration } from "../../cluster/settings/index.js";
 import type { ApiServerOptions } from "../../control-plane/apiserver/index.js";
+import { encodeJson } from "../../lib/base/index.js";
 import type { Host } from "../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
 import type { LoopsOptions } from "../../master/loops/index.js";
@@ -61,7 +62,7 @@ export type Duration = number | string;
 export function toMilliseconds(time: Duration): number {
   const ms = typeof time === "number" ? time : parseDuration(time);
   if (ms === undefined || !(ms >= 0 && Number.isFinite(ms))) {
-    throw new RangeError(`${JSON.stringify(time)} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);
+    throw new RangeError(`${encodeJson(time)} is not a valid duration: use milliseconds, or a string such as "90s" or "1h30m"`);
   }
   return ms;
 }

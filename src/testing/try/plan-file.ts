@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.js";
-import { isRecord } from "../../lib/base/index.js";
+import { encodeJson, isRecord, parseJson } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
@@ -22,7 +22,7 @@ type StoredPlanFile = Pick<PlanFile, "scenario" | "plan"> & { readonly reference
 
 export function serializePlanFile({ scenario, plan, packedBaseline }: PlanFile): string {
   const stored: StoredPlanFile = { scenario, plan, reference: packedBaseline };
-  return `${JSON.stringify({ formatVersion: FORMAT_VERSION, ...stored }, undefined, 2)}\n`;
+  return `${encodeJson({ formatVersion: FORMAT_VERSION, ...stored }, undefined, 2)}\n`;
 }
 
 type Validator = (value: unknown) => boolean;
@@ -164,7 +164,7 @@ function checkAction(action: Action, stepCount: number, path: string): void {
 
 /** Validates the file, because users may write or edit it. Throws a SyntaxError that identifies the invalid field. */
 export function parsePlanFile(text: string): PlanFile {
-  const file: unknown = JSON.parse(text);
+  const file: unknown = parseJson(text);
   if (isRecord(file) && Number(file["formatVersion"]) > FORMAT_VERSION) throw new SyntaxError("it was written by a newer Trimast");
   checkFields(
     file,

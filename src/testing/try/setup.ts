@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Snapshot } from "../../faults/search/index.js";
+import { encodeJson } from "../../lib/base/index.js";
 import { saveLogIfAborted } from "./evidence.js";
 import { createMissingCertificates, withAccount } from "./project/credentials.js";
 import { findWorkloadAndAccount, type Workload } from "./project/installed.js";
@@ -31,7 +32,7 @@ export async function setUpCluster(config: SearchConfig): Promise<SetupResult> {
     // cert-manager or a Job would normally create the pod's serving certificates, but the test cluster runs no containers.
     const certificateSecrets = workload === undefined ? [] : createMissingCertificates(workload, currentState, config.keys);
     for (const secret of certificateSecrets) {
-      await testbed.cluster.client.apply(JSON.stringify(secret));
+      await testbed.cluster.client.apply(encodeJson(secret));
       testbed.recordActivity();
     }
     await waitUntilClusterIdle(testbed);

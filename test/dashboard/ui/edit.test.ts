@@ -2,8 +2,9 @@ import { describe, expect, test } from "vitest";
 import { diff } from "../../../src/dashboard/ui/explorer/edit/diff.js";
 import { merge } from "../../../src/dashboard/ui/explorer/edit/merge.js";
 import { pathAt } from "../../../src/dashboard/ui/explorer/edit/place.js";
-import { lineOf, readYaml, toJson, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.js";
+import { lineOf, readYaml, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.js";
 import { runsIn } from "../../../src/dashboard/ui/parts/ansi.js";
+import { encodeJson } from "../../../src/lib/base/json/index.js";
 
 describe("YAML in the page", () => {
   test("values survive the way through the editor, long numbers too", () => {
@@ -12,11 +13,11 @@ describe("YAML in the page", () => {
     const object = readYaml(json);
     if (object.kind === "wrong") throw new Error(object.message);
     const again = readYaml(writeYaml(object.value));
-    expect(again.kind === "object" && toJson(again.value)).toBe(json);
+    expect(again.kind === "object" && encodeJson(again.value)).toBe(json);
   });
   test("it reads what kubectl reads: YAML 1.1 without its times", () => {
     const read = readYaml("a: yes\nb: 12:30\nc: 2026-01-02\n");
-    expect(read.kind === "object" && toJson(read.value)).toBe('{"a":true,"b":"12:30","c":"2026-01-02"}');
+    expect(read.kind === "object" && encodeJson(read.value)).toBe('{"a":true,"b":"12:30","c":"2026-01-02"}');
   });
   test("what is wrong has its line", () => {
     expect(readYaml("a: 1\nb: [\nc: 2\n")).toMatchObject({ kind: "wrong", line: 3 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { CustomKind, decodeJson, encodeJson, structuralOf } from "../../../src/kube/schema/index.js";
+import { CustomKind, decodeJson, structuralOf } from "../../../src/kube/schema/index.js";
+import { encodeJson } from "../../../src/lib/base/index.js";
 
 const WIDGET = new CustomKind(
   { group: "example.com", version: "v1", kind: "Widget" },

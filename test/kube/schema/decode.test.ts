@@ -1,4 +1,5 @@
 // Tier change: it is too slow for the quick tier.
+
 import { describe, expect, test } from "vitest";
 import {
   applyDefaults,
@@ -7,7 +8,6 @@ import {
   decodeJson,
   decodeStoredJson,
   decodeYaml,
-  encodeJson,
   encodeYaml,
   fieldAt,
   type KindSchema,
@@ -20,6 +20,7 @@ import {
   walk,
 } from "../../../src/kube/schema/index.js";
 import { parseYaml } from "../../../src/kube/schema/yaml.js";
+import { encodeJson } from "../../../src/lib/base/index.js";
 
 function kind(apiVersion: string, name: string): KindSchema {
   const [version = "", group = ""] = apiVersion.split("/").reverse();

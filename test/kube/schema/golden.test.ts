@@ -1,11 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { parseApiVersion } from "../../../src/kube/meta/index.js";
+import { encodeJson, parseApiVersion } from "../../../src/kube/meta/index.js";
 import {
   decodeJson,
   decodeProtobuf,
   decodeYaml,
-  encodeJson,
   encodeProtobuf,
   encodeYaml,
   type KindSchema,

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { copyJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.js";
+import { copyJson, encodeJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.js";
 import {
   allKinds,
   applyDefaults,
@@ -9,7 +9,6 @@ import {
   decodeJson,
   decodeProtobuf,
   decodeYaml,
-  encodeJson,
   encodeProtobuf,
   encodeYaml,
   type KindSchema,

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { isObject, type Json, type JsonObject, parseApiVersion } from "../../../src/kube/meta/index.js";
-import { applyDefaults, DecodeError, encodeJson, type KindSchema, kindSchema, readBody } from "../../../src/kube/schema/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseApiVersion } from "../../../src/kube/meta/index.js";
+import { applyDefaults, DecodeError, type KindSchema, kindSchema, readBody } from "../../../src/kube/schema/index.js";
 import { CORPUS } from "./data.js";
 
 interface Recorded {

@@ -1,4 +1,4 @@
-import { failure, type KubeObject } from "../../../kube/meta/index.js";
+import { encodeJson, failure, type KubeObject, parseJson } from "../../../kube/meta/index.js";
 import { CounterVec, type Family, gauge } from "../../../lib/base/index.js";
 import { type Clock, type Log, resolvesWithin, type Soon, type Timer } from "../../../lib/host/index.js";
 import type { HttpClient } from "../../../lib/http/index.js";
@@ -62,7 +62,7 @@ interface Known {
 const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
   b.priority.version - a.priority.version || compareVersions(a.version, b.version);
 /** Identifies the backing server. A new caBundle or priority does not change it. */
-const routeOf = ({ object, remote }: Known): string => JSON.stringify([object?.metadata.uid, remote.service]);
+const routeOf = ({ object, remote }: Known): string => encodeJson([object?.metadata.uid, remote.service]);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
 /** Discovery and OpenAPI list other servers' resources. The metrics group waits too, because nodes can serve it without an APIService. */
@@ -276,7 +276,7 @@ export class Aggregator {
   }
   /** A check modifies its entry in place, so this compares with the groups that were last published. */
   #noteGroups(): void {
-    const groups = JSON.stringify(this.groups());
+    const groups = encodeJson(this.groups());
     if (groups !== this.#shownGroups) this.#generation++;
     this.#shownGroups = groups;
   }
@@ -323,6 +323,6 @@ const NO_SNIFF = new Map([["x-content-type-options", "nosniff"]]);
 const UNAVAILABLE: ApiResponse = textResponse(503, "service unavailable\n", NO_SNIFF);
 
 function resourcesOf(text: string): readonly RemoteResource[] {
-  const list = JSON.parse(text) as { readonly resources?: readonly RemoteResource[] };
+  const list = parseJson(text) as { readonly resources?: readonly RemoteResource[] };
   return (list.resources ?? []).filter((r) => typeof r?.name === "string" && Array.isArray(r.verbs));
 }

@@ -1,4 +1,4 @@
-import { failure } from "../../../kube/meta/index.js";
+import { encodeJson, failure } from "../../../kube/meta/index.js";
 import { utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest, ApiResponse } from "../chain/index.js";
 import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
@@ -29,5 +29,5 @@ export async function serveLocalGroup(group: LocalGroup, { method }: ApiRequest,
   if (method !== "GET" && method !== "HEAD")
     throw failure("MethodNotAllowed", "the server does not allow this method on the requested resource");
   const { code, body } = await group.read(url);
-  return { kind: "bytes", code, headers: new Map([["content-type", "application/json"]]), body: [utf8(JSON.stringify(body))] };
+  return { kind: "bytes", code, headers: new Map([["content-type", "application/json"]]), body: [utf8(encodeJson(body))] };
 }

@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { parseJson } from "../../../kube/meta/index.js";
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 
 /** The ConfigMap that tells aggregated servers which authorities and headers to trust. */
@@ -57,7 +58,7 @@ function joinedCertificates(existing: string | undefined, own: string, nowMs: nu
 }
 function listOf(text: string | undefined): readonly string[] {
   try {
-    const list: unknown = JSON.parse(text ?? "[]");
+    const list: unknown = parseJson(text ?? "[]");
     return Array.isArray(list) ? list.filter((item): item is string => typeof item === "string") : [];
   } catch {
     return [];

@@ -1,4 +1,4 @@
-import type { Family, Random } from "../../../lib/base/index.js";
+import { encodeJson, type Family, type Random } from "../../../lib/base/index.js";
 import type { Clock, Log, Soon } from "../../../lib/host/index.js";
 import { ConfiguredServer, type ServerAt } from "../webhooks/index.js";
 import { Batches, type BatchSettings } from "./batches.js";
@@ -65,7 +65,7 @@ export class Auditor implements AuditParts {
   readonly nowMs = (): number => this.#clock.wallMs();
 
   write(event: object): Soon<boolean> {
-    const text = JSON.stringify(event);
+    const text = encodeJson(event);
     this.#measures.event();
     this.#file.add(text);
     this.#batches?.add(text);

@@ -1,5 +1,5 @@
 import { type Json, parseApiVersion } from "../../../kube/meta/index.js";
-import { DecodeError, kindSchema, parseYaml, readBody } from "../../../kube/schema/index.js";
+import { DecodeError, kindSchema, parseJsonText, parseYaml, readBody, withoutExact } from "../../../kube/schema/index.js";
 import { type Bytes, concatBytes, utf8Text } from "../../../lib/base/index.js";
 
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\b/;
@@ -11,12 +11,12 @@ export function readAsJson(type = "application/json", parts: readonly Bytes[]): 
   const bytes = parts.length === 1 ? (parts[0] as Bytes) : concatBytes(parts);
   if (bytes.length === 0) return undefined;
   try {
-    if (JSON_TYPE.test(type)) return JSON.parse(utf8Text(bytes)) as Json;
-    if (YAML_TYPE.test(type)) return parseYaml(utf8Text(bytes)).value;
+    if (JSON_TYPE.test(type)) return withoutExact(parseJsonText(utf8Text(bytes)).value);
+    if (YAML_TYPE.test(type)) return withoutExact(parseYaml(utf8Text(bytes)).value);
     return PROTOBUF_TYPE.test(type) ? readProtobuf(bytes) : undefined;
   } catch (error) {
     // What the client sent may be broken: the request is refused for it, and recorded without it.
-    if (error instanceof SyntaxError || error instanceof DecodeError) return undefined;
+    if (error instanceof DecodeError) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { userOf } from "../chain/index.js";
 import type { User } from "../resources/index.js";
 import type { Check, IssuerConfig, Mapping } from "./config.js";
@@ -51,7 +51,7 @@ function refuseWrongTime({ exp, nbf }: JsonObject, nowMs: number): void {
 function refuseOtherAudience({ aud }: JsonObject, { audiences }: IssuerConfig): void {
   const found = Array.isArray(aud) ? aud : [aud];
   if (!found.some((one) => typeof one === "string" && audiences.includes(one)))
-    throw new Refusal(`expected audience in ${JSON.stringify(audiences)} got ${JSON.stringify(found)}`);
+    throw new Refusal(`expected audience in ${encodeJson(audiences)} got ${encodeJson(found)}`);
 }
 function enforce({ rule, message }: Check, value: JsonObject): void {
   if (resultOf(rule, value) !== true)
@@ -117,7 +117,6 @@ function resultOf(rule: Check["rule"], value: JsonObject): Json | undefined {
 /** Numbers and lists are no texts; null is an empty one, as Go decodes it. */
 function textIn(value: Json | undefined, what: string): string {
   if (value === null) return "";
-  if (typeof value !== "string")
-    throw new Refusal(`parse ${what}: it is ${isObject(value) ? "a mapping" : JSON.stringify(value)}, no text`);
+  if (typeof value !== "string") throw new Refusal(`parse ${what}: it is ${isObject(value) ? "a mapping" : encodeJson(value)}, no text`);
   return value;
 }

@@ -1,4 +1,5 @@
 import type { JWK } from "jose";
+import { encodeJson, parseJson } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { HttpClient } from "../../../lib/http/index.js";
 import type { ReadJwt } from "../../../lib/pki/codec/index.js";
@@ -59,7 +60,7 @@ export class IssuerKeys {
     const { url, discoveryUrl } = this.#config;
     try {
       const about = (await this.#get(discoveryUrl)) as { readonly issuer?: unknown; readonly jwks_uri?: unknown };
-      if (about.issuer !== url) throw new Error(`${discoveryUrl} is of the issuer ${JSON.stringify(about.issuer)}, not ${url}`);
+      if (about.issuer !== url) throw new Error(`${discoveryUrl} is of the issuer ${encodeJson(about.issuer)}, not ${url}`);
       if (typeof about.jwks_uri !== "string") throw new Error(`${discoveryUrl} names no jwks_uri`);
       const { keys } = (await this.#get(about.jwks_uri)) as { readonly keys?: unknown };
       if (!Array.isArray(keys)) throw new Error(`${about.jwks_uri} has no keys`);
@@ -72,7 +73,7 @@ export class IssuerKeys {
 
   async #get(address: string): Promise<object> {
     const text = await readFromIssuer(this.#client, { address, ca: this.#config.ca, accept: "application/json" });
-    const value: unknown = JSON.parse(text);
+    const value: unknown = parseJson(text);
     return typeof value === "object" && value !== null ? value : {};
   }
 }

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, type JsonObject } from "../../../kube/meta/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import type { Attributes, Authorizer, Decision, Rules } from "../chain/index.js";
 import type { ServerAt } from "../webhooks/index.js";
@@ -67,12 +67,7 @@ export class WebhookAuthorizer implements Authorizer {
     const ask = async (isWanted: () => boolean): Promise<Decision> =>
       decisionIn(await this.#reviewer.reviewAgain(review, { timeoutMs, clock, tried, isWanted }));
     const isSmall = charactersOf(attributes) < REMEMBERED_CHARACTERS_MAX;
-    return this.#known.of(
-      JSON.stringify(spec),
-      ask,
-      ({ kind }) => (isSmall ? (kind === "allow" ? allowedMs : refusedMs) : 0),
-      attributes.work,
-    );
+    return this.#known.of(encodeJson(spec), ask, ({ kind }) => (isSmall ? (kind === "allow" ? allowedMs : refusedMs) : 0), attributes.work);
   }
   /** It knows no rules, only answers. */
   rulesFor(): Rules {
@@ -89,7 +84,7 @@ const NO_OPINION: Decision = { kind: "none", reason: "" };
 function decisionIn({ allowed, denied, reason }: JsonObject): Decision {
   // Guessing what "true" means could allow a request, or skip a refusal.
   for (const flag of [allowed ?? false, denied ?? false])
-    if (typeof flag !== "boolean") throw new Error(`its answer has ${JSON.stringify(flag)} where true or false belongs`);
+    if (typeof flag !== "boolean") throw new Error(`its answer has ${encodeJson(flag)} where true or false belongs`);
   const said = typeof reason === "string" ? reason : "";
   return { kind: denied === true ? "deny" : allowed === true ? "allow" : "none", reason: said };
 }

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { AnswerError, ConfiguredServer, type ServerAt } from "../webhooks/index.js";
 import { ATTEMPTS_MAX, PAUSE_FACTOR, PAUSE_MS, REVIEW_BYTES_MAX } from "./limits.js";
@@ -26,8 +26,8 @@ export class Reviewer {
 
   /** The status of its answer. Rejects if there is none in time. */
   async review(object: JsonObject, timeoutMs: number): Promise<JsonObject> {
-    const text = await this.#server.post(JSON.stringify(object), { timeoutMs, bytesMax: REVIEW_BYTES_MAX });
-    const { status } = JSON.parse(text) as { readonly status?: JsonObject };
+    const text = await this.#server.post(encodeJson(object), { timeoutMs, bytesMax: REVIEW_BYTES_MAX });
+    const { status } = parseJson(text) as { readonly status?: JsonObject };
     if (status === undefined) throw new Error(`${this.#at.server} answers without a status`);
     return status;
   }

@@ -1,5 +1,5 @@
 import type { EndpointSlice, Endpoints } from "../../../kube/api/index.js";
-import { FRONT_ANNOTATION } from "../../../kube/meta/index.js";
+import { encodeJson, FRONT_ANNOTATION } from "../../../kube/meta/index.js";
 import { NO_LEASE, utf8 } from "../../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
@@ -122,7 +122,7 @@ export class ApiAddresses {
     else {
       this.#lease = (await etcd.leaseGrant({}, { id: NO_LEASE, ttl: Math.ceil((ADDRESS_TIMEOUTS * timeoutMs) / 1_000) })).id;
       const key = utf8(`${MASTERS}${advertise.ip}`);
-      const value = utf8(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", subsets: [{ addresses: [{ ip: advertise.ip }] }] }));
+      const value = utf8(encodeJson({ kind: "Endpoints", apiVersion: "v1", subsets: [{ addresses: [{ ip: advertise.ip }] }] }));
       await etcd.put({}, { kind: "put", key, value, lease: this.#lease, prevKv: false, ignoreValue: false, ignoreLease: false });
     }
     if (this.#isAside) this.#withdraw();

@@ -1,4 +1,4 @@
-import { type KubeObject, parseApiVersion, StatusError, secondsText } from "../../../kube/meta/index.js";
+import { type KubeObject, parseApiVersion, parseJson, StatusError, secondsText } from "../../../kube/meta/index.js";
 import { ownersAfterUpdate } from "../../../kube/patch/index.js";
 import { applyDefaults, toNormalForm } from "../../../kube/schema/index.js";
 import { SYSTEM_MASTERS_GROUP, userOf } from "../chain/index.js";
@@ -20,9 +20,7 @@ const PARALLEL = 64;
 
 /** The role of all nodes, as it is created. */
 export const roleOfNodes = (): KubeObject | undefined =>
-  BOOTSTRAP_OBJECTS.map((text) => JSON.parse(text) as KubeObject).find(
-    (o) => o.kind === "ClusterRole" && o.metadata.name === "system:node",
-  );
+  BOOTSTRAP_OBJECTS.map((text) => parseJson(text) as KubeObject).find((o) => o.kind === "ClusterRole" && o.metadata.name === "system:node");
 
 /** The ServiceCIDR that every cluster has. */
 export const SERVICE_RANGES = "kubernetes";
@@ -51,7 +49,7 @@ export async function bootstrap(api: Api, facts: BootstrapFacts): Promise<void> 
 }
 const namespaces = (): readonly KubeObject[] => NAMESPACES.map((name) => ({ kind: "Namespace", apiVersion: "v1", metadata: { name } }));
 const builtIn = (cidrs?: readonly string[]): readonly KubeObject[] =>
-  BOOTSTRAP_OBJECTS.map((text) => JSON.parse(text) as KubeObject).map((object) =>
+  BOOTSTRAP_OBJECTS.map((text) => parseJson(text) as KubeObject).map((object) =>
     cidrs !== undefined && object.kind === "ServiceCIDR" ? { ...object, spec: { cidrs: [...cidrs] } } : object,
   );
 

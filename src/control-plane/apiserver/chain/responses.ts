@@ -1,4 +1,4 @@
-import type { Status, StatusError } from "../../../kube/meta/index.js";
+import { encodeJson, type Status, type StatusError } from "../../../kube/meta/index.js";
 import { utf8 } from "../../../lib/base/index.js";
 import type { ApiResponse, Headers } from "./types.js";
 
@@ -20,8 +20,7 @@ export function wantsPretty(userAgent: string | undefined, query: URLSearchParam
   if (asked !== null && asked !== "") return asked === "1" || asked.toLowerCase() === "true" || asked.toLowerCase() === "t";
   return /^(curl|Wget|Mozilla\/5\.0)/.test(userAgent ?? "");
 }
-export const jsonText = (value: unknown, pretty: boolean): string =>
-  pretty ? JSON.stringify(value, null, 2) : `${JSON.stringify(value)}\n`;
+export const jsonText = (value: unknown, pretty: boolean): string => (pretty ? encodeJson(value, undefined, 2) : `${encodeJson(value)}\n`);
 
 export function statusResponse(status: Status, pretty: boolean, headers: Headers = new Map()): ApiResponse {
   const retry = status.details?.retryAfterSeconds;

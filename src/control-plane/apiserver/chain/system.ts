@@ -1,4 +1,4 @@
-import { utf8 } from "../../../lib/base/index.js";
+import { encodeJson, utf8 } from "../../../lib/base/index.js";
 import type { ApiRequest } from "./types.js";
 import { SYSTEM_MASTERS_GROUP, userOf } from "./users.js";
 
@@ -21,7 +21,7 @@ export function systemRequest(asked: {
     url: asked.url,
     header: (name) => headers[name],
     headerNames: () => Object.keys(headers),
-    body: () => Promise.resolve(utf8(JSON.stringify(asked.body))),
+    body: () => Promise.resolve(utf8(encodeJson(asked.body))),
     certificate: undefined,
     identity: SYSTEM,
     remoteAddress: "",

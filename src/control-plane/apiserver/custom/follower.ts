@@ -1,4 +1,12 @@
-import { equalJson, type GroupResource, type JsonObject, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
+import {
+  encodeJson,
+  equalJson,
+  type GroupResource,
+  type JsonObject,
+  type KubeObject,
+  StatusError,
+  secondsText,
+} from "../../../kube/meta/index.js";
 import { ownersAfterUpdate } from "../../../kube/patch/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { deleteObject, getStorageCodec, type Registry, type Target, type Writer } from "../registry/index.js";
@@ -114,7 +122,7 @@ export class CrdTracker {
     const name = crd.metadata.name ?? "";
     const old = this.#known.get(name);
     const definition = servedDefinition(crd, decode, this.#parts.converterOf(crd));
-    const shape = JSON.stringify([crd.metadata.uid, crd.metadata.generation, acceptedNames(crd), definition === undefined]);
+    const shape = encodeJson([crd.metadata.uid, crd.metadata.generation, acceptedNames(crd), definition === undefined]);
     const signature = `${shape} ${definition?.isTerminating}`;
     const isTerminating = isTrue(crd, "Terminating");
     const retirement = old?.shape === shape ? old.retirement : new Retirement(object.revision);
@@ -135,7 +143,7 @@ export class CrdTracker {
     if (old?.row !== row) this.#show(old?.row, row);
     if (old?.retirement !== retirement) old?.retirement.retire();
     this.#enqueue(name);
-    if (JSON.stringify(old?.accepted) !== JSON.stringify(acceptedNames(crd))) this.#enqueueGroup(text(specOf(crd), "group"), name);
+    if (encodeJson(old?.accepted) !== encodeJson(acceptedNames(crd))) this.#enqueueGroup(text(specOf(crd), "group"), name);
   }
   #gone(name: string): void {
     const old = this.#known.get(name);

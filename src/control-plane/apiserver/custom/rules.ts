@@ -1,4 +1,12 @@
-import { type FieldError, invalid, isObject, type Json, type KubeObject, qualifiedNameErrors } from "../../../kube/meta/index.js";
+import {
+  encodeJson,
+  type FieldError,
+  invalid,
+  isObject,
+  type Json,
+  type KubeObject,
+  qualifiedNameErrors,
+} from "../../../kube/meta/index.js";
 import type { Structural } from "../../../kube/schema/index.js";
 import type { CustomRules, KindOfVersion, ScalePaths } from "../resources/index.js";
 import { dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../validation/index.js";
@@ -101,7 +109,7 @@ function fieldAt(object: KubeObject, path: readonly string[]): { readonly value:
   }
   return { value };
 }
-const goValue = (value: Json): string => (value === null ? "<nil>" : typeof value === "object" ? JSON.stringify(value) : String(value));
+const goValue = (value: Json): string => (value === null ? "<nil>" : typeof value === "object" ? encodeJson(value) : String(value));
 function goType(value: Json): string {
   if (value === null) return "<nil>";
   if (typeof value === "boolean") return "bool";

@@ -1,6 +1,6 @@
 import { type ActiveFault, digestValue, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
 import { type FaultKind, LEASES, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
-import { internalError, type KubeObject, timeout, tooManyRequests } from "../../../kube/meta/index.js";
+import { encodeJson, internalError, type KubeObject, timeout, tooManyRequests } from "../../../kube/meta/index.js";
 import { omitUndefined, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, requestWith } from "../chain/index.js";
 import { getStorageCodec, prefixOf } from "../registry/index.js";
@@ -107,7 +107,7 @@ function withObservingHooks(
   const resourceKeyPrefix = prefixOf({ row: resourceTypeOf(exchange), namespace: "" });
   // The handler calls this hook when it has decoded the request body.
   const noteObject = (requestBody: KubeObject): void => {
-    if (injector.onNote !== undefined && !isOwn) observed.digest = digestValue(utf8(JSON.stringify(requestBody)));
+    if (injector.onNote !== undefined && !isOwn) observed.digest = digestValue(utf8(encodeJson(requestBody)));
     if (verb === "update") observed.knowsRival = includesConcurrentWrite(requestBody);
     observed.isUnconditional = verb === "update" && subresource === "" && !requestBody.metadata?.resourceVersion;
     exchange.request.noteObject?.(requestBody);

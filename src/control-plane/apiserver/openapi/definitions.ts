@@ -1,4 +1,4 @@
-import type { GroupVersionKind, Json, JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, type GroupVersionKind, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { type FieldSchema, type ObjectSchema, type Schema, schemaOf, unionsOf } from "../../../kube/schema/index.js";
 import { describeField, describeType } from "./descriptions.js";
 import { type Dialect, NAMED_SCALARS, plainScalar, rawType, specialType, ZERO_OF } from "./well-known.js";
@@ -17,7 +17,7 @@ export function definitionsOf(roots: Iterable<string>, d: Definitions): Readonly
   const open = [...roots];
   for (let name = open.pop(); name !== undefined; name = open.pop()) {
     if (made.has(name)) continue;
-    made.set(name, JSON.stringify(definitionOf(name, d, (other) => open.push(other))));
+    made.set(name, encodeJson(definitionOf(name, d, (other) => open.push(other))));
   }
   return new Map([...made].sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -1,5 +1,4 @@
-import type { GroupVersionKind, Json } from "../../../kube/meta/index.js";
-import { apiVersionOf } from "../../../kube/meta/index.js";
+import { apiVersionOf, encodeJson, type GroupVersionKind, type Json } from "../../../kube/meta/index.js";
 import type { FieldSchema, ScalarType, Schema } from "../../../kube/schema/index.js";
 import { FIELD_TEXTS } from "./field-texts.js";
 import { KIND_TEXTS } from "./kind-texts.js";
@@ -68,7 +67,7 @@ const scalarOf = (schema: Schema): ScalarType | undefined =>
       : schema.kind === "map"
         ? scalarOf(schema.values)
         : undefined;
-const plain = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
+const plain = (value: Json): string => (typeof value === "string" ? value : encodeJson(value));
 
 function listFacts({ schema, patch }: FieldSchema): readonly string[] {
   if (schema.kind === "list" && schema.listType === "map")

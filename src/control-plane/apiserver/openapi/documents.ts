@@ -1,5 +1,4 @@
-import type { GroupVersionKind, Json, JsonObject } from "../../../kube/meta/index.js";
-import { KUBERNETES_VERSION } from "../../../kube/meta/index.js";
+import { encodeJson, type GroupVersionKind, type Json, type JsonObject, KUBERNETES_VERSION, parseJson } from "../../../kube/meta/index.js";
 import type { ResourceRow, ServedVersion } from "../resources/index.js";
 import { type CustomType, customDocument, customTypes } from "./custom.js";
 import { type Definitions, definitionsOf } from "./definitions.js";
@@ -15,17 +14,17 @@ const SECURITY_NAME = "BearerToken";
 const SECURITY: JsonObject = { type: "apiKey", description: "A bearer token.", name: "authorization", in: "header" };
 
 /** Version 3: one document a group-version. */
-export const documentV3 = (group: RouteGroup, rows: readonly ResourceRow[]): JsonObject => JSON.parse(textV3(group, rows)) as JsonObject;
+export const documentV3 = (group: RouteGroup, rows: readonly ResourceRow[]): JsonObject => parseJson(textV3(group, rows)) as JsonObject;
 /** Version 2: one document of everything. */
-export const documentV2 = (rows: readonly ResourceRow[]): JsonObject => JSON.parse(textV2(rows)) as JsonObject;
+export const documentV2 = (rows: readonly ResourceRow[]): JsonObject => parseJson(textV2(rows)) as JsonObject;
 
 /** Documents are assembled as text, one path or type at a time: as objects they would take megabytes. */
 export function textV3(group: RouteGroup, rows: readonly ResourceRow[]): string {
   const schemas = members(definitionsOf(typesOf(group.routes), definitions(rows, 3)));
-  const paths = members(byPath(group.routes).map((r) => [r.path, JSON.stringify(pathV3(r))]));
-  const security = JSON.stringify({ [SECURITY_NAME]: SECURITY });
+  const paths = members(byPath(group.routes).map((r) => [r.path, encodeJson(pathV3(r))]));
+  const security = encodeJson({ [SECURITY_NAME]: SECURITY });
   const components = `{${schemas === "{}" ? "" : `"schemas":${schemas},`}"securitySchemes":${security}}`;
-  return `{"openapi":"3.0.0","info":${JSON.stringify(INFO)},"paths":${paths},"components":${components}}`;
+  return `{"openapi":"3.0.0","info":${encodeJson(INFO)},"paths":${paths},"components":${components}}`;
 }
 export function textV2(rows: readonly ResourceRow[], remote: readonly RemoteDocument[] = []): string {
   const builtin = builtinParts(rows.filter(({ custom }) => custom === undefined));
@@ -34,8 +33,8 @@ export function textV2(rows: readonly ResourceRow[], remote: readonly RemoteDocu
   const paths = members(sorted([...remote.flatMap((r) => [...r.paths]), ...custom.paths, ...builtin.paths]));
   const types = members(sorted([...remote.flatMap((r) => [...r.definitions]), ...custom.types, ...builtin.types]));
   const parameters = members(sorted([...custom.parameters, ...builtin.parameters]));
-  const security = JSON.stringify({ securityDefinitions: { [SECURITY_NAME]: SECURITY }, security: [{ [SECURITY_NAME]: [] }] });
-  const head = `"swagger":"2.0","info":${JSON.stringify(INFO)}`;
+  const security = encodeJson({ securityDefinitions: { [SECURITY_NAME]: SECURITY }, security: [{ [SECURITY_NAME]: [] }] });
+  const head = `"swagger":"2.0","info":${encodeJson(INFO)}`;
   return `{${head},"paths":${paths},"definitions":${types},"parameters":${parameters},${security.slice(1)}`;
 }
 type Entries = readonly (readonly [name: string, text: string])[];
@@ -50,9 +49,9 @@ interface PartsV2 {
 function partsV2(rows: readonly ResourceRow[]): PartsV2 {
   const routes = groupsOf(rows).flatMap((g) => g.routes);
   return {
-    paths: routes.map((r) => [r.path, JSON.stringify(pathV2(r))]),
+    paths: routes.map((r) => [r.path, encodeJson(pathV2(r))]),
     types: [...definitionsOf(typesOf(routes), definitions(rows, 2))],
-    parameters: sharedParameters(routes).map((p) => [keyOf(p), JSON.stringify(parameterV2(p))]),
+    parameters: sharedParameters(routes).map((p) => [keyOf(p), encodeJson(parameterV2(p))]),
   };
 }
 /** By the first row. Built-in kinds stay as they are while custom ones come and go, and take nearly all of the time. */

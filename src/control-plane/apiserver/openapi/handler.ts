@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import type { JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.js";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, JSON_TYPE, type RequestInfo } from "../chain/index.js";
 import { builtinRows, type ResourceRow, type ResourceTable } from "../resources/index.js";
@@ -84,7 +84,7 @@ export class OpenApi {
       paths[name] = { serverRelativeURL: hashed(name, etag) };
     }
     for (const { name, url } of this.#remote?.documents() ?? []) paths[name] ??= { serverRelativeURL: url };
-    const body = utf8(JSON.stringify({ paths }));
+    const body = utf8(encodeJson({ paths }));
     const made = { etag: etagOf(body), zipped: await compress(asBuffer(body), { level: GZIP_LEVEL }) };
     return respond(request, made, new Map([["content-type", JSON_TYPE]]));
   }
@@ -145,7 +145,7 @@ async function asJson(text: string): Promise<Made> {
 }
 /** Rarely requested, so the JSON is read back instead of kept. */
 async function asProtobuf(json: Made, dialect: 2 | 3): Promise<Made> {
-  const document = JSON.parse((await expand(json.zipped)).toString()) as JsonObject;
+  const document = parseJson((await expand(json.zipped)).toString()) as JsonObject;
   return { etag: json.etag, zipped: await compress(asBuffer(encodeDocument(document, dialect)), { level: GZIP_LEVEL }) };
 }
 const etagOf = (body: Bytes): string => createHash("sha512").update(body).digest("hex").toUpperCase();

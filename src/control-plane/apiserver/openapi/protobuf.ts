@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { Writer } from "../../../lib/wire/index.js";
 
 /**
@@ -33,7 +33,7 @@ const texts: Write = (w, field, value) => {
   for (const one of listOf(value)) w.uint32(tag(field, 2)).string(String(one));
 };
 /** Any {2: YAML text}; JSON is YAML. */
-const any: Write = (w, field, value) => nested(w, field, () => w.uint32(tag(2, 2)).string(`${JSON.stringify(value)}\n`));
+const any: Write = (w, field, value) => nested(w, field, () => w.uint32(tag(2, 2)).string(`${encodeJson(value)}\n`));
 const list =
   (one: Write): Write =>
   (w, field, value) => {

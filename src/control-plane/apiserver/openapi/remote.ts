@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../../../kube/meta/index.js";
 
 /** What another server says of a group-version that it serves. */
 export interface RemoteDocument {
@@ -31,7 +31,7 @@ export function remoteDocument(name: string, url: string, swagger: string): Remo
 /** Nothing if it is cut off or no JSON: to read it again would not help. */
 function objectIn(text: string): JsonObject {
   try {
-    const value = JSON.parse(text) as Json;
+    const value = parseJson(text) as Json;
     return isObject(value) ? value : {};
   } catch {
     return {};
@@ -39,5 +39,5 @@ function objectIn(text: string): JsonObject {
 }
 function textsOf(members: Json | undefined, isWanted: (key: string) => boolean): ReadonlyMap<string, string> {
   const entries = isObject(members) ? Object.entries(members) : [];
-  return new Map(entries.filter(([key, value]) => isWanted(key) && isObject(value)).map(([key, value]) => [key, JSON.stringify(value)]));
+  return new Map(entries.filter(([key, value]) => isWanted(key) && isObject(value)).map(([key, value]) => [key, encodeJson(value)]));
 }

@@ -1,5 +1,5 @@
 import type { AuthorizationDecision, AuthorizationQuestion, Authorize } from "../../../kube/cel/index.js";
-import { internalError } from "../../../kube/meta/index.js";
+import { encodeJson, internalError } from "../../../kube/meta/index.js";
 import { type Attributes, type Authorizer, decide } from "../chain/index.js";
 import type { User } from "../resources/index.js";
 import { AUTHORIZATION_ROUNDS_MAX } from "./limits.js";
@@ -23,7 +23,7 @@ export class Decisions {
   }
 
   readonly authorize: Authorize = (question) => {
-    const key = JSON.stringify(question);
+    const key = encodeJson(question);
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     this.#missing.set(key, attributesOf(question, this.#user));

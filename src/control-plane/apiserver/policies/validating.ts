@@ -1,4 +1,12 @@
-import { forbidden, type JsonObject, type KubeObject, STATUS_CODES, StatusError, type StatusReason } from "../../../kube/meta/index.js";
+import {
+  encodeJson,
+  forbidden,
+  type JsonObject,
+  type KubeObject,
+  STATUS_CODES,
+  StatusError,
+  type StatusReason,
+} from "../../../kube/meta/index.js";
 import { TimeSlicer } from "../../../lib/host/index.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.js";
 import { validatingPolicy } from "./compiled.js";
@@ -119,7 +127,7 @@ const FAILURE_KEY = "validation.policy.admission.k8s.io/validation_failure";
 function failureValue(policy: KubeObject, binding: KubeObject, message: string, expressionIndex: number): string {
   const validationActions = [...textsAt(specOf(binding), "validationActions")];
   const failure: JsonObject = { message, policy: nameOf(policy), binding: nameOf(binding), expressionIndex, validationActions };
-  return JSON.stringify([failure]);
+  return encodeJson([failure]);
 }
 
 /** Values of several bindings and parameters under one key are joined, without duplicates. */

@@ -1,4 +1,4 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { listKey } from "../../../lib/base/index.js";
 import type { Attributes, Authorizer, Decision, NonResourceRule, ResourceRule, Rules } from "../chain/index.js";
 import type { ObjectReader, User } from "../resources/index.js";
@@ -84,10 +84,10 @@ export class RbacAuthorizer implements Authorizer {
     const kind = namespace === "" ? "ClusterRoleBinding" : "RoleBinding";
     const name = namespace === "" ? binding.metadata.name : `${binding.metadata.name}/${namespace}`;
     if (!role) {
-      errors.push(`${String(ref["kind"]).toLowerCase()}.${GROUP} ${JSON.stringify(ref["name"])} not found`);
+      errors.push(`${String(ref["kind"]).toLowerCase()}.${GROUP} ${encodeJson(ref["name"])} not found`);
       return;
     }
-    const source = `${kind} ${JSON.stringify(name)} of ${String(ref["kind"])} ${JSON.stringify(ref["name"])} to ${subjectText(subject, namespace)}`;
+    const source = `${kind} ${encodeJson(name)} of ${String(ref["kind"])} ${encodeJson(ref["name"])} to ${subjectText(subject, namespace)}`;
     grants.push({ rules: role, source });
   }
 
@@ -129,5 +129,5 @@ function isSubject(s: JsonObject, user: User, namespace: string): boolean {
 function subjectText(s: JsonObject, namespace: string): string {
   if (s["kind"] === "ServiceAccount")
     return `ServiceAccount ${JSON.stringify(`${String(s["name"])}/${String(s["namespace"] || namespace)}`)}`;
-  return `${String(s["kind"])} ${JSON.stringify(s["name"])}`;
+  return `${String(s["kind"])} ${encodeJson(s["name"])}`;
 }

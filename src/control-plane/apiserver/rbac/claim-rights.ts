@@ -1,4 +1,5 @@
 import {
+  encodeJson,
   equalJson,
   type FieldError,
   forbiddenField,
@@ -93,7 +94,7 @@ async function driverErrors(
 function changedDrivers(now: JsonObject, before: JsonObject): readonly string[] {
   const byId = (status: JsonObject): ReadonlyMap<string, JsonObject> => {
     const devices = (Array.isArray(status["devices"]) ? status["devices"] : []).filter(isObject);
-    return new Map(devices.map((d) => [JSON.stringify(["driver", "pool", "device", "shareID"].map((f) => d[f] ?? null)), d]));
+    return new Map(devices.map((d) => [encodeJson(["driver", "pool", "device", "shareID"].map((f) => d[f] ?? null)), d]));
   };
   const [after, former] = [byId(now), byId(before)];
   const changed = [...new Map([...former, ...after])].filter(([id]) => !isSame(after.get(id), former.get(id)));

@@ -1,5 +1,4 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { encodeJson } from "../../../kube/schema/index.js";
+import { encodeJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { KEY_TEXTS_MAX } from "./limits.js";
 
 /** Cached JSON of parts that many objects share; "" until it is first needed. Freed together with the part. */

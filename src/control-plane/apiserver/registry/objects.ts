@@ -1,5 +1,6 @@
 import {
   apiVersionOf,
+  encodeJson,
   internalError,
   type Json,
   type JsonObject,
@@ -7,7 +8,7 @@ import {
   type ObjectMeta,
   setKey,
 } from "../../../kube/meta/index.js";
-import { decodeStoredJson, encodeJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.js";
+import { decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.js";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
 import { type Soon, whenAvailable } from "../../../lib/host/index.js";
 import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.js";

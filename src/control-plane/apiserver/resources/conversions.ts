@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../../kube/meta/index.js";
 import { behaviorFrom, behaviorToText, metricsFrom, metricsToText } from "./hpa-annotations.js";
 import type { Conversion } from "./types.js";
 
@@ -69,7 +69,7 @@ function annotationJson(o: KubeObject, name: string): Json | undefined {
   const text = o.metadata.annotations?.[name];
   if (text === undefined) return undefined;
   try {
-    return JSON.parse(text) as Json;
+    return parseJson(text) as Json;
   } catch {
     // As in Kubernetes, an unreadable value is ignored.
     return undefined;
@@ -101,7 +101,7 @@ function hpaOut(o: KubeObject): KubeObject {
     // The processor's too: the annotation also has its amount.
     [CURRENT_METRICS, nowMetrics.length > 0 ? metricsToText(nowMetrics, "current") : undefined],
     [BEHAVIOR, isObject(behavior) ? behaviorToText(behavior) : undefined],
-    [CONDITIONS, Array.isArray(conditions) && conditions.length > 0 ? JSON.stringify(conditions) : undefined],
+    [CONDITIONS, Array.isArray(conditions) && conditions.length > 0 ? encodeJson(conditions) : undefined],
   ];
   for (const [name, text] of carried) {
     if (text !== undefined) metadata.annotations = { ...metadata.annotations, [name]: text };

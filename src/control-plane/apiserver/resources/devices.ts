@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
 import { objectsIn, ofField, spec, status, withStatus } from "./strategies.js";
 import type { Strategy, WriteContext } from "./types.js";
 
@@ -34,7 +34,7 @@ export const resourceClaim = withStatus({ generationOf: "none", deleteAnswers: "
 export const resourceClaimStatus = status({ keepsMeta: true, prepare: dropDeallocated });
 
 const statusOf = (o: KubeObject): JsonObject => (isObject(o["status"] as Json) ? (o["status"] as JsonObject) : {});
-const deviceId = (d: JsonObject): string => JSON.stringify(["driver", "pool", "device", "shareID"].map((f) => d[f] ?? null));
+const deviceId = (d: JsonObject): string => encodeJson(["driver", "pool", "device", "shareID"].map((f) => d[f] ?? null));
 function allocatedIn(o: KubeObject): ReadonlySet<string> {
   const allocation = statusOf(o)["allocation"];
   const devices = isObject(allocation) ? allocation["devices"] : undefined;

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 
 /** What autoscaling/v1 cannot say stands in annotations: metrics in a form of its own, behavior as Kubernetes' internal type is written. */
 
@@ -101,7 +101,7 @@ function eachSource(metric: Json, convert: (form: Form, source: JsonObject) => J
   return converted;
 }
 export const metricsToText = (metrics: readonly Json[], prefix: Prefix): string =>
-  JSON.stringify(metrics.map((metric) => eachSource(metric, (form, source) => form.write(source, prefix))));
+  encodeJson(metrics.map((metric) => eachSource(metric, (form, source) => form.write(source, prefix))));
 export const metricsFrom = (metrics: readonly Json[], prefix: Prefix): Json[] =>
   metrics.map((metric) => eachSource(metric, (form, source) => (isOwnForm(source, prefix) ? source : form.read(source, prefix))));
 
@@ -123,7 +123,7 @@ export function behaviorToText(behavior: JsonObject): string {
     if (Array.isArray(policies)) all["Policies"] = policies.map((policy) => (isObject(policy) ? written(POLICY, policy) : policy));
     return all;
   };
-  return JSON.stringify({ ScaleUp: rules("scaleUp"), ScaleDown: rules("scaleDown") });
+  return encodeJson({ ScaleUp: rules("scaleUp"), ScaleDown: rules("scaleDown") });
 }
 /** Go's reader ignores the case of names. undefined: it says nothing. */
 export function behaviorFrom(value: Json): JsonObject | undefined {

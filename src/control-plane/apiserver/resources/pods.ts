@@ -15,7 +15,7 @@ const gates = (pod: KubeObject): readonly Json[] => {
 /** 0 if the pod has no node or has ended, because no kubelet runs it. */
 function podGrace(pod: KubeObject, options: DeleteOptions): Grace | undefined {
   const phase = at(pod, "status", "phase");
-  const asked = options.gracePeriodSeconds ?? (at(pod, "spec", "terminationGracePeriodSeconds") as number | undefined) ?? 0;
+  const asked = Number(options.gracePeriodSeconds ?? at(pod, "spec", "terminationGracePeriodSeconds") ?? 0);
   if (!at(pod, "spec", "nodeName") || phase === "Succeeded" || phase === "Failed") return { seconds: 0 };
   return { seconds: asked < 0 ? 1 : asked };
 }

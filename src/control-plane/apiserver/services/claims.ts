@@ -1,5 +1,4 @@
-import { internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { encodeJson } from "../../../kube/schema/index.js";
+import { encodeJson, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
 import { type Bytes, utf8 } from "../../../lib/base/index.js";
 import { formatIp, parseIp } from "../../../lib/base/ip/index.js";
 import type { Clock, Identifiers } from "../../../lib/host/index.js";
@@ -69,7 +68,7 @@ export class Claims {
   async takePort(port: number, owner: Owner, dryRun: boolean, tally?: WriteTally): Promise<boolean> {
     const key = `${PORTS}${port}`;
     if (dryRun) return (await this.#store.get(key)).found === undefined;
-    return this.#take(key, utf8(JSON.stringify(owner)), tally);
+    return this.#take(key, utf8(encodeJson(owner)), tally);
   }
   /**
    * `tally` is set if the request asks for this specific address or port. A claim with an unknown outcome counts as the request's write,

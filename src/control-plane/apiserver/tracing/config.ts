@@ -1,4 +1,4 @@
-import { isObject, type Json } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json } from "../../../kube/meta/index.js";
 import { parseStrictYaml } from "../../../kube/schema/index.js";
 
 export interface TracingConfig {
@@ -44,6 +44,6 @@ function readYaml(text: string, file: string): Json {
 function collectorOf(endpoint: Json, at: string): TracingConfig["collector"] {
   const [, host, port] = /^(?:dns:\/*)?(\[[\da-f:]+\]|[^:/\s]+):(\d+)$/i.exec(String(endpoint)) ?? [];
   if (host === undefined || Number(port) === 0 || Number(port) > PORT_MAX)
-    return refuse(at, `${JSON.stringify(endpoint)} is no address of a collector; write host:port, such as localhost:4317`);
+    return refuse(at, `${encodeJson(endpoint)} is no address of a collector; write host:port, such as localhost:4317`);
   return { host: host.replace(/^\[|\]$/g, ""), port: Number(port) };
 }

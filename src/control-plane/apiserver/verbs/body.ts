@@ -1,6 +1,7 @@
 import {
   apiVersionOf,
   badRequest,
+  encodeJson,
   failure,
   invalid,
   invalidObject,
@@ -15,7 +16,6 @@ import {
   type Body,
   type Decoded,
   DecodeError,
-  encodeJson,
   type FieldValidation,
   type KindSchema,
   kindSchema,

@@ -1,4 +1,4 @@
-import { badRequest } from "../../../kube/meta/index.js";
+import { badRequest, encodeJson, parseJson } from "../../../kube/meta/index.js";
 import { CONTINUE_TOKEN_BYTES_MAX } from "./limits.js";
 
 /** Where a list goes on: at the revision of its first page (-1: whatever is there now), from a key below the prefix. */
@@ -10,7 +10,7 @@ const VERSION = "meta.k8s.io/v1";
 
 export function encodeContinue(at: ContinueAt, prefix: string): string {
   const start = at.from.slice(prefix.length);
-  return Buffer.from(JSON.stringify({ v: VERSION, rv: at.revision, start })).toString("base64url");
+  return Buffer.from(encodeJson({ v: VERSION, rv: at.revision, start })).toString("base64url");
 }
 
 /** Bytes from a client: 400 for what is no token. `from` is below `prefix` in any case. */
@@ -21,7 +21,7 @@ export function decodeContinue(token: string, prefix: string): ContinueAt {
   const text = Buffer.from(token, "base64url").toString("utf8");
   let value: { v?: unknown; rv?: unknown; start?: unknown };
   try {
-    value = JSON.parse(text);
+    value = parseJson(text) as typeof value;
   } catch {
     throw bad(`invalid character '${[...text][0] ?? ""}' looking for beginning of value`);
   }

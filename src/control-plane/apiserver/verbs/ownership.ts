@@ -1,6 +1,6 @@
-import { apiVersionOf, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
+import { apiVersionOf, encodeJson, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
 import { ownersAfterUpdate, type Write } from "../../../kube/patch/index.js";
-import { encodeJson, type KindSchema } from "../../../kube/schema/index.js";
+import type { KindSchema } from "../../../kube/schema/index.js";
 import type { Soon } from "../../../lib/host/index.js";
 import type { AskedConversion, Conversion, ResourceRow } from "../resources/index.js";
 import type { Exchange, Ownership } from "./exchange.js";

@@ -1,5 +1,5 @@
-import { apiVersionOf, failure, type Json, type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
-import { encodeJson, encodeProtobuf, encodeYaml, type KindSchema, kindSchema } from "../../../kube/schema/index.js";
+import { apiVersionOf, encodeJson, failure, type Json, type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
+import { encodeProtobuf, encodeYaml, type KindSchema, kindSchema } from "../../../kube/schema/index.js";
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
 import { printerOf, SCALE } from "../printers/index.js";

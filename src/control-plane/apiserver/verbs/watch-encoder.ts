@@ -1,5 +1,5 @@
-import { apiVersionOf, type Json, type KubeObject } from "../../../kube/meta/index.js";
-import { encodeJson, encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
+import { apiVersionOf, encodeJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import { encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
 import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
 import { canServeStoredBytes, getStorageCodec } from "../registry/index.js";
 import type { ResourceRow, ServedVersion } from "../resources/index.js";

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { isHollowNode, isObject, type Json, unstructuredRefusal } from "../../../kube/meta/index.js";
-import { decodeStoredJson, encodeJson } from "../../../kube/schema/index.js";
+import { encodeJson, isHollowNode, isObject, type Json, unstructuredRefusal } from "../../../kube/meta/index.js";
+import { decodeStoredJson } from "../../../kube/schema/index.js";
 import { parseHostAndPort, utf8 } from "../../../lib/base/index.js";
 import { answerText, type ClientTls, type Dial, dialText, HttpClient, type Target } from "../../../lib/http/index.js";
 import { type Place, reachService, type ServiceAt } from "../aggregation/index.js";

@@ -1,5 +1,5 @@
 import type { Condition, LoadBalancerIngress, Node, Service, ServicePort } from "../../../kube/api/index.js";
-import { equalJson, type Json } from "../../../kube/meta/index.js";
+import { encodeJson, equalJson, type Json } from "../../../kube/meta/index.js";
 
 /** Its message is the address that these loops gave, so that one of another controller is told from it, also when the machine has moved. */
 const MARK = "trimast.dev/LocalAddress";
@@ -42,7 +42,7 @@ export function balancerFacts({ metadata, spec }: Service): string {
   const { ports, clusterIP, ipFamilies, sessionAffinity, sessionAffinityConfig, loadBalancerIP, loadBalancerSourceRanges } = spec;
   const traffic = [spec.externalIPs, spec.externalTrafficPolicy, spec.healthCheckNodePort];
   const affinity = [sessionAffinity, sessionAffinityConfig];
-  return JSON.stringify([metadata.annotations, ports, clusterIP, ipFamilies, loadBalancerIP, loadBalancerSourceRanges, affinity, traffic]);
+  return encodeJson([metadata.annotations, ports, clusterIP, ipFamilies, loadBalancerIP, loadBalancerSourceRanges, affinity, traffic]);
 }
 
 /** The status that a service with these addresses has; undefined: it has it. None: the service has no balancer here any more. */

@@ -1,6 +1,6 @@
 import { type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { type EventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.js";
-import { isAddonDisabled, type PortReport } from "../../../kube/meta/index.js";
+import { encodeJson, isAddonDisabled, type PortReport } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import type { NodeNetwork } from "../../../networking/network/index.js";
 import { byAge, isLoadBalancerNode, relayedPorts, wantsLoadBalancer } from "../balancing/index.js";
@@ -140,4 +140,4 @@ export class NodeBalancers {
 
 const servesLoadBalancers = (node: Node): boolean => isLoadBalancerNode(node) && !isAddonDisabled(node, "load-balancer");
 /** Serializes all fields that a Service's listeners depend on. */
-const listenerFingerprint = ({ spec }: Service): string => JSON.stringify([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);
+const listenerFingerprint = ({ spec }: Service): string => encodeJson([spec.ports, spec.clusterIP, spec.loadBalancerSourceRanges]);

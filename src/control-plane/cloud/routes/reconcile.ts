@@ -1,5 +1,6 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
 import { timeText } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
 import { ROUTES_MS } from "../limits.js";
 import type { CloudProvider, Route, Routes } from "../types.js";
@@ -20,7 +21,7 @@ function cloudRoutes(provider: CloudProvider, routes: Routes, context: Controlle
   const { client, informers, events, clock, log } = context;
   const informer = informers.of<Node>(RESOURCES.nodes);
   const writes = client.resource<Node>(RESOURCES.nodes).unread;
-  const factsOf = ({ spec, status }: Node): string => JSON.stringify([spec?.podCIDRs, status?.addresses]);
+  const factsOf = ({ spec, status }: Node): string => encodeJson([spec?.podCIDRs, status?.addresses]);
   const create = async (route: Route, nodes: readonly Node[]): Promise<Route | undefined> => {
     const failed = ({ message }: Error): undefined => {
       const uid = nodes.find(({ metadata }) => metadata.name === route.node)?.metadata.uid ?? "";

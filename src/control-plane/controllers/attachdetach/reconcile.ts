@@ -1,6 +1,7 @@
 import { type Node, type Pod, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.js";
 import { type Informer, keyOf } from "../../../kube/client/index.js";
 import { attachmentName } from "../../../kube/csi/names/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
 import { ignoreNotFoundError } from "../shared/gone.js";
 import { Attachments } from "./attachments.js";
@@ -78,7 +79,7 @@ class AttachDetach implements RunningController {
       this.#written.delete(name);
     } else this.#lastInUse.delete(name);
     const facts = (of: Node | undefined): string =>
-      JSON.stringify([healthOf(of), of?.status.volumesInUse, (of?.status.volumesAttached ?? []).length]);
+      encodeJson([healthOf(of), of?.status.volumesInUse, (of?.status.volumesAttached ?? []).length]);
     return isGone || old === undefined || facts(node) !== facts(old) ? [name] : undefined;
   }
 

@@ -43,7 +43,7 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
   const times = timesOf(cron, events);
   if (times === undefined) return rest;
   const sinceMs = msOf(cron.status?.lastScheduleTime) ?? msOf(cron.metadata.creationTimestamp) ?? nowMs;
-  const deadlineMs = (cron.spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1_000;
+  const deadlineMs = Number(cron.spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1_000;
   const due = lastDue(times, { fromMs: Math.max(sinceMs, nowMs - deadlineMs), nowMs });
   const next = nextDue(times, { fromMs: sinceMs, nowMs });
   if (due.isNever) {

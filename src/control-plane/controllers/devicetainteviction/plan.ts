@@ -1,6 +1,6 @@
 import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.js";
 import { controllerOf, msOf } from "../../../kube/client/index.js";
-import { tolerates } from "../../../kube/meta/index.js";
+import { encodeJson, tolerates } from "../../../kube/meta/index.js";
 
 const EVICTS = "NoExecute";
 interface Pool {
@@ -15,7 +15,7 @@ export const poolsOf = (claim: ResourceClaim): readonly string[] => [
 
 /** What of a slice can put pods out, as a text to compare. Older generations of a pool do not count, so that is part of it. */
 export const evictingText = ({ spec }: ResourceSlice): string =>
-  JSON.stringify([
+  encodeJson([
     spec.pool.generation,
     (spec.devices ?? []).map(({ name, taints }) => [name, taints?.filter(({ effect }) => effect === EVICTS)]),
   ]);
@@ -58,7 +58,7 @@ function dueOf(taint: DeviceTaint, tolerations: readonly DeviceToleration[]): nu
   // As in Kubernetes, a toleration without an effect admits a pod to the device, but does not keep it there.
   const used = tolerations.filter((toleration) => toleration.effect === EVICTS && tolerates(toleration, taint));
   if (used.length === 0) return addedMs;
-  const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds);
+  const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds && Number(tolerationSeconds));
   if (seconds.includes(undefined)) return undefined;
   return addedMs + Math.max(0, Math.min(...seconds.map(Number))) * 1_000;
 }

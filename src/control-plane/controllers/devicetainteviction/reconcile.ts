@@ -1,5 +1,6 @@
 import { type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../../kube/api/index.js";
 import { keyOf, timeText } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { disrupt } from "../shared/disrupt.js";
 import { isActive } from "../shared/pods.js";
@@ -18,7 +19,7 @@ export const deviceTaintEvictionRow: ControllerDefinition = {
 
 const usersOf = ({ metadata, status }: ResourceClaim): readonly string[] =>
   (status?.reservedFor ?? []).flatMap(({ resource, name }) => (resource === "pods" ? [`${metadata.namespace}/${name}`] : []));
-const usesText = ({ spec, status }: Pod): string => JSON.stringify([spec.nodeName, status?.resourceClaimStatuses]);
+const usesText = ({ spec, status }: Pod): string => encodeJson([spec.nodeName, status?.resourceClaimStatuses]);
 
 function create({ informers, client, clock, events }: ControllerContext): RunningController {
   const pods = informers.of<Pod>(RESOURCES.pods);

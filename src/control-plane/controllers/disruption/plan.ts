@@ -1,5 +1,6 @@
 import type { Condition, Pod, PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../kube/api/index.js";
 import { msOf } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { scaled } from "../shared/int-or-string.js";
 import { isBeingDeleted, isReady } from "../shared/pods.js";
 
@@ -42,7 +43,7 @@ export function plan(budget: PodDisruptionBudget, facts: BudgetFacts): BudgetPla
     expectedPods: expected,
     conditions: conditionsOf(budget, allowed, facts.now),
   };
-  return { status: JSON.stringify(ordered(budget.status)) === JSON.stringify(ordered(status)) ? undefined : status, notDeleted, againMs };
+  return { status: encodeJson(ordered(budget.status)) === encodeJson(ordered(status)) ? undefined : status, notDeleted, againMs };
 }
 
 function wanted({ spec = {} }: PodDisruptionBudget, { pods, scale }: BudgetFacts): { readonly expected: number; readonly desired: number } {

@@ -27,7 +27,7 @@ export function finishedMs({ metadata, status }: Pod): number {
   const ready = conditionOf(status?.conditions, "Ready");
   const unreadyMs = ready?.status === "False" ? msOf(ready.lastTransitionTime) : undefined;
   // The time of a deletion is that at which its grace is over.
-  const graceMs = (metadata.deletionGracePeriodSeconds ?? 0) * 1_000;
+  const graceMs = Number(metadata.deletionGracePeriodSeconds ?? 0) * 1_000;
   const deletedMs = msOf(metadata.deletionTimestamp);
   return Math.max(0, ...ends) || (unreadyMs ?? (deletedMs === undefined ? msOf(metadata.creationTimestamp) : deletedMs - graceMs) ?? 0);
 }

@@ -290,7 +290,7 @@ class Planner {
   #isPastDeadline(): boolean {
     const { activeDeadlineSeconds, suspend } = this.#job.spec;
     if (activeDeadlineSeconds === undefined || suspend || this.#startTime === undefined) return false;
-    const leftMs = (msOf(this.#startTime) ?? 0) + activeDeadlineSeconds * 1_000 - this.#o.nowMs;
+    const leftMs = (msOf(this.#startTime) ?? 0) + Number(activeDeadlineSeconds) * 1_000 - this.#o.nowMs;
     if (leftMs > 0) this.#look(leftMs);
     return leftMs <= 0;
   }

@@ -1,5 +1,6 @@
 import { RESOURCES, type ResourceQuota } from "../../../kube/api/index.js";
 import { type ApiObject, Informer, keyOf, type Resource } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -68,7 +69,7 @@ class ResourceQuotas implements RunningController {
     this.#caches = new Map(WATCHED.map((of) => [nameOf(of), context.informers.of<ApiObject>(of)]));
     this.watches = [
       watching(this.#quotas, (quota, { kind, old }) =>
-        kind === "delete" || (old !== undefined && JSON.stringify(old.spec) === JSON.stringify(quota.spec)) ? undefined : [keyOf(quota)],
+        kind === "delete" || (old !== undefined && encodeJson(old.spec) === encodeJson(quota.spec)) ? undefined : [keyOf(quota)],
       ),
       ...WATCHED.map((of) => this.#watchUsage(of, context.informers.of<ApiObject>(of))),
     ];

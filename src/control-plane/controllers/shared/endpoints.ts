@@ -1,5 +1,6 @@
 import type { Pod, Service, ServicePort } from "../../../kube/api/index.js";
 import { type Informer, keyOf, msOf } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type Watch, watching } from "../framework/types.js";
 import { conditionOf, hasLabels, isBeingDeleted, isOver } from "./pods.js";
 
@@ -44,7 +45,7 @@ export function watchServices(services: Informer<Service>, pods: Informer<Pod>):
 }
 function concernsEndpoints(old: Pod, now: Pod): boolean {
   const seen = (p: Pod): string =>
-    JSON.stringify([
+    encodeJson([
       p.metadata.labels,
       p.metadata.deletionTimestamp,
       p.status?.podIPs,

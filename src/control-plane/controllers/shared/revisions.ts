@@ -1,6 +1,6 @@
 import type { ControllerRevision } from "../../../kube/api/index.js";
 import type { ApiObject } from "../../../kube/client/index.js";
-import { equalJson, type Json, type JsonObject, sortedJson } from "../../../kube/meta/index.js";
+import { equalJson, type Json, type JsonObject, parseJson, sortedJson } from "../../../kube/meta/index.js";
 import { applyDefaults, DecodeError, decodeJson, kindSchema } from "../../../kube/schema/index.js";
 import { ownerReference } from "./claim.js";
 import { hashOf } from "./hash.js";
@@ -32,7 +32,7 @@ interface RevisionPlan {
  * bytes with what they make of the template themselves.
  */
 export const templateData = (template: unknown): Json =>
-  JSON.parse(sortedJson({ spec: { template: { ...(template as JsonObject), $patch: "replace" } } })) as Json;
+  parseJson(sortedJson({ spec: { template: { ...(template as JsonObject), $patch: "replace" } } })) as Json;
 
 const byNumber = (a: ControllerRevision, b: ControllerRevision): number =>
   a.revision - b.revision || (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1);

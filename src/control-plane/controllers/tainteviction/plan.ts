@@ -12,7 +12,7 @@ export function staysMs(tolerations: readonly Toleration[], node: Node): number 
     const used = tolerations.find((t) => tolerates(t, taint));
     if (used === undefined) return 0;
     if (used.tolerationSeconds === undefined) continue;
-    const ms = Math.max(0, used.tolerationSeconds * 1_000);
+    const ms = Math.max(0, Number(used.tolerationSeconds) * 1_000);
     least = Math.min(least ?? ms, ms);
   }
   return least;

@@ -1,5 +1,6 @@
 import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { keyOf, timeText } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
 import { disrupt } from "../shared/disrupt.js";
 import { indexNodes } from "../shared/indexes.js";
@@ -25,7 +26,7 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
   const pods = indexNodes(informers.of<Pod>(RESOURCES.pods));
   /** By key. A new leader begins their time again, as Kubernetes' does. */
   const waiting = new Map<string, Leaving>();
-  const taintsOf = (node: Node | undefined): string => JSON.stringify((node?.spec?.taints ?? []).filter((t) => t.effect === "NoExecute"));
+  const taintsOf = (node: Node | undefined): string => encodeJson((node?.spec?.taints ?? []).filter((t) => t.effect === "NoExecute"));
   return {
     watches: [
       watching(nodes, (node, { kind, old }) =>

@@ -1,5 +1,6 @@
 import type { LabelSelector, PodAffinity, PodAffinityTerm, TopologySpreadConstraint } from "../../../kube/api/index.js";
 import {
+  encodeJson,
   fromLabelSelector,
   type JsonObject,
   type KubeObject,
@@ -146,7 +147,7 @@ function affinityTerm(of: PodAffinityTerm, own: string): AffinityTerm {
   const namespaceSelector = selectorOf(of.namespaceSelector);
   const selector = selectorOf(of.labelSelector);
   return {
-    key: JSON.stringify([topologyKey, namespaces, namespaceSelector ?? null, selector ?? null]),
+    key: encodeJson([topologyKey, namespaces, namespaceSelector ?? null, selector ?? null]),
     topologyKey,
     namespaces: new Set(namespaces),
     namespaceSelector,

@@ -1,4 +1,5 @@
 import type { DeviceAttribute, DeviceConstraint } from "../../../kube/api/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import type { Offered } from "./pools.js";
 
 /** A device, and the request that it is for: NAME or NAME/ALTERNATIVE. */
@@ -26,4 +27,4 @@ function attributeText({ slice, device: { attributes = {} } }: Offered, name: st
   return textOf(attributes[name] ?? own);
 }
 /** Equal for equal values of the same type. */
-const textOf = (value: DeviceAttribute | undefined): string | undefined => (value === undefined ? undefined : JSON.stringify(value));
+const textOf = (value: DeviceAttribute | undefined): string | undefined => (value === undefined ? undefined : encodeJson(value));

@@ -1,5 +1,5 @@
 import { type ApiRequest, type ApiResponse, requestWith, userOf } from "../../../control-plane/apiserver/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
+import { parseJson, utf8Text } from "../../../lib/base/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { jsonAnswer, refusal } from "../answers.js";
 import { type Holder, SESSION_MS, Seal } from "../seal/index.js";
@@ -88,7 +88,7 @@ async function wantedBy(request: IncomingRequest): Promise<{ readonly link: stri
   const body = await request.body();
   if (body.length > SIGN_IN_BYTES_MAX) return undefined;
   try {
-    const { link, token } = JSON.parse(utf8Text(body)) as { readonly link?: unknown; readonly token?: unknown };
+    const { link, token } = parseJson(utf8Text(body)) as { readonly link?: unknown; readonly token?: unknown };
     if (typeof link === "string") return { link };
     return typeof token === "string" && /^[\x21-\x7e]+$/.test(token) ? { token } : undefined;
   } catch {

@@ -26,6 +26,8 @@ export interface KeyState {
   readonly value?: string;
   /** The value is no text: it is in base64. */
   readonly isBinary?: boolean;
+  /** The size of the whole value. It is present only if `value` was cut. */
+  readonly totalBytes?: number;
 }
 
 /** GET /trimast/leases. */

@@ -1,5 +1,5 @@
 import type { ApiRequest } from "../../../control-plane/apiserver/index.js";
-import { type Bytes, utf8Text } from "../../../lib/base/index.js";
+import { type Bytes, parseJson, utf8Text } from "../../../lib/base/index.js";
 import type { StreamHandlers } from "../../../lib/http/types.js";
 import type { FeedParts } from "./feeds.js";
 
@@ -50,7 +50,7 @@ const DEAF = { write: () => true, end: () => {}, queuedBytes: 0 };
 function messageOf(body: readonly Bytes[]): string {
   const text = body.map(utf8Text).join("");
   try {
-    return (JSON.parse(text) as { readonly message?: string }).message ?? text;
+    return (parseJson(text) as { readonly message?: string }).message ?? text;
   } catch {
     return text;
   }

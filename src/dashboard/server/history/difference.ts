@@ -1,5 +1,5 @@
 /** Values of JSON. */
-export type Value = string | number | boolean | null | readonly Value[] | { readonly [key: string]: Value };
+export type Value = string | number | bigint | boolean | null | readonly Value[] | { readonly [key: string]: Value };
 type Fields = Readonly<Record<string, Value>>;
 
 export interface Difference {

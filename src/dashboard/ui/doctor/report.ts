@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../lib/base/json/index.js";
 import type { About } from "../../server/feed/index.js";
 import type { Change, HistoryPage } from "../../server/history/index.js";
 import { fetchJson } from "../api.js";
@@ -20,7 +21,7 @@ export async function saveReport(about: About): Promise<void> {
       (error: Error) => ({ unreadable: error.message }),
     ),
   ]);
-  const text = JSON.stringify({ at: new Date().toISOString(), about, quorum, store, requests, nodes, events, history }, undefined, 1);
+  const text = encodeJson({ at: new Date().toISOString(), about, quorum, store, requests, nodes, events, history }, undefined, 1);
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text], { type: "application/json" }));
   link.download = `trimast-report-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.json`;

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
+import { encodeJson, parseJson } from "../../../lib/base/json/index.js";
 import { type Kind, kinds, pathOf } from "../parts/kinds.js";
-import { type Change, followList, type Listed } from "../parts/live.js";
+import { type Change, followList, type Listed, type LiveOptions } from "../parts/live.js";
 import { type KubeObject, type Pod, podsOf } from "./object.js";
 
 interface PodList extends Listed {
@@ -10,14 +11,14 @@ interface PodList extends Listed {
 /** The pods that an object is or stands for, live. Undefined until they are known. */
 export function usePods(kind: Kind, object: KubeObject): readonly Pod[] | undefined {
   const [pods, set] = useState<readonly Pod[]>();
-  const selection = JSON.stringify(podsOf(kind, object));
+  const selection = encodeJson(podsOf(kind, object));
   const { namespace = "" } = object.metadata;
   useEffect(() => {
     const podKind = kinds.value.find(({ id }) => id === "pods");
     if (podKind === undefined || selection === undefined) return;
     const byName = new Map<string, Pod>();
     const show = (): void => set([...byName.values()].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1)));
-    return followList<PodList, Pod>(pathOf(podKind, namespace), JSON.parse(selection), {
+    return followList<PodList, Pod>(pathOf(podKind, namespace), parseJson(selection) as LiveOptions, {
       listed: ({ items = [] }, { isFirst }) => {
         if (isFirst) byName.clear();
         for (const pod of items) byName.set(pod.metadata.name, pod);

@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { encodeJson } from "../../../lib/base/json/index.js";
 import { fetchJson } from "../api.js";
 import { followList } from "./live.js";
 
@@ -63,7 +64,7 @@ function kindsIn({ items }: Discovered): readonly Kind[] {
       }
   return [...found.values()];
 }
-const textOf = (kind: Kind): string => JSON.stringify({ ...kind, verbs: [...kind.verbs], subresources: [...kind.subresources] });
+const textOf = (kind: Kind): string => encodeJson({ ...kind, verbs: [...kind.verbs], subresources: [...kind.subresources] });
 const kindOf = (group: string, version: string, of: Resource): Kind => ({
   id: group === "" ? of.resource : `${of.resource}.${group}`,
   group,

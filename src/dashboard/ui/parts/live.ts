@@ -1,3 +1,4 @@
+import { bigintIfAltered, parseJson } from "../../../lib/base/json/index.js";
 import { fetchJson, Refused } from "../api.js";
 import { feed } from "../feed.js";
 
@@ -90,7 +91,7 @@ class Live<L extends Listed, T extends Listed> {
         data: (bytes) => {
           const events = lines
             .push(bytes)
-            .map((line) => JSON.parse(line) as Change<T> | { readonly type: "BOOKMARK" | "ERROR"; readonly object: T });
+            .map((line) => parseJson(line, bigintIfAltered) as Change<T> | { readonly type: "BOOKMARK" | "ERROR"; readonly object: T });
           // The history that it needs is gone, or the master is ending: a new list is right in every case.
           if (events.some(({ type }) => type === "ERROR")) return void this.begin();
           version = events.at(-1)?.object.metadata?.resourceVersion ?? version;

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../lib/base/json/index.js";
 import { CLIENT_FAULTS_PATH, type FaultCommand, type MasterActionName } from "../../server/feed/index.js";
 import { fetchApi, fetchJson } from "../api.js";
 
@@ -17,7 +18,7 @@ function rethrowWithExplanation(error: Error): never {
  * retried on timeout, because the browser may have connected to the paused master itself.
  */
 export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, action: MasterActionName, peer?: string): Promise<void> {
-  const request = { method: "POST", body: JSON.stringify({ act: action, peer }) } as const;
+  const request = { method: "POST", body: encodeJson({ act: action, peer }) } as const;
   for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
     try {
       const options = action === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
@@ -31,6 +32,4 @@ export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, acti
 
 /** Starts or stops a fault for a client. `hits` is the number of the client's open watches that a new fault has affected immediately. */
 export const sendFaultCommand = (command: FaultCommand): Promise<{ readonly hits?: number }> =>
-  fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: JSON.stringify(command) }).catch(
-    rethrowWithExplanation,
-  );
+  fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: encodeJson(command) }).catch(rethrowWithExplanation);

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import { encodeJson } from "../../../lib/base/json/index.js";
 import { fetchJson } from "../api.js";
 
 /** What the session's user may do, as the API says. Asked once, then remembered for a while. */
@@ -26,14 +27,14 @@ const answers = new Map<string, { readonly atMs: number; readonly allowed: Promi
 
 /** False also if the API cannot say it now. */
 export function may(right: Right | PathRight): Promise<boolean> {
-  const key = JSON.stringify(right);
+  const key = encodeJson(right);
   const known = answers.get(key);
   if (known !== undefined && performance.now() - known.atMs < REMEMBERED_MS) return known.allowed;
   const spec = "path" in right ? { nonResourceAttributes: right } : { resourceAttributes: right };
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec };
   const allowed = fetchJson<Review>("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", {
     method: "POST",
-    body: JSON.stringify(review),
+    body: encodeJson(review),
   }).then(
     ({ status }) => status?.allowed === true,
     () => {

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { indentJson, parseJson } from "../../../lib/base/json/index.js";
 import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
 import { useFetchedJson } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
@@ -126,13 +127,16 @@ function KeyStates({ name }: { readonly name: string }) {
       {state === undefined && <p>There is no such key.</p>}
       {state?.lease && <p>It ends with lease {state.lease}.</p>}
       {state?.isBinary && <p class="faint">No text: shown in base64.</p>}
+      {state?.totalBytes !== undefined && <p role="status">Only the beginning is shown. The value has {state.totalBytes} bytes.</p>}
       {state?.value !== undefined && <pre>{readable(state.value)}</pre>}
     </>
   );
 }
+/** Indents a value that is valid JSON. It does not encode the value again, because that would turn 1.10 into 1.1. */
 function readable(value: string): string {
   try {
-    return JSON.stringify(JSON.parse(value), undefined, 2);
+    parseJson(value);
+    return indentJson(value, "  ");
   } catch {
     return value;
   }

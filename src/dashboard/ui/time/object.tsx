@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { encodeJson } from "../../../lib/base/json/index.js";
 import { type Change, type Difference, differences, type Value } from "../../server/history/index.js";
 import { fetchJson } from "../api.js";
 import { groupOf, knownKinds, pathOf } from "../parts/kinds.js";
@@ -87,13 +88,13 @@ function Sides({ then, now }: Found) {
       )}
       <details>
         <summary>The whole object then</summary>
-        <pre>{JSON.stringify(then, undefined, 2)}</pre>
+        <pre>{encodeJson(then, undefined, 2)}</pre>
       </details>
     </>
   );
 }
 const Side = ({ of, side }: { readonly of: Difference; readonly side: "before" | "after" }) => (
-  <td class={`mono ${side === "before" ? "bad" : "good"}`}>{of[side] === undefined ? "" : JSON.stringify(of[side])}</td>
+  <td class={`mono ${side === "before" ? "bad" : "good"}`}>{of[side] === undefined ? "" : encodeJson(of[side])}</td>
 );
 
 /** A read names a revision only for lists, so it is a list of one. */

@@ -1,9 +1,10 @@
+import { encodeJson } from "../../../lib/base/json/index.js";
 import type { Value } from "../../server/history/index.js";
 
 const CHARS_MAX = 60;
 /** A value in a line of text. */
 export function shortValue(value: Value | undefined): string {
   if (value === undefined) return "nothing";
-  const text = typeof value === "string" ? value : JSON.stringify(value);
+  const text = typeof value === "string" ? value : encodeJson(value);
   return text.length > CHARS_MAX ? `${text.slice(0, CHARS_MAX)}…` : text === "" ? '""' : text;
 }

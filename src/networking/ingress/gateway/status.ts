@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../kube/meta/index.js";
 import { type ConditionResult, conditionsAfter, falseCondition, trueCondition } from "./conditions.js";
 import { buildInternalCondition, INVALID_EXPOSURE, readRequestedExposure } from "./exposure.js";
 import { ROUTE_KIND } from "./listeners.js";
@@ -96,4 +97,4 @@ export function routeStatus({ route, parents }: PlannedRoute, now: string): Http
   });
   return { parents: [...others, ...own] };
 }
-const sameRef = (a: object, b: object): boolean => JSON.stringify(Object.entries(a).sort()) === JSON.stringify(Object.entries(b).sort());
+const sameRef = (a: object, b: object): boolean => encodeJson(Object.entries(a).sort()) === encodeJson(Object.entries(b).sort());

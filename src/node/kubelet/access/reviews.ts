@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { RestClient } from "../../../kube/client/index.js";
-import { listKey } from "../../../lib/base/index.js";
+import { encodeJson, listKey } from "../../../lib/base/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import type { IncomingRequest } from "../../../lib/http/types.js";
 import { KeptAnswers } from "./answers.js";
@@ -38,7 +38,7 @@ export class ApiReviewAuthorizer implements Access {
 
   allows(caller: Caller, question: Question): Promise<boolean> {
     const { name, uid, groups, extra } = caller;
-    const key = listKey([name, uid, JSON.stringify(groups), JSON.stringify(extra), JSON.stringify(question)]);
+    const key = listKey([name, uid, encodeJson(groups), encodeJson(extra), encodeJson(question)]);
     return this.#decisions.of(key, () => this.#reviewAccess(caller, question));
   }
 

@@ -1,5 +1,6 @@
 import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound, type RestClient } from "../../../kube/client/index.js";
+import { parseJson } from "../../../lib/base/index.js";
 import { certificatePems } from "../../../lib/pki/codec/index.js";
 import { authorityIds } from "../../../lib/pki/index.js";
 import type { FrontProxy } from "./credentials.js";
@@ -28,7 +29,7 @@ export function trustOf(data: Readonly<Record<string, string>>): ReadTrust | und
   const authorities = certificatePems(data["requestheader-client-ca-file"] ?? "");
   if (authorities.length === 0) return undefined;
   const list = (key: string): readonly string[] => {
-    const value: unknown = JSON.parse(data[key] ?? "[]");
+    const value: unknown = parseJson(data[key] ?? "[]");
     return Array.isArray(value) ? value.map(String) : [];
   };
   const headers = (key: string): readonly string[] => list(key).map((name) => name.toLowerCase());

@@ -8,7 +8,7 @@ import {
   retryOnUnknownOutcome,
   timeText,
 } from "../../../kube/client/index.js";
-import { PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
+import { encodeJson, PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import type { CriApi } from "../../cri/api/index.js";
 import { FIRST_ROUND_MS, FIRST_ROUNDS, LEASE_RENEW_MS, LEASE_SECONDS, RUNTIME_DOWN_MS, STATUS_MS } from "./limits.js";
@@ -101,7 +101,7 @@ export class NodeAgent {
   async #keep(): Promise<void> {
     await this.#renewLease();
     const status = this.#statusOf(await this.#facts());
-    const text = JSON.stringify({ ...status, conditions: status.conditions.map((c) => [c.type, c.status, c.message]) });
+    const text = encodeJson({ ...status, conditions: status.conditions.map((c) => [c.type, c.status, c.message]) });
     const nowMs = this.#o.clock.monotonicMs();
     const hasNetwork = this.#podCidr !== undefined || this.#rounds > FIRST_ROUNDS;
     this.#isReady = hasNetwork && status.conditions.every(({ type, status: is }) => type !== "Ready" || is === "True");

@@ -1,4 +1,5 @@
 import type { Node, Pod, ResourceRequirements } from "../../../kube/api/index.js";
+import { encodeJson } from "../../../kube/meta/index.js";
 import { changedResources, containersOf, ownResources } from "../config/index.js";
 import type { Rejection } from "./admit.js";
 import { nodeWith, shortageOf, shortageText } from "./room.js";
@@ -104,5 +105,5 @@ export function resizeText(pod: Pod, what: string, error?: string): string {
     generation: pod.metadata.generation ?? 1,
     ...(error === undefined ? {} : { error }),
   };
-  return `Pod resize ${what}: ${JSON.stringify(summary)}`;
+  return `Pod resize ${what}: ${encodeJson(summary)}`;
 }

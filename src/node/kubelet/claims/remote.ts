@@ -1,4 +1,5 @@
 import { type RestClient, reasonOf } from "../../../kube/client/index.js";
+import { encodeJson, parseJson } from "../../../lib/base/index.js";
 import type { HttpResponse } from "../../../lib/http/types.js";
 import { textResponse } from "../server/responses.js";
 import { isVolumeName, isVolumePath } from "./folder/index.js";
@@ -28,7 +29,7 @@ export function remoteVolumeFolder(client: RestClient, nodeName: string): Volume
     create: async (name, { claim, bytes, isBlockDevice }) => {
       const responseText = await call(name, "make", { claim, bytes: String(bytes), disk: String(isBlockDevice) });
       // The node returns either the new volume's path, or the reason why it is impossible to provide the volume there.
-      const { path, impossible } = JSON.parse(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
+      const { path, impossible } = parseJson(responseText) as { readonly path?: unknown; readonly impossible?: unknown };
       if (typeof impossible === "string") return { impossible };
       if (typeof path !== "string" || !isVolumePath(path, name)) throw new Error(`node ${nodeName} returned an invalid volume path`);
       return { path };
@@ -57,7 +58,7 @@ export async function handleVolumeRequest(
   if (!isNumber) return textResponse(400, "bytes must be a non-negative integer");
   const respond = (work: Promise<CreateVolumeResult> | Promise<void>): Promise<HttpResponse> =>
     work.then(
-      (result) => textResponse(200, JSON.stringify(result ?? {}), "application/json"),
+      (result) => textResponse(200, encodeJson(result ?? {}), "application/json"),
       ({ message }: Error) => textResponse(500, message),
     );
   switch (action) {

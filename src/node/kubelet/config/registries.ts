@@ -1,4 +1,4 @@
-import { utf8Text } from "../../../lib/base/index.js";
+import { parseJson, utf8Text } from "../../../lib/base/index.js";
 import type { RegistryCredentials } from "../../cri/api/index.js";
 import type { Data } from "./files.js";
 
@@ -111,7 +111,7 @@ function loginsOf(secret: Data): readonly (readonly [string, Login])[] {
   const bytes = secret.get(".dockerconfigjson") ?? secret.get(".dockercfg");
   if (bytes === undefined) return [];
   try {
-    const file = JSON.parse(utf8Text(bytes)) as { readonly auths?: Readonly<Record<string, Login>> };
+    const file = parseJson(utf8Text(bytes)) as { readonly auths?: Readonly<Record<string, Login>> };
     return Object.entries(secret.has(".dockerconfigjson") ? (file.auths ?? {}) : (file as Readonly<Record<string, Login>>));
   } catch {
     // A secret that cannot be read is one without a login: the registry may need none.

@@ -71,7 +71,7 @@ function planStage(pod: Pod, state: PodState, stages: readonly Stage[], facts: P
 
 /** A container that does not stop by itself is killed at the end of the grace period. */
 function terminate(pod: Pod, stage: Stage | undefined, elapsed: number, facts: PlanFacts): PodAction {
-  const graceMs = (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1_000;
+  const graceMs = Number(pod.metadata.deletionGracePeriodSeconds ?? 0) * 1_000;
   const stopsAfter = stage === undefined || stage.next.kind !== "exited" ? Number.POSITIVE_INFINITY : stage.delayMs;
   const left = Math.min(stopsAfter, graceMs) - elapsed;
   if (left > 0) return { kind: "later", ms: left };

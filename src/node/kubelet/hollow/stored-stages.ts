@@ -1,7 +1,7 @@
 // A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Trimast versions up to 0.3.0 parsed
 // stages by different rules, and data directories and backups may still contain such files, so this module keeps the old parser
 // as a fallback.
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
 import { parseLegacyYaml } from "../../../kube/schema/index.js";
 import { STAGES_MAX } from "./limits.js";
 import { type Next, POD_STATES, type Stage } from "./stages.js";
@@ -35,7 +35,7 @@ export function parseStoredStages(text: string, file: string): StoredStages {
 
 /** Serializes stages for comparison. Durations are rounded, because the two parsers compute them differently. */
 const canonicalJson = (stages: readonly Stage[]): string =>
-  JSON.stringify(stages, (key, value: unknown) => {
+  encodeJson(stages, (key, value: unknown) => {
     if (key === "delayMs") return Math.round(Number(value));
     return isObject(value as Json) ? Object.fromEntries(Object.entries(value as JsonObject).sort()) : value;
   });

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { isRecord, textOf } from "../../../lib/base/index.js";
+import { isRecord, parseJson, textOf } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { ProgramError } from "../../../lib/host/programs/index.js";
 import type { RegistryCredentials } from "../../cri/api/index.js";
@@ -65,7 +65,7 @@ export class DockerLogins {
   async #askHelper(program: string, server: string): Promise<readonly RegistryCredentials[]> {
     const { clock, log } = this.#o;
     try {
-      const { Username = "", Secret = "" } = JSON.parse(await askProgram(clock, program, ["get"], { input: server })) as {
+      const { Username = "", Secret = "" } = parseJson(await askProgram(clock, program, ["get"], { input: server })) as {
         readonly Username?: string;
         readonly Secret?: string;
       };
@@ -92,7 +92,7 @@ export class DockerLogins {
   }
   async #readJson<T>(path: string): Promise<T | undefined> {
     try {
-      const value: unknown = JSON.parse(textOf(await readFile(path)));
+      const value: unknown = parseJson(textOf(await readFile(path)));
       return isRecord(value) ? (value as T) : undefined;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT")

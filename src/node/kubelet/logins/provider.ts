@@ -1,4 +1,4 @@
-import { parseDuration } from "../../../kube/meta/index.js";
+import { encodeJson, parseDuration, parseJson } from "../../../kube/meta/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import type { RegistryCredentials } from "../../cri/api/index.js";
 import { type Login, loginsIn, matchesImage, repositoryName } from "../config/index.js";
@@ -42,7 +42,7 @@ export class LoginProvider {
   }
   async #ask(image: string): Promise<Logins> {
     const { program, args, env, apiVersion, defaultCacheMs } = this.#settings;
-    const input = JSON.stringify({ kind: "CredentialProviderRequest", apiVersion, image });
+    const input = encodeJson({ kind: "CredentialProviderRequest", apiVersion, image });
     const answer = answerOf(await askProgram(this.#clock, program, args, { input, env: { ...process.env, ...env } }));
     if (answer.kind !== "CredentialProviderResponse" || answer.apiVersion !== apiVersion)
       throw new Error(`${program} answered ${answer.apiVersion} ${answer.kind}, not a CredentialProviderResponse of ${apiVersion}`);
@@ -58,7 +58,7 @@ const registryIn = (name: string): string => name.split("/")[0] ?? "";
 /** Its text may hold passwords: no error repeats it. */
 function answerOf(text: string): Answer {
   try {
-    return (JSON.parse(text) ?? {}) as Answer;
+    return (parseJson(text) ?? {}) as Answer;
   } catch {
     throw new Error("error decoding credential provider plugin response from stdout");
   }

@@ -1,6 +1,6 @@
 import { type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, InformerFactory, type RestClient, timeText } from "../../../kube/client/index.js";
-import { type Random, utf8 } from "../../../lib/base/index.js";
+import { encodeJson, type Random, utf8 } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import type { IncomingRequest } from "../../../lib/http/types.js";
 import { ApiReviewAuthorizer } from "../access/reviews.js";
@@ -51,7 +51,7 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
   const access = new ApiReviewAuthorizer({ client, clock, frontProxy: () => trust.proxy });
   const listener = await listenForClients({ host: options.host, port: 0, tls: options.tls }, async (request) => {
     const { code, body } = (await refuseCaller(access, request)) ?? (await documentOf(request.url));
-    return { kind: "bytes", code, headers: new Map([["content-type", "application/json"]]), body: [utf8(JSON.stringify(body))] };
+    return { kind: "bytes", code, headers: new Map([["content-type", "application/json"]]), body: [utf8(encodeJson(body))] };
   });
   // Start before the apiserver finds this server, so that its first request can be authenticated.
   await trust.begin();

@@ -127,7 +127,9 @@ function nextOfEnd(pod: Pod, observed: Observed, nowMs: number): readonly PodAct
   const { operations, sandbox } = observed;
   const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar);
   const others = [...observed.runs.keys()].filter((name) => !sidecars.some((c) => c.name === name));
-  const givenSeconds = observed.end?.graceSeconds ?? pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds;
+  const givenSeconds = Number(
+    observed.end?.graceSeconds ?? pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds,
+  );
   // What the API has forgotten was to go at once.
   const graceSeconds = observed.isGone ? Math.min(givenSeconds, GRACE_SECONDS_MIN) : givenSeconds;
   const stop = (name: string, seconds: number): readonly PodAction[] =>
@@ -189,7 +191,7 @@ function stopActions(pod: Pod, container: Container, observed: Observed): readon
   if (!isRunning(run) || observed.operations.stopping.has(run.id)) return [];
   const { name } = container;
   const stop = (message: string, seconds = pod.spec.terminationGracePeriodSeconds): readonly PodAction[] => [
-    { kind: "stop", container: name, id: run.id, graceSeconds: seconds, message },
+    { kind: "stop", container: name, id: run.id, graceSeconds: Number(seconds), message },
   ];
   if (isOutdated(run, restartAllMs(pod, observed))) return stop(`Stopping container ${name}`, GRACE_SECONDS_MIN);
   const { failed } = probesOf(container, run, observed);

@@ -70,5 +70,5 @@ async function runPostStart(context: NodeContext, { pod, container, sandbox }: S
   const event = { container: container.name } as const;
   tell(context, pod, { ...event, type: "Warning", reason: "FailedPostStartHook", message: "PostStartHook failed" });
   tell(context, pod, { ...event, type: "Normal", reason: "Killing", message: "FailedPostStartHook" });
-  await context.cri.stopContainer(id, pod.spec.terminationGracePeriodSeconds);
+  await context.cri.stopContainer(id, Number(pod.spec.terminationGracePeriodSeconds));
 }

@@ -1,5 +1,6 @@
 import { type Pod, type PodCondition, RESOURCES } from "../../../kube/api/index.js";
 import { isConflict, isNotFound, type RestClient } from "../../../kube/client/index.js";
+import { encodeJson } from "../../../lib/base/index.js";
 import { RESIZE_CONDITIONS } from "../plan/index.js";
 
 /** Fields of a status that may go away again: a patch has to remove them by name. */
@@ -21,7 +22,7 @@ export class StatusWriter implements PodRecord {
     this.#client = client;
   }
   async write(pod: Pod, status: Pod["status"]): Promise<Pod | "gone" | undefined> {
-    const text = JSON.stringify(status);
+    const text = encodeJson(status);
     if (text === this.#written) return undefined;
     const { name, namespace, uid } = pod.metadata;
     const pods = this.#client.resource<Pod>(RESOURCES.pods, namespace);

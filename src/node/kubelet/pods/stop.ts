@@ -31,7 +31,7 @@ export async function stopContainer(context: NodeContext, stopping: Stopping): P
 async function runPreStop(context: NodeContext, { id, ip, graceSeconds }: Stopping, container: Container): Promise<boolean> {
   const hook = container.lifecycle?.preStop ?? {};
   if (hook.sleep !== undefined) {
-    await pause(context.clock, Math.min(hook.sleep.seconds, graceSeconds) * 1_000);
+    await pause(context.clock, Math.min(Number(hook.sleep.seconds), graceSeconds) * 1_000);
     return hook.sleep.seconds <= graceSeconds;
   }
   return (await runHandler(hook, { cri: context.cri, container, containerId: id, ip }, graceSeconds)).isFine;

@@ -4,7 +4,7 @@ import net from "node:net";
 import type { Duplex, Readable } from "node:stream";
 import tls from "node:tls";
 import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.js";
-import { KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
+import { encodeJson, KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
 import { parseHostAndPort, utf8Text } from "../../../lib/base/index.js";
 import { type CriApi, CriError } from "../../cri/api/index.js";
 import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.js";
@@ -55,7 +55,7 @@ async function runCommand({ cri, containerId }: Target, command: readonly string
 /** Errors in the words of a kubelet. */
 function portOf({ ports = [] }: Container, port: number | string): number {
   const number = ports.find(({ name }) => name === port)?.containerPort ?? Number(port);
-  if (Number.isNaN(number)) throw new Error(`strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`);
+  if (Number.isNaN(number)) throw new Error(`strconv.Atoi: parsing ${encodeJson(port)}: invalid syntax`);
   if (number <= 0 || number > PORT_MAX) throw new Error(`invalid port number: ${number}`);
   return number;
 }

@@ -1,5 +1,6 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { encodeJson, parseJson } from "../../../lib/base/index.js";
 import { ignoreFullDisk } from "../../../lib/host/folders/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import type { CriApi } from "../../cri/api/index.js";
@@ -101,7 +102,7 @@ export class PullRecords {
   #save(): Promise<void> {
     const write = async (): Promise<void> => {
       const content: Content = { formatVersion: 1, pulling: [...this.#pulling.keys()], pulled: Object.fromEntries(this.#pulled) };
-      await writeFile(`${this.#path}.new`, `${JSON.stringify(content)}\n`, { flush: true, mode: 0o600 });
+      await writeFile(`${this.#path}.new`, `${encodeJson(content)}\n`, { flush: true, mode: 0o600 });
       await rename(`${this.#path}.new`, this.#path);
     };
     const saving = this.#saving.then(write, write);
@@ -113,7 +114,7 @@ export class PullRecords {
 /** undefined: there is a file, but not one of ours. */
 async function readContent(path: string): Promise<Content | undefined> {
   try {
-    const content = JSON.parse(await readFile(path, "utf8")) as Partial<Content> | null;
+    const content = parseJson(await readFile(path, "utf8")) as Partial<Content> | null;
     return content?.formatVersion === 1 ? (content as Content) : undefined;
   } catch (error) {
     // Images that are older than these records count as preloaded.

@@ -1,5 +1,5 @@
 import { PassThrough, type Readable, Writable } from "node:stream";
-import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
+import { type Bytes, encodeJson, utf8, utf8Text } from "../../../lib/base/index.js";
 import {
   acceptStreams,
   buildHandshakeHeaders,
@@ -49,14 +49,14 @@ export function serveCommand(upgrading: Upgrading, wanted: Wanted, run: (streams
 
 /** The status in the protocol's fourth version; older versions send a text, and nothing on success. */
 function statusOf(end: CommandEnd, isJson: boolean): Bytes {
-  if (end.kind === "exited" && end.code === 0) return utf8(isJson ? JSON.stringify({ metadata: {}, status: "Success" }) : "");
+  if (end.kind === "exited" && end.code === 0) return utf8(isJson ? encodeJson({ metadata: {}, status: "Success" }) : "");
   const message = end.kind === "exited" ? `command terminated with non-zero exit code: exit status ${end.code}` : end.message;
   if (!isJson) return utf8(message);
   const why =
     end.kind === "exited"
       ? { reason: "NonZeroExitCode", details: { causes: [{ reason: "ExitCode", message: String(end.code) }] } }
       : { reason: "InternalError", details: { causes: [{ message: end.message }] }, code: 500 };
-  return utf8(JSON.stringify({ metadata: {}, status: "Failure", message, ...why }));
+  return utf8(encodeJson({ metadata: {}, status: "Failure", message, ...why }));
 }
 
 class Resizes {

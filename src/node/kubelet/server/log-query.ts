@@ -1,5 +1,5 @@
 import { PassThrough, Readable } from "node:stream";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, encodeJson, utf8 } from "../../../lib/base/index.js";
 import { signalChild, startProgram, tryProgram } from "../../../lib/host/programs/index.js";
 import { streamed } from "../../../lib/http/index.js";
 import type { HttpResponse } from "../../../lib/http/types.js";
@@ -47,7 +47,7 @@ export async function serveLogQuery(folder: string, path: string, asked: URLSear
   const [file] = query.files;
   return file === undefined ? answerServices(folder, query) : serveLogFiles(folder, file.replaceAll("\\", "/"));
 }
-const invalid = (field: string, value: unknown, why: string): string => `${field}: Invalid value: ${JSON.stringify(value)}: ${why}`;
+const invalid = (field: string, value: unknown, why: string): string => `${field}: Invalid value: ${encodeJson(value)}: ${why}`;
 const joined = (reasons: readonly string[]): string => (reasons.length === 1 ? (reasons[0] ?? "") : `[${reasons.join(", ")}]`);
 
 function malformedOptions(options: Options): readonly string[] {

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../lib/base/index.js";
 import { type Log, SILENT } from "../../../lib/host/index.js";
 import { streamed } from "../../../lib/http/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
@@ -147,7 +148,7 @@ const NOT_FOUND = textResponse(404, "404 page not found");
 const NOT_ALLOWED = textResponse(405, "405: Method Not Allowed");
 const internal = ({ message }: Error): HttpResponse => textResponse(500, message);
 const podList = (items: readonly object[]): HttpResponse =>
-  textResponse(200, JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items }), "application/json");
+  textResponse(200, encodeJson({ kind: "PodList", apiVersion: "v1", metadata: {}, items }), "application/json");
 
 function machineLogs({ logFiles, hasLogQuery }: NodeRuntime, path: string, query: URLSearchParams): HttpResponse | Promise<HttpResponse> {
   if (logFiles === undefined) return NOT_FOUND;
@@ -161,7 +162,7 @@ async function checkpoint(runtime: NodeRuntime, ref: ContainerRef, query: URLSea
   if (!/^[+-]?\d{1,15}$/.test(timeout)) return textResponse(404, "cannot parse value of timeout parameter");
   const { namespace, pod, container } = ref;
   return runtime.checkpoint(ref, Number(timeout)).then(
-    (path) => textResponse(200, JSON.stringify({ items: [path] }), "application/json"),
+    (path) => textResponse(200, encodeJson({ items: [path] }), "application/json"),
     ({ message }: Error) => textResponse(500, `checkpointing of ${namespace}/${pod}/${container} failed (${message})`),
   );
 }

@@ -1,6 +1,7 @@
 import { createHash, randomInt } from "node:crypto";
 import { chmod, mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { encodeJson } from "../../../lib/base/index.js";
 import type { VolumeFile } from "../config/index.js";
 import { giveTo } from "./ownership.js";
 
@@ -60,6 +61,6 @@ async function openFolder(path: string, group: number | undefined): Promise<void
 /** Tells whether files are the same as before. */
 export function fingerprintOf(files: readonly VolumeFile[]): string {
   const hash = createHash("sha256");
-  for (const { path, bytes, mode, owner } of files) hash.update(JSON.stringify([path, bytes.length, mode, owner])).update(bytes);
+  for (const { path, bytes, mode, owner } of files) hash.update(encodeJson([path, bytes.length, mode, owner])).update(bytes);
   return hash.digest("base64");
 }

@@ -9,6 +9,7 @@
 // 4. Encode the result as "CHECKSUM:DATA", where DATA is Brotli-compressed JSON in base64.
 //
 // Unpacking reverses steps 4, 3 and 1. Redaction cannot be reversed, so a replay compares the values of Secrets by their digests.
+
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -23,6 +24,7 @@ import {
   type Snapshot,
   type StepRecord,
 } from "../../../faults/search/index.js";
+import { encodeJson, parseJson } from "../../../lib/base/index.js";
 import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
 import { isIgnoredBy } from "./ignore.js";
@@ -72,19 +74,19 @@ const computeDigest = (text: string): string => `sha256${createHash("sha256").up
 
 /** Hashes a failure (a finding) together with the test step in which it occurred. */
 export const fingerprintFinding = (finding: Finding, step: number): string =>
-  computeDigest(JSON.stringify([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
+  computeDigest(encodeJson([step, listSymptoms(finding), finding.differences.map(({ actual }) => actual)]));
 
 /**
  * Ties the data to the Trimast version and the test settings that it was recorded with, and detects corruption. The
  * recovery timeout (`patienceMs`) is left out, so that changing it does not invalidate the baseline.
  */
 const computeChecksum = (scenario: Scenario, data: string): string =>
-  computeDigest(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
+  computeDigest(encodeJson([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
 /** Replaces the values of a Secret with their digests, and drops the `managedFields` of every object. */
 function redactItem(item: Item): Item {
   if (isPlainKey(item)) return item;
-  const body = JSON.parse(item.text) as ObjectBody;
+  const body = parseJson(item.text) as ObjectBody;
   const { metadata = {}, data = {} } = body;
   metadata.managedFields = undefined;
   if (item.resource === "secrets") {
@@ -93,7 +95,7 @@ function redactItem(item: Item): Item {
     // kubectl and kopf keep a copy of the object in an annotation.
     for (const [key, value] of Object.entries(annotations)) if (value.startsWith("{")) annotations[key] = computeDigest(value);
   }
-  return { ...item, text: JSON.stringify(body) };
+  return { ...item, text: encodeJson(body) };
 }
 
 /**
@@ -110,7 +112,7 @@ const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 /** Returns a [value, placeholder] pair for the CA certificate and for each UID. They are substituted in the serialized JSON text. */
 function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly [string, string])[] {
   const uids = [...initialState].flatMap(([id, item]) => {
-    const uid = isPlainKey(item) ? undefined : (JSON.parse(item.text) as ObjectBody).metadata?.uid;
+    const uid = isPlainKey(item) ? undefined : (parseJson(item.text) as ObjectBody).metadata?.uid;
     return uid ? [[uid, `<uid ${computeDigest(id)}>`] as const] : [];
   });
   // An item's text is itself JSON, so the certificate's line breaks are escaped twice when the item is serialized.
@@ -139,7 +141,7 @@ function listSecretEntries({ runs }: Baseline): readonly (readonly [string, stri
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
   const secrets = new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text));
   return [...secrets]
-    .flatMap((text) => Object.entries((JSON.parse(text) as ObjectBody).data ?? {}))
+    .flatMap((text) => Object.entries((parseJson(text) as ObjectBody).data ?? {}))
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
 }
 
@@ -174,7 +176,7 @@ export function packBaseline(
   const { initialState, scenario } = setup;
   const runs = baseline.runs.map((run) => run.map((step) => packStep(step, initialState)));
   const packed: PackedBaseline = { resources, alarm: findingFingerprint, relations: baseline.relations, runs };
-  const json = JSON.stringify(packed);
+  const json = encodeJson(packed);
   if (Buffer.byteLength(json) > BASELINE_JSON_BYTES_MAX || hasCredential(json, baseline, [process.env, ...envs])) return undefined;
 
   const text = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(value, placeholder), json);
@@ -193,7 +195,7 @@ export function unpackBaseline(encoded: string, setup: SetupState): CachedBaseli
   // The size limit was checked before the placeholders were inserted, so the text may be longer than that limit.
   const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * BASELINE_JSON_BYTES_MAX }).toString();
   const json = listPlaceholders(setup).reduce((result, [value, placeholder]) => result.replaceAll(placeholder, value), text);
-  const packed = JSON.parse(json) as PackedBaseline;
+  const packed = parseJson(json) as PackedBaseline;
 
   const runs = packed.runs.map((run) => run.map((step) => unpackStep(step, initialState)));
   const isIgnored = (difference: Difference): boolean => isCausedByRedaction(difference) || isIgnoredBy(scenario.ignore ?? [], difference);

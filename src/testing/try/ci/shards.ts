@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Plan } from "../../../faults/search/index.js";
+import { encodeJson } from "../../../lib/base/index.js";
 
 // Splits the plans (fault scenarios) of `trimast try` among parallel CI jobs, for its `--shard` flag.
 
@@ -10,6 +11,6 @@ import type { Plan } from "../../../faults/search/index.js";
  */
 export function assignShard({ kind, actions }: Plan, shardCount: number): number {
   // Omit the action fields `owners` and `pods`. Their values come from the baseline runs, and may differ between jobs.
-  const text = JSON.stringify([kind, actions], (key, value: unknown) => (key === "owners" || key === "pods" ? undefined : value));
+  const text = encodeJson([kind, actions], (key, value: unknown) => (key === "owners" || key === "pods" ? undefined : value));
   return (createHash("sha256").update(text).digest().readUInt32BE() % shardCount) + 1;
 }

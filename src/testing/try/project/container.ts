@@ -3,7 +3,7 @@ import { availableParallelism, totalmem } from "node:os";
 import { dirname, join, posix } from "node:path";
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { ConfigMap, VolumeMount } from "../../../kube/api/index.js";
-import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
+import { type Bytes, parseJson, utf8, utf8Text } from "../../../lib/base/index.js";
 import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.js";
 import { SearchAbortedError } from "../types.js";
 import type { Workload } from "./installed.js";
@@ -199,7 +199,7 @@ export class LocalContainer {
   #readData(resource: "secrets" | "configmaps", name: string): Data | undefined {
     const item = this.#options.clusterState.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
     if (item === undefined) return undefined;
-    const { data = {}, binaryData = {} } = JSON.parse(item.text) as ConfigMap;
+    const { data = {}, binaryData = {} } = parseJson(item.text) as ConfigMap;
     const isEncoded = (key: string): boolean => resource === "secrets" || Object.hasOwn(binaryData, key);
     return new Map(
       Object.entries({ ...data, ...binaryData }).map(([key, value]) => [key, isEncoded(key) ? Buffer.from(value, "base64") : utf8(value)]),

@@ -2,7 +2,7 @@
 // gives it a service account. This file finds those objects in a snapshot of the cluster after the user's setup.
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
-import { assertDefined } from "../../../lib/base/index.js";
+import { assertDefined, parseJson } from "../../../lib/base/index.js";
 import { type Scenario, SearchAbortedError } from "../types.js";
 
 export interface Account {
@@ -26,7 +26,7 @@ export interface InstalledObjects {
 export const listObjects = <T>(snapshot: Snapshot, resource: string, namespace?: string): readonly T[] =>
   [...snapshot.values()]
     .filter((item) => item.resource === resource && (namespace === undefined || item.name.startsWith(`${namespace}/`)))
-    .map(({ text }) => JSON.parse(text) as T);
+    .map(({ text }) => parseJson(text) as T);
 
 /** Finds the object called NAME or NAMESPACE/NAME. If there is not exactly one, it throws an error about the command-line `flag`. */
 function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {

@@ -1,4 +1,5 @@
 import { RESOURCES } from "../../../kube/api/index.js";
+import { parseJson } from "../../../lib/base/index.js";
 import type { StartedCluster } from "../../cluster/inside/index.js";
 import type { Account, Workload } from "./installed.js";
 
@@ -50,7 +51,7 @@ export class PodTokens {
         body: { spec: { audiences: audience === API_AUDIENCE ? [] : [audience], expirationSeconds: TOKEN_SECONDS } },
       });
       // The API server reports a token's JWT ID (`jti`) as the credential ID of each request that uses the token.
-      const { jti } = JSON.parse(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
+      const { jti } = parseJson(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
       this.#replicaByCredentialId.set(`JTI=${jti}`, replica);
       tokens.set(audience, status.token);
     }

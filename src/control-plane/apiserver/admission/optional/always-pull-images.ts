@@ -1,4 +1,4 @@
-import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import { matchResources } from "../chain.js";
 import { listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
@@ -43,7 +43,7 @@ export const alwaysPullImages: AdmissionPlugin = {
     const pod = podOf(request);
     const wrong = (pod === undefined ? [] : pulledBy(pod)).filter(({ holder, field }) => holder[field] !== "Always");
     const texts = wrong.map(
-      ({ at, holder, field }) => `${at}: Unsupported value: ${JSON.stringify(holder[field] ?? "")}: supported values: "Always"`,
+      ({ at, holder, field }) => `${at}: Unsupported value: ${encodeJson(holder[field] ?? "")}: supported values: "Always"`,
     );
     if (texts.length > 0) throw refuse(request, texts.length === 1 ? (texts[0] as string) : `[${texts.join(", ")}]`);
   },

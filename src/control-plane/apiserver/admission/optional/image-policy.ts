@@ -1,4 +1,4 @@
-import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import { matchResources } from "../chain.js";
 import { listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
@@ -24,7 +24,7 @@ const FAILED_OPEN = "alpha.image-policy.k8s.io/failed-open";
 export function imagePolicy(ask: AsksImages, settings: ImagePolicySettings, monotonicMs: () => number): AdmissionPlugin {
   const answers = new Map<string, { readonly status: JsonObject; readonly untilMs: number }>();
   const answerTo = async (spec: JsonObject, isWanted: () => boolean): Promise<JsonObject> => {
-    const key = JSON.stringify(spec);
+    const key = encodeJson(spec);
     const known = answers.get(key);
     if (known !== undefined && known.untilMs > monotonicMs()) return known.status;
     const status = await ask({ apiVersion: "imagepolicy.k8s.io/v1alpha1", kind: "ImageReview", spec }, isWanted);

@@ -3,6 +3,7 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
+  parseJson,
   signOf,
   withoutReason,
   ZERO_QUANTITY,
@@ -63,7 +64,7 @@ function readTolerations(request: AdmissionRequest, text: string): readonly Tole
   if (text === "") return [];
   let value: Json;
   try {
-    value = JSON.parse(text) as Json;
+    value = parseJson(text) as Json;
   } catch (error) {
     throw withoutReason(`the tolerations of namespace ${request.namespace} cannot be read: ${(error as Error).message}`);
   }

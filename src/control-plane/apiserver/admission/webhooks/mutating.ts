@@ -1,4 +1,4 @@
-import { equalJson, internalError, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
+import { encodeJson, equalJson, internalError, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import { applyJsonPatch, PatchError } from "../../../../kube/patch/index.js";
 import { applyDefaults, DecodeError, type KindSchema, toNormalForm } from "../../../../kube/schema/index.js";
 import { putBack, Rounds, schemaOf } from "../../policies/index.js";
@@ -57,7 +57,7 @@ async function invoke(one: Fitting, request: AdmissionRequest, x: Mutating): Pro
   const mutated = changed !== undefined && !equalJson(objects.object as Json, changed as Json);
   request.annotate?.(
     `mutation.webhook.admission.k8s.io/${place}`,
-    JSON.stringify({ configuration: hook.configuration, webhook: hook.name, mutated }),
+    encodeJson({ configuration: hook.configuration, webhook: hook.name, mutated }),
   );
   if (mutated) {
     await putBack(table, request, seen, changed);

@@ -1,4 +1,4 @@
-import { equalJson, type JsonObject } from "../../../../kube/meta/index.js";
+import { encodeJson, equalJson, type JsonObject } from "../../../../kube/meta/index.js";
 import { flag, objects, text } from "../read.js";
 import { shownProps } from "./props.js";
 
@@ -27,7 +27,7 @@ export function internalSpec(spec: JsonObject): InternalSpec {
 /** Versions as error texts show them: Kubernetes prints the fields of its Go type. */
 export function shownVersions({ spec, own }: InternalSpec): string {
   if (spec["versions"] === undefined || spec["versions"] === null) return "null";
-  return JSON.stringify(own.map(shownVersion));
+  return encodeJson(own.map(shownVersion));
 }
 const shownVersion = (v: JsonObject) => ({
   Name: text(v, "name"),

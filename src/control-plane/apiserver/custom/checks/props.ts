@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
 
 /** JSONSchemaProps as it is stored; all within that is a schema too. */
 export type Props = JsonObject;
@@ -129,4 +129,4 @@ export const shownRule = (rule: JsonObject): JsonObject => ({
   OptionalOldSelf: rule["optionalOldSelf"] ?? null,
 });
 /** For error texts that show a value: unlike other values, a Go type keeps the order of its fields. */
-export const shownJson = (value: Json): string => JSON.stringify(value).replace(/[<>&]/g, (c) => `\\u00${c.charCodeAt(0).toString(16)}`);
+export const shownJson = (value: Json): string => encodeJson(value).replace(/[<>&]/g, (c) => `\\u00${c.charCodeAt(0).toString(16)}`);

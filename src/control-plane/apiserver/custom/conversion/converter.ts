@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type JsonObject, type KubeObject, StatusError } from "../../../../kube/meta/index.js";
-import { encodeJson } from "../../../../kube/schema/index.js";
+import { encodeJson, type JsonObject, type KubeObject, StatusError } from "../../../../kube/meta/index.js";
 import type { AskConverter } from "../../resources/index.js";
 import { withoutRevision } from "../../storage/index.js";
 import { CallError, type ClientConfig, type Webhooks } from "../../webhooks/index.js";

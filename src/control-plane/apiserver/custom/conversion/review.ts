@@ -1,5 +1,6 @@
 import {
   aggregate,
+  encodeJson,
   type GroupVersionKind,
   isObject,
   type Json,
@@ -82,7 +83,7 @@ export function kindText(object: JsonObject): string {
 
 function checkKind({ desiredAPIVersion }: Question, original: KubeObject, object: Json, what: string): void {
   if (!isObject(object) || text(object, "kind") === "")
-    throw new AnswerError(`returned invalid ${what}: Object 'Kind' is missing in '${JSON.stringify(object)}'`);
+    throw new AnswerError(`returned invalid ${what}: Object 'Kind' is missing in '${encodeJson(object)}'`);
   const { group, version, kind } = gvkOf(object);
   const apiVersion = group === "" ? version : `${group}/${version}`;
   const wrong = (field: string, expected: string, received: string): AnswerError =>

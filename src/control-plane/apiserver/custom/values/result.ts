@@ -1,4 +1,14 @@
-import { type FieldError, invalid, type Json, notSupported, required, tooLong, tooMany, typeInvalid } from "../../../../kube/meta/index.js";
+import {
+  encodeJson,
+  type FieldError,
+  invalid,
+  type Json,
+  notSupported,
+  required,
+  tooLong,
+  tooMany,
+  typeInvalid,
+} from "../../../../kube/meta/index.js";
 import { below, shown } from "./paths.js";
 
 /**
@@ -46,7 +56,7 @@ function fieldError(root: string, p: Problem): FieldError {
       return notSupported(
         path,
         p.value,
-        p.allowed.map((v) => (typeof v === "string" ? v : JSON.stringify(v))),
+        p.allowed.map((v) => (typeof v === "string" ? v : encodeJson(v))),
       );
     case "tooLong":
       return tooLong(path, p.max);

@@ -1,5 +1,5 @@
 import { RE2JS } from "re2js";
-import { equalJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
+import { encodeJson, equalJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
 import { additionalNode, type Structural, type ValueChecks } from "../../../../kube/schema/index.js";
 import { PATTERNS_CACHED_MAX } from "../limits.js";
 import type { Correlated } from "./correlation.js";
@@ -214,7 +214,7 @@ function itemsResult(schema: Structural, list: readonly Json[], path: string, co
     const message = `${path} in body should have at most ${maxItems} items`;
     result.add({ kind: "tooMany", name: path, message, max: maxItems, actual: list.length });
   }
-  if (uniqueItems && new Set(list.map((v) => JSON.stringify(v))).size < list.length)
+  if (uniqueItems && new Set(list.map((v) => encodeJson(v))).size < list.length)
     result.add({ kind: "other", name: path, message: `${path} in body shouldn't contain duplicates`, value: undefined });
   result.matches++;
   return result;

@@ -1,4 +1,5 @@
 import {
+  encodeJson,
   type FieldError,
   forbiddenField,
   invalid,
@@ -69,7 +70,7 @@ const inOrder = (o: object, fields: readonly string[]): JsonObject => {
 /** Fields in their own order, which sorting would change. */
 function metaText(meta: ObjectMeta): string {
   const owners = (meta.managedFields ?? []).map((m) => inOrder(m, OWNER_FIELDS));
-  return JSON.stringify({ ...inOrder(meta, [...META_FIELDS, ...LATER_FIELDS]), ...(owners.length > 0 ? { managedFields: owners } : {}) });
+  return encodeJson({ ...inOrder(meta, [...META_FIELDS, ...LATER_FIELDS]), ...(owners.length > 0 ? { managedFields: owners } : {}) });
 }
 function metaErrors(meta: ObjectMeta, scope: Scope): Errors {
   const { managedFields: _m, creationTimestamp: _c, namespace, ...rest } = meta;

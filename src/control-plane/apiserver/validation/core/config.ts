@@ -1,4 +1,13 @@
-import { equalJson, type FieldError, invalid, type JsonObject, type KubeObject, required, tooLong } from "../../../../kube/meta/index.js";
+import {
+  equalJson,
+  type FieldError,
+  invalid,
+  type JsonObject,
+  type KubeObject,
+  parseJson,
+  required,
+  tooLong,
+} from "../../../../kube/meta/index.js";
 import { lookupTable, trimEndOf } from "../../../../lib/base/index.js";
 import { configKey } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
@@ -72,7 +81,7 @@ function jsonProblem(base64: string): string | undefined {
   const content = decode(base64);
   if (content.trim() === "") return "unexpected end of JSON input";
   try {
-    const value: unknown = JSON.parse(content);
+    const value: unknown = parseJson(content);
     if (typeof value === "object" && !Array.isArray(value)) return undefined;
     const kind = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
     return `json: cannot unmarshal ${kind} into Go value of type map[string]interface {}`;

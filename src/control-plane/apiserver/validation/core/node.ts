@@ -1,5 +1,6 @@
 import {
   duplicate,
+  encodeJson,
   type FieldError,
   forbiddenField,
   internalFieldError,
@@ -46,7 +47,7 @@ function taintErrors(taints: readonly JsonObject[], path: string): Errors {
 }
 /** Fields in the order of Kubernetes' Go type. */
 const taintDump = (t: JsonObject): string =>
-  JSON.stringify({ Key: text(t, "key"), Value: text(t, "value"), Effect: text(t, "effect"), TimeAdded: t["timeAdded"] ?? null });
+  encodeJson({ Key: text(t, "key"), Value: text(t, "value"), Effect: text(t, "effect"), TimeAdded: t["timeAdded"] ?? null });
 const resourceErrors = (o: KubeObject): Errors =>
   ["capacity", "allocatable"].flatMap((list) =>
     entries(statusOf(o), list).flatMap(([name, value]) => resourceQuantity(`status.${list}.${name}`, name, value)),

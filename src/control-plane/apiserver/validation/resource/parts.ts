@@ -1,5 +1,6 @@
 import {
   duplicate,
+  encodeJson,
   type FieldError,
   invalid,
   isObject,
@@ -65,7 +66,7 @@ export const fullDeviceName = (path: string, name: string): Errors => [
 /** Checks opaque JSON. `stored`: its length was already checked when it was created. */
 export function objectOf(value: Json | undefined, path: string, max: number, stored = false): Errors {
   if (value === undefined || value === null) return [required(path)];
-  if (!stored && byteLength(JSON.stringify(value)) > max) return [tooLong(path, max)];
+  if (!stored && byteLength(encodeJson(value)) > max) return [tooLong(path, max)];
   return isObject(value) ? NONE : [invalid(path, "<value omitted>", "must be a valid JSON object")];
 }
 export function configurationErrors(config: JsonObject, path: string, stored = false): Errors {

@@ -1,4 +1,4 @@
-import { isObject, type Json } from "../../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json } from "../../../../kube/meta/index.js";
 import { DIFF_LINES_MAX } from "../limits.js";
 
 const CONTEXT_LINES = 3;
@@ -24,8 +24,7 @@ export function jsonDiff(old: Json | undefined, now: Json | undefined): string {
   }
   return text;
 }
-const linesOf = (value: Json | undefined): readonly string[] => JSON.stringify(sortedKeys(value ?? null), whole, 1).split("\n");
-const whole = (_: string, value: unknown): unknown => (typeof value === "bigint" ? Number(value) : value);
+const linesOf = (value: Json | undefined): readonly string[] => encodeJson(sortedKeys(value ?? null), undefined, 1).split("\n");
 function sortedKeys(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortedKeys);
   if (!isObject(value)) return value;

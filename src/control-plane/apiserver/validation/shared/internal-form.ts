@@ -1,4 +1,4 @@
-import { type FieldError, invalid, isObject, type Json, type JsonObject, renderValue } from "../../../../kube/meta/index.js";
+import { encodeJson, type FieldError, invalid, isObject, type Json, type JsonObject, renderValue } from "../../../../kube/meta/index.js";
 import { entries, field, objects, texts } from "./read.js";
 
 /** Error texts print objects of Kubernetes' internal version, whose fields have upper-case names. */
@@ -30,7 +30,7 @@ export function selectorValue(selector: JsonObject | undefined): string {
 function expressionValue(e: JsonObject): string {
   const values = texts(e, "values");
   const more = values.length > 0 ? `,"values":${JSON.stringify(values)}` : "";
-  return `{"key":${JSON.stringify(field(e, "key") ?? "")},"operator":${JSON.stringify(field(e, "operator") ?? "")}${more}}`;
+  return `{"key":${encodeJson(field(e, "key") ?? "")},"operator":${encodeJson(field(e, "operator") ?? "")}${more}}`;
 }
 export const invalidSelector = (path: string, selector: JsonObject | undefined, detail: string): FieldError => ({
   ...invalid(path, null, detail),

@@ -1,4 +1,4 @@
-import { duplicate, type FieldError, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
+import { duplicate, encodeJson, type FieldError, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import { dnsLabel } from "../formats/names.js";
 import { metaUpdateErrors } from "../meta.js";
 import { containerResources } from "../pods/resources.js";
@@ -24,7 +24,7 @@ const repeatedError = (t: JsonObject, path: string): FieldError => {
   const [Key, Operator, Value, Effect] = KEY.map((f) => text(t, f));
   const seconds = optionalWhole(t, "tolerationSeconds");
   const TolerationSeconds = seconds === undefined ? null : Number(seconds);
-  return { ...duplicate(path, null), value: JSON.stringify({ Key, Operator, Value, Effect, TolerationSeconds }) };
+  return { ...duplicate(path, null), value: encodeJson({ Key, Operator, Value, Effect, TolerationSeconds }) };
 };
 function repeated(tolerations: readonly JsonObject[], path: string): Errors {
   const keys = tolerations.map((t) => JSON.stringify(KEY.map((f) => text(t, f))));

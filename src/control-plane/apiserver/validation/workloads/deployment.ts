@@ -1,4 +1,5 @@
 import {
+  encodeJson,
   type FieldError,
   forbiddenField,
   invalid,
@@ -38,7 +39,7 @@ export function strategyDump(strategy: JsonObject, ...fields: readonly string[])
 /** Fields in the given order, which no sorting may change. */
 export const dumpError = (path: string, value: Json, supported: readonly string[]): FieldError => ({
   ...notSupported(path, null, supported),
-  value: JSON.stringify(value),
+  value: encodeJson(value),
 });
 
 function strategyErrors(strategy: JsonObject): Errors {

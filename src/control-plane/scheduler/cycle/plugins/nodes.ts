@@ -1,4 +1,5 @@
 import type { NodeAffinity, NodeSelectorTerm, Taint } from "../../../../kube/api/index.js";
+import { encodeJson } from "../../../../kube/meta/index.js";
 import type { NodeInfo } from "../node-info.js";
 import { requiredNodes, type Selectable, termMatches } from "../node-selector.js";
 import { AVOIDED, CORDONED, TAINTED } from "../node-table.js";
@@ -42,7 +43,7 @@ export const taintToleration: CyclePlugin = {
       filter,
       filterAt: (slot) => (((table.marks[slot] as number) & TAINTED) === 0 ? undefined : filter(table.at(slot) as NodeInfo)),
       isStatic: true,
-      usedKey: JSON.stringify(tolerations),
+      usedKey: encodeJson(tolerations),
     };
   },
   scoreAll: ({ spec }, { table }, slots, scores) => {

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../../kube/meta/index.js";
 import { MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
 import {
@@ -143,7 +144,7 @@ function average(strategy: ScoringStrategy, sums: Float64Array, weights: Float64
 export function nodeResourcesFit(strategy: ScoringStrategy = DEFAULT_STRATEGY, ignores?: (name: string) => boolean): CyclePlugin {
   return {
     name: FIT,
-    rowRule: `${FIT} ${JSON.stringify(strategy)}`,
+    rowRule: `${FIT} ${encodeJson(strategy)}`,
     startFilter: (pod, { table, objects: { devices } }) => fitStage(pod, table, ignores, devices && ((name) => devices.isDevice(name))),
     scoreAll: (pod, { table, scratch, objects: { devices } }, slots, scores) => {
       const weights = scratch.numbers(2, slots.length);
@@ -191,7 +192,7 @@ export function balancedAllocation(resources: readonly ResourceWeight[] = CPU_AN
   const name = "NodeResourcesBalancedAllocation";
   return {
     name,
-    rowRule: `${name} ${JSON.stringify(resources)}`,
+    rowRule: `${name} ${encodeJson(resources)}`,
     scoreAll: (pod, { table, objects: { devices } }, slots, scores) => {
       // A pod without requests does not change the balance.
       if (resources.every((r) => amountOf(pod, r.name) === 0)) return false;

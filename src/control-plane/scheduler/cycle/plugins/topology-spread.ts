@@ -1,4 +1,4 @@
-import { type LabelSelector, matchesLabels } from "../../../../kube/meta/index.js";
+import { encodeJson, type LabelSelector, matchesLabels } from "../../../../kube/meta/index.js";
 import type { Cluster } from "../cluster.js";
 import { MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
@@ -49,7 +49,7 @@ function tallyOf(c: SpreadConstraint, pod: PodInfo, cluster: Cluster, needed: re
   const selector = c.selector ?? [];
   const keys = needed.map((n) => n.topologyKey);
   return cluster.tallies.of({
-    key: `spread ${JSON.stringify([c.topologyKey, namespace, c.selector ?? null, keys, nodes ?? null, tolerations ?? null])}`,
+    key: `spread ${encodeJson([c.topologyKey, namespace, c.selector ?? null, keys, nodes ?? null, tolerations ?? null])}`,
     topologyKey: c.topologyKey,
     orEmpty: needed.length === 0,
     ...countingPods({ selector, counts: (other) => counts(selector, namespace, other) }),

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi } from "../../api.js";
 import { pathOf } from "../../parts/kinds.js";
 import { doSoon, showNotice } from "../../parts/notices.jsx";
@@ -31,7 +32,7 @@ export function Acts({ kind, object }: TabProps) {
   };
   const remove = (propagationPolicy: string): void => {
     setOpen(undefined);
-    const body = JSON.stringify({ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy, preconditions: { uid } });
+    const body = encodeJson({ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy, preconditions: { uid } });
     doSoon(`${kind.kind} ${name} is deleted`, async () => {
       await fetchApi(path, { method: "DELETE", body });
       return `${kind.kind} ${name}: deletion has begun`;

@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi } from "../../api.js";
 import { type Kind, pathOf } from "../../parts/kinds.js";
 import { showNotice } from "../../parts/notices.jsx";
@@ -19,7 +20,7 @@ const TEMPLATE_HASH = "pod-template-hash";
 const ROLLED = new Set(["deployments.apps", "statefulsets.apps", "daemonsets.apps"]);
 
 export const patch = (path: string, change: object): Promise<Response> =>
-  fetchApi(path, { method: "PATCH", type: "application/merge-patch+json", body: JSON.stringify(change) });
+  fetchApi(path, { method: "PATCH", type: "application/merge-patch+json", body: encodeJson(change) });
 
 export function deedsOf(kind: Kind, object: KubeObject): readonly Deed[] {
   if (ROLLED.has(kind.id)) return [restart(kind, object)];
@@ -88,7 +89,7 @@ function runNow({ group, version, kind }: Kind, { metadata, spec }: KubeObject):
       const owner = { apiVersion: `${group}/${version}`, kind, name, uid, controller: true };
       const annotations = { "cronjob.kubernetes.io/instantiate": "manual" };
       const body = { ...template, metadata: { ...template?.metadata, name: job, annotations, ownerReferences: [owner] } };
-      await fetchApi(`/apis/batch/v1/namespaces/${namespace}/jobs`, { method: "POST", body: JSON.stringify(body) });
+      await fetchApi(`/apis/batch/v1/namespaces/${namespace}/jobs`, { method: "POST", body: encodeJson(body) });
       return `Job ${job} has begun`;
     },
   };
@@ -108,7 +109,7 @@ function rollBack({ metadata, spec }: KubeObject): readonly Deed[] {
       about: `gives ${owner.name} this template again`,
       right: { verb: "patch", group: "apps", resource: "deployments", namespace, name: owner.name },
       run: async () => {
-        const body = JSON.stringify([{ op: "replace", path: "/spec/template", value }]);
+        const body = encodeJson([{ op: "replace", path: "/spec/template", value }]);
         await fetchApi(`/apis/apps/v1/namespaces/${namespace}/deployments/${owner.name}`, {
           method: "PATCH",
           type: "application/json-patch+json",

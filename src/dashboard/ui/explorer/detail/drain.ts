@@ -1,3 +1,4 @@
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi, fetchJson, Refused } from "../../api.js";
 import { pluralize } from "../../parts/text.js";
 import type { KubeObject } from "../object.js";
@@ -31,7 +32,7 @@ async function podsOn(node: string): Promise<Left> {
 async function evict(pod: KubeObject): Promise<string | undefined> {
   if (pod.metadata.deletionTimestamp !== undefined) return undefined;
   const { name, namespace } = pod.metadata;
-  const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } });
+  const body = encodeJson({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } });
   try {
     await fetchApi(`${pathOf(pod)}/eviction`, { method: "POST", body });
     return undefined;

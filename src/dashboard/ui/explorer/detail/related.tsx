@@ -1,4 +1,5 @@
 import { useEffect, useMemo } from "preact/hooks";
+import { encodeJson, parseJson } from "../../../../lib/base/json/index.js";
 import { type Kind, pathOf } from "../../parts/kinds.js";
 import { formatNumber } from "../../parts/text.js";
 import { linkToObject, linkToSelected } from "../address.js";
@@ -25,8 +26,8 @@ interface RelatedProps {
 
 /** Objects that have to do with another one, as a short live table; nothing where there are none. */
 export function Related({ title, kind, namespace, selection, owner, without = [], order }: RelatedProps) {
-  const key = JSON.stringify(selection);
-  const table = useMemo(() => new LiveTable(pathOf(kind, namespace), JSON.parse(key) as Selection), [kind, namespace, key]);
+  const key = encodeJson(selection);
+  const table = useMemo(() => new LiveTable(pathOf(kind, namespace), parseJson(key) as Selection), [kind, namespace, key]);
   useEffect(() => () => table.close(), [table]);
   const { columns, rows: all } = table.shown.value;
   const rows = owner === undefined ? all : all.filter((row) => row.owners.includes(owner));

@@ -1,7 +1,8 @@
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi, Refused } from "../../api.js";
 import { type DiffLine, diff } from "./diff.js";
 import { merge } from "./merge.js";
-import { type Fields, isFields, lineOf, readYaml, toJson, writeYaml } from "./yaml.js";
+import { type Fields, isFields, lineOf, readYaml, writeYaml } from "./yaml.js";
 
 /** A change of an object, from the text to what the API says of it. */
 
@@ -26,7 +27,7 @@ export async function readObject(path: string): Promise<{ readonly full: Fields;
 export async function propose(path: string, base: Fields, mine: Fields): Promise<Proposal> {
   const { full, shown } = await readObject(path);
   const { value, conflicts } = merge({ base, mine, theirs: shown });
-  const body = toJson(withVersion(isFields(value) ? value : {}, full));
+  const body = encodeJson(withVersion(isFields(value) ? value : {}, full));
   const answer = await fetchApi(`${path}?dryRun=All&fieldValidation=Strict&pretty=false`, { method: "PUT", body });
   return { lines: diff(writeYaml(shown), writeYaml(withoutNoise(await objectIn(answer)))), body, conflicts };
 }

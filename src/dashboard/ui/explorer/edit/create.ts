@@ -1,7 +1,8 @@
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi } from "../../api.js";
 import { groupOf, type Kind, kindNamed, pathOf } from "../../parts/kinds.js";
 import { type Problem, problemsIn } from "./change.js";
-import { type Fields, isFields, readYaml, toJson, type Value } from "./yaml.js";
+import { type Fields, isFields, readYaml, type Value } from "./yaml.js";
 
 /** Makes or changes what a text describes, one object after the other, as `kubectl apply --server-side` does. */
 
@@ -45,7 +46,7 @@ export async function apply(text: string, namespace: string): Promise<Applied> {
     const { path, name, kind } = target;
     try {
       const url = `${path}?fieldManager=${MANAGER}&fieldValidation=Strict`;
-      await fetchApi(url, { method: "PATCH", type: "application/apply-patch+yaml", body: toJson(read.value) });
+      await fetchApi(url, { method: "PATCH", type: "application/apply-patch+yaml", body: encodeJson(read.value) });
       done.push(`${kind.kind} ${name}`);
     } catch (error) {
       return below(problemsIn(error as Error, part));

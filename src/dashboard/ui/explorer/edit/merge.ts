@@ -1,4 +1,5 @@
-import { type Fields, isFields, toJson, type Value } from "./yaml.js";
+import { encodeJson } from "../../../../lib/base/json/index.js";
+import { type Fields, isFields, type Value } from "./yaml.js";
 
 /** Puts a person's changes on top of those that others made meanwhile. */
 export interface Merged {
@@ -14,7 +15,7 @@ interface Three {
 }
 
 const isSame = (a: Value | undefined, b: Value | undefined): boolean =>
-  a === b || (a !== undefined && b !== undefined && toJson(a) === toJson(b));
+  a === b || (a !== undefined && b !== undefined && encodeJson(a) === encodeJson(b));
 
 /** Lists are taken as a whole. */
 export function merge({ base, mine, theirs }: Three, path = ""): Merged {

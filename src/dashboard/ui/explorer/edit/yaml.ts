@@ -43,16 +43,6 @@ export const writeYaml = (value: Value): string => stringify(value, { version: "
 
 export const isFields = (value: Value | undefined): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** JSON.stringify knows no long numbers. */
-export function toJson(value: Value): string {
-  if (typeof value === "bigint") return String(value);
-  if (Array.isArray(value)) return `[${value.map(toJson).join(",")}]`;
-  if (!isFields(value)) return JSON.stringify(value);
-  return `{${Object.entries(value)
-    .map(([name, inner]) => `${JSON.stringify(name)}:${toJson(inner)}`)
-    .join(",")}}`;
-}
-
 /** Line of a field that the API named, like spec.containers[0].image; that of the nearest one above it if it is not there. */
 export function lineOf(text: string, field: string): number {
   let node: unknown = parseDocument(text, READ).contents;

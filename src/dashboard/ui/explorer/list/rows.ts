@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { encodeJson } from "../../../../lib/base/json/index.js";
 import { type Change, followList, type Listed, type LiveOptions } from "../../parts/live.js";
 
 /** Tables as the server prints them for kubectl, live. */
@@ -122,7 +123,7 @@ function rowsIn({ rows = [] }: TablePiece): readonly Row[] {
       ownerReferences = [],
     } = object?.metadata ?? {};
     const texts = cells.map((cell) =>
-      cell === null || cell === undefined ? "" : typeof cell === "object" ? JSON.stringify(cell) : String(cell),
+      cell === null || cell === undefined ? "" : typeof cell === "object" ? encodeJson(cell) : String(cell),
     );
     const marks = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
     const text = [namespace, name, ...texts, ...marks].join(" ").toLowerCase();

@@ -1,3 +1,4 @@
+import { encodeJson, parseJson } from "../../../../lib/base/json/index.js";
 import { withQuery } from "../../parts/live.js";
 import { secret } from "../../session.js";
 
@@ -54,7 +55,7 @@ export function exec({ namespace, pod, container }: Container, command: readonly
     type: (text) => {
       for (let i = 0; i < text.length; i += MESSAGE_CHARS_MAX) send(CHANNEL.input, text.slice(i, i + MESSAGE_CHARS_MAX));
     },
-    resize: (Width, Height) => send(CHANNEL.size, JSON.stringify({ Width, Height })),
+    resize: (Width, Height) => send(CHANNEL.size, encodeJson({ Width, Height })),
     close: () => {
       isOver = true;
       socket.close();
@@ -63,6 +64,6 @@ export function exec({ namespace, pod, container }: Container, command: readonly
 }
 
 function reasonIn(text: string): string {
-  const { status, message = "" } = JSON.parse(text) as { readonly status?: string; readonly message?: string };
+  const { status, message = "" } = parseJson(text) as { readonly status?: string; readonly message?: string };
   return status === "Success" ? "It ended." : message;
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { encodeJson, parseJson } from "../../../../lib/base/index.js";
 
 /** A volume of the class `standard`, which is a folder of this machine, or a file for a block device. */
 export interface KeptVolume {
@@ -24,7 +25,7 @@ export const isVolumeName = (name: string): boolean => VOLUME.test(name);
 export const isVolumePath = (path: string, name: string): boolean => VOLUME.test(name) && path.endsWith(`/${CLAIMS_FOLDER}/${name}`);
 /** A small file beside each volume: it says whose it is, and that we made it. */
 export const volumeMetadataPath = (volume: string): string => `${volume}.json`;
-export const formatVolumeMetadata = (claim: string): string => `${JSON.stringify({ claim })}\n`;
+export const formatVolumeMetadata = (claim: string): string => `${encodeJson({ claim })}\n`;
 
 /** All volumes of a data directory, whether its cluster runs or not. */
 export const volumesIn = (dataDir: string): readonly KeptVolume[] => volumesBelow(nodesFolder(dataDir));
@@ -45,7 +46,7 @@ function namesIn(folder: string): readonly string[] {
 }
 function claimOf(volume: string): string | undefined {
   try {
-    const { claim } = JSON.parse(readFileSync(volumeMetadataPath(volume), "utf8")) as { readonly claim?: unknown };
+    const { claim } = parseJson(readFileSync(volumeMetadataPath(volume), "utf8")) as { readonly claim?: unknown };
     return typeof claim === "string" ? claim : undefined;
   } catch {
     return undefined;
