@@ -10,6 +10,8 @@ import { until } from "../kit/until.js";
 
 const EXIT_LOCKED = 5;
 const CALL_MS_MAX = 10_000;
+/** Runs a command in a container whose program flock cannot be executed. */
+export const WITHOUT_FLOCK = ["sh", "-c", 'mount --bind /dev/null /usr/bin/flock && exec "$@"', "-"];
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 interface Member {
@@ -28,6 +30,8 @@ export interface ContendersOptions {
   readonly seed: number;
   readonly rounds: number;
   readonly program?: string | undefined;
+  /** Which members can run the program flock: all, none, or a random half of them. The default is all. */
+  readonly flock?: "all" | "none" | "some";
   readonly progress?: (line: string) => void;
 }
 
@@ -59,10 +63,12 @@ class Contest {
   readonly #acknowledged = new Set<string>();
   readonly #random: Random;
   readonly #program: string;
+  readonly #flock: ContendersOptions["flock"];
   readonly report: ContendersReport = { acknowledged: 0, refused: 0, tookOver: 0, wrong: [] };
   #keys = 0;
 
-  constructor({ seed, program = "dist/trimast.js" }: ContendersOptions) {
+  constructor({ seed, program = "dist/trimast.js", flock }: ContendersOptions) {
+    this.#flock = flock;
     this.#random = seededRandom(seed);
     this.#program = resolve(program);
   }
@@ -71,7 +77,8 @@ class Contest {
     const [socket = "", log = ""] = ["sock", "log"].map((suffix) => join(this.#directory, `${this.#members.length}.${suffix}`));
     const urls = ["--listen-client-urls", `unix://${socket}`, "--advertise-client-urls", "http://127.0.0.1:2379"];
     const command = [process.execPath, this.#program, "etcd", "--data-dir", join(this.#directory, "data"), ...urls];
-    const member = { container: await Container.start(command, log), socket, log };
+    const lacksFlock = this.#flock === "none" || (this.#flock === "some" && this.#random.chance(1, 2));
+    const member = { container: await Container.start([...(lacksFlock ? WITHOUT_FLOCK : []), ...command], log), socket, log };
     this.#members.push(member);
     return member;
   }

@@ -100,9 +100,13 @@ async function ranges(): Promise<void> {
   process.stdout.write(`${JSON.stringify(await runLargeRanges(common))}\n`);
 }
 async function contenders(): Promise<void> {
-  const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program });
-  process.stdout.write(`${JSON.stringify(report)}\n`);
-  process.exitCode = report.wrong.length === 0 ? 0 : 1;
+  const modes = (["all", "none", "some"] as const).filter((mode) => values.only?.split(",").includes(mode) ?? true);
+  if (modes.length === 0) throw new Error("--only takes all, none and some: which members have the program flock");
+  for (const flock of modes) {
+    const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program, flock });
+    process.stdout.write(`${JSON.stringify({ flock, ...report })}\n`);
+    if (report.wrong.length > 0) process.exitCode = 1;
+  }
 }
 async function planned(): Promise<void> {
   const repeats = values.repeats === undefined ? undefined : Number(values.repeats);

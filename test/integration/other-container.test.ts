@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { runContenders } from "../chaos/contenders.js";
+import { runContenders, WITHOUT_FLOCK } from "../chaos/contenders.js";
 import { Workshop } from "../kit/command-line.js";
 import { runCommand } from "../kit/commands.js";
 import { Container, missingForContainers } from "../kit/container.js";
@@ -54,24 +54,22 @@ async function pause(container: Container): Promise<readonly string[]> {
 }
 
 describe.skipIf(lacks(missingForContainers()))("in another container", () => {
-  test("contenders for one directory lose no acknowledged write", async () => {
-    const { wrong, acknowledged } = await runContenders({ seed: RUN_SEED, rounds: 4 });
+  test.each(["some", "none"] as const)("contenders for one directory lose no acknowledged write if %s have flock", async (flock) => {
+    const { wrong, acknowledged } = await runContenders({ seed: RUN_SEED, rounds: 4, flock });
     expect(wrong, violation("two members used one directory")).toEqual([]);
     expect(acknowledged).toBeGreaterThan(0);
   });
 
   const earlier = buildRelease("0.8.0", readFileSync("test/promises/releases/0.8.0/commit", "utf8").trim());
-  const hideFlock = ["sh", "-c", 'mount --bind /dev/null /usr/bin/flock && exec "$@"', "-"];
   for (const [owner, command] of [
     ["a member", [process.execPath, PROGRAM, "etcd"]],
     ["a member of 0.8.0", "program" in earlier ? [process.execPath, earlier.program, "etcd"] : undefined],
-    ["a member that cannot run flock", [...hideFlock, process.execPath, PROGRAM, "etcd"]],
+    ["a member that cannot run flock", [...WITHOUT_FLOCK, process.execPath, PROGRAM, "etcd"]],
   ] as const)
     test.skipIf(lacks(command === undefined && "missing" in earlier ? earlier.missing : undefined))(
       `${owner} keeps its directory until it is killed`,
       async () => {
         const first = await startMember([...(command ?? [])], "first.log");
-        expect(at.read("first.log").includes("does not reach other containers")).toBe(owner.includes("flock"));
         const before = await pause(first);
         const second = await runIn(await start(), "etcd", "--data-dir", "data");
         expect([second.code, second.stderr]).toEqual([EXIT_LOCKED, expect.stringContaining("may run in another container")]);
@@ -81,6 +79,30 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
         await startMember([process.execPath, PROGRAM, "etcd"], "third.log");
       },
     );
+
+  test.each([
+    ["neither has", WITHOUT_FLOCK, WITHOUT_FLOCK],
+    ["only the first has", [], WITHOUT_FLOCK],
+    ["only the second has", WITHOUT_FLOCK, []],
+  ])("a member that has not opened its backend yet keeps its directory if %s flock", async (_, firstWrapper, secondWrapper) => {
+    const etcd = [process.execPath, PROGRAM, "etcd", "--data-dir", at.path("data")];
+    await (await startMember(etcd.slice(0, 3), "seed.log")).kill();
+    at.write("stall.mjs", STALL_AT_LOG);
+    const options = `NODE_OPTIONS=${nodeOptionsWith(`--import ${at.path("stall.mjs")}`)}`;
+    await start([...firstWrapper, "env", options, ...etcd], "first.log");
+    await until("the first member stalls", () => at.read("first.log").includes("stalled"));
+    const second = await start([...secondWrapper, ...etcd], "second.log");
+    await until("the second member ends or serves", () => second.hasEnded || at.read("second.log").includes("ready to serve"));
+    expect(second.hasEnded && (await second.exitCode()), violation("two members used one directory")).toBe(EXIT_LOCKED);
+  });
+
+  test("a member that can have no lock at all does not start", async () => {
+    const withoutScratch = ["sh", "-c", 'mount -t tmpfs -o ro none /dev/shm && TMPDIR=/dev/shm exec "$@"', "-"];
+    const etcd = [process.execPath, PROGRAM, "etcd"];
+    const member = await start([...WITHOUT_FLOCK, ...withoutScratch, ...etcd, "--data-dir", at.path("data")], "first.log");
+    expect([await member.exitCode(), at.read("first.log")]).toEqual([1, expect.stringContaining("EROFS")]);
+    await startMember([...withoutScratch, ...etcd], "second.log");
+  });
 
   test("commands outside refuse a running cluster, and those inside still control it", async () => {
     const inside = await start();
@@ -184,6 +206,18 @@ import { syncBuiltinESMExports } from "node:module";
 const rename = fs.renameSync;
 fs.renameSync = (from, to) => {
   if (!String(from).endsWith("restoring.new/wal")) return rename(from, to);
+  fs.writeSync(1, "stalled");
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+};
+syncBuiltinESMExports();
+`;
+
+const STALL_AT_LOG = `
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+const open = fs.open;
+fs.open = (path, ...rest) => {
+  if (!String(path).includes("/member/wal/")) return open(path, ...rest);
   fs.writeSync(1, "stalled");
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 };

@@ -93,6 +93,7 @@ export {
   masterDirectory,
   ownCertificate,
   pkiDirectory,
+  RECORD_LOCK_FILE,
   REMOVED_FILE,
   STAGING_FOLDER,
   STORE_AUTHORITY,

@@ -1,6 +1,7 @@
 import { type Dirent, fstatSync, readdirSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { OWN_PROCESSES, processName } from "../settings/index.js";
+import { isLockFile } from "./paths.js";
 
 /** Files by name, and the folders among them that have files of ours in turn. */
 export interface OwnedFolder {
@@ -46,7 +47,7 @@ const MEMBER_DATA: OwnedFolder = {
 
 /** The placeholder `snap/db` is not listed, because etcd's database has the same name. */
 const NESTED_STORE: OwnedFolder = {
-  files: new RegExp(`^LOCK$|${MEMBER_DATA.files.source}`),
+  files: new RegExp(`^LOCK(\\.fcntl)?$|${MEMBER_DATA.files.source}`),
   folders: [...(MEMBER_DATA.folders ?? []), [/^before-rejoin-\d+$/, MEMBER_DATA]],
 };
 
@@ -58,7 +59,7 @@ export const isMemberData = (name: string): boolean =>
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
   files:
-    /^(LOCK|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
+    /^(LOCK(\.fcntl)?|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
@@ -125,7 +126,7 @@ export function listUnrelatedFiles(directory: string, folder: OwnedFolder, named
 export function removeTrimastFiles(directory: string, folder: OwnedFolder, last: string): readonly string[] {
   const clear = (at: string, table: OwnedFolder): void => {
     // A new lock file would admit another process, so the old one stays until the data beside it is gone.
-    for (const entry of entriesOf(join(directory, at)).toSorted((a, b) => Number(a.name === "LOCK") - Number(b.name === "LOCK"))) {
+    for (const entry of entriesOf(join(directory, at)).toSorted((a, b) => Number(isLockFile(a.name)) - Number(isLockFile(b.name)))) {
       const path = join(at, entry.name);
       const inner = folderOf(directory, path, entry, table);
       if (inner !== undefined) {

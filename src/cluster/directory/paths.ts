@@ -13,6 +13,9 @@ export const isSchedulerCopy = (file: string): boolean =>
   resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
 export { IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
+/** The owner of a store folder holds a record lock on this file, and deletes the file when it ends cleanly. */
+export const RECORD_LOCK_FILE = "LOCK.fcntl";
+export const isLockFile = (name: string): boolean => name === "LOCK" || name === RECORD_LOCK_FILE;
 /** This file exists in a cluster's or a member's directory while a restore is unfinished there. */
 export const RESTORE_MARKER_FILE = "restoring";
 /** A restore writes to this folder of a member's directory before it moves the files into place. */

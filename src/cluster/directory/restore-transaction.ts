@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { flockDirectory, getProcessRef } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import { syncDirectory, syncTree } from "./durable-file.js";
-import { STAGING_FOLDER } from "./paths.js";
+import { isLockFile, STAGING_FOLDER } from "./paths.js";
 import {
   createMarker,
   describeRunningRestore,
@@ -195,9 +195,9 @@ function readInterruptedMarker(root: string): RestoreMarker | undefined {
 
 const isEmpty = (volumes: RestoreMarker["volumes"]): boolean => Object.keys(volumes).length === 0;
 
-/** Removes a directory that is empty or contains only a lock file. */
+/** Removes a directory that is empty or contains only lock files. */
 function removeIfUnused(directory: string): void {
-  if (!existsSync(directory) || readdirSync(directory).some((name) => name !== "LOCK")) return;
-  rmSync(join(directory, "LOCK"), { force: true });
+  if (!existsSync(directory) || !readdirSync(directory).every(isLockFile)) return;
+  for (const name of readdirSync(directory)) rmSync(join(directory, name), { force: true });
   rmdirSync(directory);
 }

@@ -20,7 +20,7 @@ export class DirectoryNotEmpty extends Error {
 const WAL_DIRECTORY = "wal";
 const RESTORED_FILES = ["backend", "identity.json", WAL_DIRECTORY];
 /** Files that a failed startup or the restore itself may leave behind. They contain no data. */
-const NON_DATA_FILES = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARKER_FILE}(\\.\\d+\\.tmp)?)$`);
+const NON_DATA_FILES = new RegExp(`^(LOCK(\\.fcntl)?|control\\.sock|${RESTORE_MARKER_FILE}(\\.\\d+\\.tmp)?)$`);
 
 export function fingerprintWal(directory: string): string {
   const walPath = join(directory, WAL_DIRECTORY);

@@ -19,7 +19,7 @@ export function exitUnlessRecorded(): void {
 }
 
 const DESCRIPTOR_TABLE = "/proc/self/fd";
-const DATABASE_FILE = /\/gen-\d+\/(LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))( \(deleted\))?$/;
+const DATABASE_FILE = /\/((gen-\d+|trimast-lock-\w+)\/(LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))|LOCK\.fcntl)( \(deleted\))?$/;
 
 /**
  * LevelDB opens its files without O_CLOEXEC, so on Linux a master's child inherits them, and would keep them on the disk after their

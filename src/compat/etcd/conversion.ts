@@ -15,6 +15,7 @@ import {
   listNestedData,
   moveDurably,
   nestedStoreFolder,
+  RECORD_LOCK_FILE,
   STAGING_FOLDER,
   syncDirectory,
   syncTree,
@@ -164,7 +165,7 @@ async function stageAndCommit(conversion: Conversion): Promise<void> {
 
 function discardStagedFiles(work: string): void {
   if (!existsSync(work)) return;
-  for (const name of [STAGING_FOLDER, "LOCK"]) rmSync(join(work, name), { recursive: true, force: true });
+  for (const name of [STAGING_FOLDER, "LOCK", RECORD_LOCK_FILE]) rmSync(join(work, name), { recursive: true, force: true });
   if (listFolder(work).length === 0) rmdirSync(work);
 }
 

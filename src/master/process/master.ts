@@ -141,8 +141,6 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     disposers.defer(() => lock.release());
     // A restore may have begun between the first check and the lock.
     throwIfRestoreUnfinished(options.dataDir);
-    if (lock.weakness !== undefined)
-      options.log.warn("the directory's lock does not reach other containers until the backend is open", { why: lock.weakness });
     disposers.use(logExceededLimits(options.log));
     options.locked?.();
     await waitForEphemeralPorts([spec]);

@@ -14,7 +14,7 @@ const OWNER_FILE = "LOCK";
 /** Names of sockets that are no files. */
 const NAMELESS: Readonly<Record<string, string>> = { linux: "\0", win32: "\\\\.\\pipe\\" };
 
-/** Finds an owner that holds no lock on the file. It is called on Linux alone, and never while this process owns the directory. */
+/** Finds an owner that holds no lock on the file. It is not called on Windows, nor while this process owns the directory. */
 type FindOtherOwner = () => Promise<boolean>;
 const NO_OTHER_OWNER: FindOtherOwner = async () => false;
 
@@ -29,7 +29,7 @@ export async function lockDirectory(
   hasOtherOwner = NO_OTHER_OWNER,
 ): Promise<DiskLock | DiskLockHeld> {
   const prefix = NAMELESS[platform];
-  if (prefix === undefined) return lockByFile(directory, platform);
+  if (prefix === undefined) return lockByFile(directory, platform, hasOtherOwner);
   const server = await listen(await socketName(directory, prefix), directory);
   if (server === "taken") return describeOwner(directory);
   const closeSocket = (): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
@@ -53,7 +53,7 @@ export async function isDirectoryLocked(
   const prefix = NAMELESS[platform];
   if (prefix === undefined) {
     const owner = await readOwner(directory);
-    return owner !== undefined && stateOf(owner, platform) !== "gone";
+    return (owner !== undefined && stateOf(owner, platform) !== "gone") || hasOtherOwner();
   }
   if (!fs.existsSync(directory)) return false;
   if (await isSocketTaken(directory, prefix)) return true;
@@ -84,8 +84,7 @@ async function lockAcrossNamespaces(directory: string, hasOtherOwner: FindOtherO
   if (file === "busy") return file;
   let isOwner = false;
   try {
-    // Another process's probe looks like an owner for a moment, so only a second result counts.
-    if ((await hasOtherOwner()) && (await sleep(FLOCK_RETRY_MS).then(hasOtherOwner))) return "busy";
+    if (await confirmOtherOwner(hasOtherOwner)) return "busy";
     file.write(ownerText());
     isOwner = true;
   } finally {
@@ -102,6 +101,10 @@ async function lockAcrossNamespaces(directory: string, hasOtherOwner: FindOtherO
   };
   return { ...omitUndefined({ weakness: file.weakness }), release };
 }
+
+/** Another process's probe looks like an owner for a moment, so only a second result counts. */
+const confirmOtherOwner = async (hasOtherOwner: FindOtherOwner): Promise<boolean> =>
+  (await hasOtherOwner()) && sleep(FLOCK_RETRY_MS).then(hasOtherOwner);
 
 async function describeOwner(directory: string): Promise<DiskLockHeld> {
   const owner = await readOwner(directory);
@@ -122,11 +125,20 @@ function listen(name: string, directory: string): Promise<Server | "taken"> {
 }
 
 /**
- * Creating the file takes the lock. A dead owner's file is removed first. Two processes that do so at the same instant could both succeed,
- * which is why Linux does not use this.
+ * Creating the file takes the lock. A dead owner's file is removed first. Two processes that did so at the same instant could both succeed,
+ * so `hasOtherOwner` must let only one of them pass.
  */
-async function lockByFile(directory: string, platform: string): Promise<DiskLock | DiskLockHeld> {
+async function lockByFile(directory: string, platform: string, hasOtherOwner: FindOtherOwner): Promise<DiskLock | DiskLockHeld> {
   const path = join(directory, OWNER_FILE);
+  const remove = (): Promise<void> => call<void>(path, "unlock", (end) => fs.rm(path, { force: true }, end));
+  const findLivingOwner = async (): Promise<DiskLockHeld | undefined> => {
+    const owner = await readOwner(directory);
+    const state = owner === undefined ? "gone" : stateOf(owner, platform);
+    return owner === undefined || state === "gone" ? undefined : { heldBy: owner.pid, ...(state === "unproven" ? { doubtful: path } : {}) };
+  };
+  const firstOwner = await findLivingOwner();
+  if (firstOwner !== undefined) return firstOwner;
+  if (await confirmOtherOwner(hasOtherOwner)) return (await findLivingOwner()) ?? { heldBy: 0 };
   for (;;) {
     const mine = await call<void>(path, "lock", (end) => fs.writeFile(path, ownerText(platform), { flag: "wx" }, end)).then(
       () => true,
@@ -135,11 +147,10 @@ async function lockByFile(directory: string, platform: string): Promise<DiskLock
         throw error;
       },
     );
-    if (mine) return { release: () => call<void>(path, "unlock", (end) => fs.rm(path, { force: true }, end)) };
-    const owner = await readOwner(directory);
-    const state = owner === undefined ? "gone" : stateOf(owner, platform);
-    if (owner !== undefined && state !== "gone") return { heldBy: owner.pid, ...(state === "unproven" ? { doubtful: path } : {}) };
-    await call<void>(path, "unlock", (end) => fs.rm(path, { force: true }, end));
+    if (mine) return { release: remove };
+    const owner = await findLivingOwner();
+    if (owner !== undefined) return owner;
+    await remove();
   }
 }
 
