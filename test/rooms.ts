@@ -27,7 +27,9 @@ export const GROUPS = [
 
 /** A folder's room is the longest key that is a prefix of its path under src/. */
 export const ROOMS: Readonly<Record<string, Room>> = {
-  "lib/base": { may: [], pure: true },
+  "lib/base": { may: ["lib/base/json"], pure: true },
+  // Apart from base, because the dashboard's page loads it too.
+  "lib/base/json": { may: [], pure: true },
   "lib/base/ip": { may: [], pure: true },
   // Apart from base, which must not load the yaml library.
   "lib/base/yaml": { may: ["lib/base"], pure: true },
@@ -493,7 +495,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/base/ip",
       "lib/host",
       "kube/meta",
-      "kube/schema",
       "control-plane/apiserver/validation",
       "control-plane/apiserver/registry",
       "control-plane/apiserver/storage",
@@ -695,7 +696,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // node: its socket, those of plugins, and files of what pods have.
   "node/devices": { may: ["lib/host", "lib/http", "lib/wire", "lib/wire/calls", "kube/api"], node: true },
   // Where volumes lie in a data directory, for the command line too.
-  "node/kubelet/claims/folder": { may: [], node: true },
+  "node/kubelet/claims/folder": { may: ["lib/base"], node: true },
   // Where logs of pods are, for a node's removal too.
   "node/kubelet/log-folders": { may: ["lib/host"], node: true },
   "node/kubelet/plan": { may: ["kube/api", "kube/meta", "node/kubelet/config"], pure: true },
@@ -754,7 +755,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // The browser's side.
-  "dashboard/ui": { may: ["dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
+  "dashboard/ui": { may: ["lib/base/json", "dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
   "master/machine": {
     may: [
       "kube/api",

@@ -29,6 +29,7 @@ import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./
 // listeners is called a "master". `config.cluster.masters` therefore lists the members that the `peers` option names.
 
 export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
+export { encodeJson } from "../../lib/base/index.js";
 // The type declarations of the API refer to these names. They are exported only as types, even those that are constants or functions.
 export type {
   AuthApi,
