@@ -21,7 +21,7 @@ import { Archive } from "../../src/lib/host/start/archive.js";
 import { open } from "../../src/library/entries/kv.js";
 import { startCluster } from "../../src/testing/cluster/index.js";
 import { CHECKS, type CheckName, runCheck, writePrograms } from "../journey/tools/checks.js";
-import { examplesOf } from "../kit/examples.js";
+import { currentAndReleasedExamples } from "../kit/examples.js";
 import { withExtraCertificates } from "../kit/extra-certificates.js";
 import { longCases, sampleUnlessLong } from "../kit/long.js";
 import { missingForMachines } from "../kit/machines.js";
@@ -54,7 +54,7 @@ await cluster.stop();
 console.log(empty.length, namespace.metadata.name);
 `;
 
-const EXAMPLES = examplesOf(ROOT, "overview.md");
+const EXAMPLES = currentAndReleasedExamples(ROOT);
 /** Examples that do not end by themselves, by their title, and what runs them. */
 const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = { "service.ts": playService };
 

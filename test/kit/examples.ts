@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
 export interface Example {
@@ -24,4 +24,16 @@ export function examplesOf(root: string, entry: string): readonly Example[] {
       return { file: `${basename(page, ".md")}-${line}${isTest ? ".test" : ""}`, code, title: /title="(.+)"/.exec(info)?.[1], isTest };
     });
   });
+}
+
+/** Returns today's examples, and those of each release's manual that have changed since, because programs that follow them must keep working. */
+export function currentAndReleasedExamples(root: string): readonly Example[] {
+  const releases = join(root, "test/promises/releases");
+  const released = readdirSync(releases).flatMap((version) => {
+    const path = join(releases, version, "manual.json");
+    const examples: readonly Example[] = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : [];
+    return examples.map((example) => ({ ...example, file: `${version}-${example.file}` }));
+  });
+  const all = [...examplesOf(root, "overview.md"), ...released];
+  return all.filter(({ code }, index) => all.findIndex((other) => other.code === code) === index);
 }

@@ -72,6 +72,11 @@ export async function recordData(root: string, directory: string): Promise<Reado
   await putKeys(run, "DIR/killed");
   for (const name of ["m1", "m2", "m3"]) await runTrimast(root, ["kill", name, "--data-dir", join(directory, "killed")]);
 
+  await run("up --detach --data-dir DIR/resized --config DIR/three.yaml --roles store");
+  await putKeys(run, "DIR/resized");
+  await run("resize 1 --data-dir DIR/resized");
+  await run("down --data-dir DIR/resized");
+
   await writeEmbedded(root, join(directory, "embedded"));
   await writeServed(run, directory);
   await writeNode(root, join(directory, "node"));
@@ -81,6 +86,7 @@ export async function recordData(root: string, directory: string): Promise<Reado
     "objects.json": Buffer.from(`${JSON.stringify(objects, null, 2)}\n`),
     "stopped.gz": archive("stopped"),
     "killed.gz": archive("killed"),
+    "resized.gz": archive("resized"),
     "embedded.gz": archive("embedded"),
     "served.gz": archive("served"),
     "node.gz": archive("node"),

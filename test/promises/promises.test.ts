@@ -177,6 +177,14 @@ describe.each(VERSIONS)("release %s", (release) => {
 
     const has = (name: string): boolean => existsSync(join(RELEASES, release, name));
 
+    if (has("resized.gz"))
+      test("a cluster that has shrunk comes back whole, and grows again", () =>
+        withRecorded("resized", [], async (directory) => {
+          await expectKeys(directory);
+          await run("resize", "3", "--data-dir", directory);
+          expect(JSON.parse(await run("status", "-o", "json", "--data-dir", directory)).quorum).toMatchObject({ members: 3, up: 3 });
+        }));
+
     if (startsClusters && has("backup.db.cluster"))
       test("a backup with its cluster's file gives back roles and keys", async () => {
         const directory = join(work, `${release}-whole`);

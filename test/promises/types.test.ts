@@ -1,5 +1,5 @@
 // The types that releases promised still hold, and they grow only on purpose.
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { folderFor } from "../kit/folder.js";
@@ -11,7 +11,8 @@ import { compileReleases, exportedNames, programsOf, type ReleaseTypes, readType
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
-const VERSIONS = readdirSync(RELEASES);
+/** Later releases promise what their manual shows, and freeze no types. */
+const VERSIONS = readdirSync(RELEASES).filter((version) => existsSync(join(RELEASES, version, "types.gz")));
 /** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
 const ADDED: Readonly<Record<string, readonly string[]>> = {};
 /** Releases before this one differ from it in ways that later programs rely on. Their typed programs are still compiled. */

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { gunzipSync } from "node:zlib";
 import { emitDeclarations, importedFile } from "../../scripts/declarations.mjs";
 
 /** Several look at the types that files share several times, which pays only on a machine that has nothing else to do. */
@@ -19,7 +19,6 @@ export interface ReleaseTypes {
   readonly entries: Readonly<Record<string, string>>;
   readonly files: Declarations;
 }
-export const packTypes = (types: ReleaseTypes): Buffer => gzipSync(JSON.stringify(types), { level: 9 });
 export const unpackTypes = (archive: Buffer): ReleaseTypes => JSON.parse(gunzipSync(archive).toString("utf8")) as ReleaseTypes;
 
 /** Writes the declarations of a checkout into `out`, as the package ships them. */
