@@ -12,6 +12,7 @@ import { startTrimast } from "./plane.js";
 import { type Plays, playAll } from "./play.js";
 import { FACTS, parseScenarios, type Scenario } from "./scenario.js";
 import { recordStaleWritesCommand } from "./stale-facts.js";
+import { recordTenantPathsCommand } from "./tenant-facts.js";
 
 const USAGE = `usage: npm run beside -- FILE... [--peers DIR] [--record] [--only TEXT]...
 Plays scenarios against Trimast and against Kubernetes' own programs in DIR (or $PEERS), and prints where they differ. Without programs,
@@ -74,6 +75,13 @@ function report(scenario: Scenario, original: readonly Look[] | undefined, ours:
   return lines.length === 0;
 }
 
-const COMMANDS = new Map(Object.entries({ histories: historiesCommand, judge: judgeCommand, "stale-writes": recordStaleWritesCommand }));
+const COMMANDS = new Map(
+  Object.entries({
+    histories: historiesCommand,
+    judge: judgeCommand,
+    "stale-writes": recordStaleWritesCommand,
+    "tenant-paths": recordTenantPathsCommand,
+  }),
+);
 const [command = "", ...args] = process.argv.slice(2);
 process.exitCode = await (COMMANDS.get(command) ?? main)(args);

@@ -7,8 +7,8 @@ import { MINIMAL_OBJECTS, minimalName } from "../kit/minimal-objects.js";
 import { until } from "../kit/until.js";
 
 const NAMESPACE = "default";
-const CUSTOM = resource("stale.example.com", "v1", "widgets", "Widget");
-const DEFINITION = {
+export const CUSTOM = resource("stale.example.com", "v1", "widgets", "Widget");
+export const DEFINITION = {
   metadata: { name: `${CUSTOM.resource}.${CUSTOM.group}` },
   spec: {
     group: CUSTOM.group,
@@ -89,7 +89,7 @@ const WRITES: Readonly<Record<string, Readonly<Record<string, (given: Given) => 
   },
 };
 /** These subresources take a kind of their own. */
-const BODIES: Readonly<Record<string, (carried: Carried) => object>> = {
+export const BODIES: Readonly<Record<string, (carried: Carried) => object>> = {
   scale: () => ({ apiVersion: "autoscaling/v1", kind: "Scale", spec: { replicas: 2 } }),
   binding: () => ({ apiVersion: "v1", kind: "Binding", target: { kind: "Node", name: "least" } }),
   eviction: (preconditions) => ({ apiVersion: "policy/v1", kind: "Eviction", deleteOptions: { preconditions } }),
@@ -97,7 +97,7 @@ const BODIES: Readonly<Record<string, (carried: Carried) => object>> = {
 };
 const STREAMS = ["attach", "exec", "portforward", "proxy"];
 
-const rootOf = ({ group, version }: Resource): string => (group === "" ? `/api/${version}` : `/apis/${group}/${version}`);
+export const rootOf = ({ group, version }: Resource): string => (group === "" ? `/api/${version}` : `/apis/${group}/${version}`);
 const collectionOf = (kind: Resource): string => `${rootOf(kind)}${kind.namespaced ? `/namespaces/${NAMESPACE}` : ""}/${kind.resource}`;
 
 /** Returns a function that plays all writes on one kind, and returns their outcomes by their descriptions. */

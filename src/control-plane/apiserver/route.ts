@@ -50,6 +50,10 @@ export async function toResource({ request, info, user, work, trail }: Asking, p
   if (info.isVerbInPath) checkOldWatch(request, info);
   const part = found.row.subresources.find((s) => s.name === info.subresource);
   if (info.subresource !== "" && !part) throw found.row.custom ? notFound(found.row, info.name) : serverNotFound();
+  if (info.subresource !== "" && info.name === "") throw badRequest("Name parameter required.");
+  // Kubernetes routes built-in kinds by the method, and custom ones by the verb.
+  const refusesHead = found.row.custom === undefined ? info.subresource !== "proxy" : info.verb === "watch";
+  if (request.method === "HEAD" && refusesHead) throw methodNotAllowed();
   const loading = api.cacher.loading(found.row.stored?.prefix ?? "");
   if (loading !== undefined) await unlessAborted(loading, work.signal);
   const x: Exchange = {
@@ -96,9 +100,9 @@ const hasNoItems = ({ row }: Found, { name, subresource }: RequestInfo): boolean
   !(row.verbs as readonly string[]).some((verb) => ITEM_VERBS.includes(verb));
 
 /** The scope of a kind decides which paths exist: no nodes in a namespace, no config map without one. */
-function isElsewhere({ row }: Found, { namespace, name, verb, path }: RequestInfo): boolean {
-  // A namespace's own path names it as the place, too.
-  if (!row.namespaced) return namespace !== "" && !(row.group === "" && row.resource === "namespaces");
+function isElsewhere({ row }: Found, { namespace, name, verb, path, hasNamespacePrefix }: RequestInfo): boolean {
+  // A Namespace is authorized as if it were inside itself. Below another namespace's prefix, the rights there would reach all of them.
+  if (!row.namespaced) return hasNamespacePrefix;
   if (namespace !== "" || NAMELESS_NAMESPACE.test(path)) return false;
   const isCollection = (verb === "list" || verb === "watch") && path.split("/").findLast((part) => part !== "") === row.resource;
   // A list may have its name from a field selector.
@@ -106,9 +110,12 @@ function isElsewhere({ row }: Found, { namespace, name, verb, path }: RequestInf
 }
 
 /** Authorization checked the verb "watch", which is a read permission: so refuse other methods and subresources. */
-function checkOldWatch({ method }: ApiRequest, { verb, subresource }: RequestInfo): void {
+function checkOldWatch({ method }: ApiRequest, { verb, subresource, name, query }: RequestInfo): void {
   if (verb !== "watch" || subresource !== "") throw serverNotFound();
   if (method !== "GET") throw methodNotAllowed();
+  const terms = (query.get("fieldSelector") ?? "").split(",").filter((term) => term !== "");
+  const selectsName = terms.some((term) => term === `metadata.name=${name}` || term === `metadata.name==${name}`);
+  if (name !== "" && terms.length > 0 && !selectsName) throw badRequest("fieldSelector metadata.name doesn't match requested name");
 }
 
 /** Proxied paths go on behind the subresource. */
@@ -118,8 +125,6 @@ const NAMELESS_NAMESPACE = /\/namespaces\/\//;
 
 async function dispatch(x: Exchange, found: Found): Promise<ApiResponse> {
   const { verb, subresource, name } = x.info;
-  // Kubernetes routes built-in kinds by the method, and custom ones by the verb.
-  if (x.request.method === "HEAD" && (found.row.custom === undefined || verb === "watch")) throw methodNotAllowed();
   const allowed = found.row.subresources.find((s) => s.name === subresource)?.verbs ?? found.row.verbs;
   const known = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"].includes(verb);
   const isMisplaced = verb === "create" && name !== "" && subresource === "" && found.row.custom === undefined;

@@ -26,6 +26,7 @@ const plain = (method: string, path: string, query: URLSearchParams): RequestInf
   name: "",
   parts: [],
   isVerbInPath: false,
+  hasNamespacePrefix: false,
   query,
 });
 
@@ -64,6 +65,7 @@ export function requestInfo(method: string, url: string): RequestInfo {
     name: asked.name,
     parts,
     isVerbInPath,
+    hasNamespacePrefix: parts.length < rest.length,
     query,
   };
 }

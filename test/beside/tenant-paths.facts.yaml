@@ -1,0 +1,288 @@
+- kinds: ConfigMap Endpoints Event LimitRange PersistentVolumeClaim Pod PodTemplate ReplicationController ResourceQuota Secret ServiceAccount
+    Service ControllerRevision DaemonSet Deployment ReplicaSet StatefulSet EventsEvent HorizontalPodAutoscaler CronJob Job Ingress
+    NetworkPolicy PodDisruptionBudget RoleBinding Role CSIStorageCapacity Lease EndpointSlice ResourceClaim ResourceClaimTemplate Widget
+  succeeded:
+    - get /namespaces/team/R
+    - watch /namespaces/team/R
+    - get from other /namespaces/team/R
+    - create /namespaces/team/R
+    - delete /namespaces/team/R
+    - get /watch/namespaces/team/R
+    - watch /watch/namespaces/team/R
+    - get from other /watch/namespaces/team/R
+    - get /namespaces/team/R/N
+    - watch /namespaces/team/R/N
+    - get from other /namespaces/team/R/N
+    - update /namespaces/team/R/N
+    - patch /namespaces/team/R/N
+    - apply /namespaces/team/R/N
+    - delete /namespaces/team/R/N
+    - get /watch/namespaces/team/R/N
+    - watch /watch/namespaces/team/R/N
+    - get /namespaces/team/R/
+    - watch /namespaces/team/R/
+    - get from other /namespaces/team/R/
+    - create /namespaces/team/R/
+    - delete /namespaces/team/R/
+    - get /watch/namespaces/team/R/
+    - watch /watch/namespaces/team/R/
+    - get from other /watch/namespaces/team/R/
+    - get /namespaces/team/R/N/
+    - watch /namespaces/team/R/N/
+    - get from other /namespaces/team/R/N/
+    - update /namespaces/team/R/N/
+    - patch /namespaces/team/R/N/
+    - apply /namespaces/team/R/N/
+    - delete /namespaces/team/R/N/
+    - get /watch/namespaces/team/R/N/
+    - watch /watch/namespaces/team/R/N/
+    - get /namespaces/team/R%2FN
+    - watch /namespaces/team/R%2FN
+    - get from other /namespaces/team/R%2FN
+    - update /namespaces/team/R%2FN
+    - patch /namespaces/team/R%2FN
+    - apply /namespaces/team/R%2FN
+    - delete /namespaces/team/R%2FN
+    - get /watch/namespaces/team/R%2FN
+    - watch /watch/namespaces/team/R%2FN
+- kinds: Namespace
+  succeeded:
+    - get /R/team
+    - watch /R/team
+    - get from other /R/team
+    - patch /R/team
+    - delete /R/team
+    - get /watch/R/team
+    - watch /watch/R/team
+    - get /R/team/status
+    - watch /R/team/status
+    - get from other /R/team/status
+    - patch /R/team/status
+    - get /R/team/
+    - watch /R/team/
+    - get from other /R/team/
+    - patch /R/team/
+    - delete /R/team/
+    - get /watch/R/team/
+    - watch /watch/R/team/
+    - get /R%2Fteam
+    - watch /R%2Fteam
+    - get from other /R%2Fteam
+    - patch /R%2Fteam
+    - delete /R%2Fteam
+    - get /watch/R%2Fteam
+    - watch /watch/R%2Fteam
+    - get /R/team%2Fstatus
+    - watch /R/team%2Fstatus
+    - get from other /R/team%2Fstatus
+    - patch /R/team%2Fstatus
+    - get /R/team/status/
+    - watch /R/team/status/
+    - get from other /R/team/status/
+    - patch /R/team/status/
+- kinds: PersistentVolumeClaim Pod ReplicationController ResourceQuota Service DaemonSet Deployment ReplicaSet StatefulSet
+    HorizontalPodAutoscaler CronJob Job Ingress PodDisruptionBudget ResourceClaim Widget
+  succeeded:
+    - get /namespaces/team/R/N/status
+    - watch /namespaces/team/R/N/status
+    - get from other /namespaces/team/R/N/status
+    - update /namespaces/team/R/N/status
+    - patch /namespaces/team/R/N/status
+    - apply /namespaces/team/R/N/status
+    - get /watch/namespaces/team/R/status
+    - watch /watch/namespaces/team/R/status
+    - get /namespaces/team/R/N%2Fstatus
+    - watch /namespaces/team/R/N%2Fstatus
+    - get from other /namespaces/team/R/N%2Fstatus
+    - update /namespaces/team/R/N%2Fstatus
+    - patch /namespaces/team/R/N%2Fstatus
+    - apply /namespaces/team/R/N%2Fstatus
+    - get /namespaces/team/R/N/status/
+    - watch /namespaces/team/R/N/status/
+    - get from other /namespaces/team/R/N/status/
+    - update /namespaces/team/R/N/status/
+    - patch /namespaces/team/R/N/status/
+    - apply /namespaces/team/R/N/status/
+- kinds: Pod
+  succeeded:
+    - create /namespaces/team/R/N/binding
+    - get /namespaces/team/R/N/ephemeralcontainers
+    - watch /namespaces/team/R/N/ephemeralcontainers
+    - get from other /namespaces/team/R/N/ephemeralcontainers
+    - update /namespaces/team/R/N/ephemeralcontainers
+    - patch /namespaces/team/R/N/ephemeralcontainers
+    - apply /namespaces/team/R/N/ephemeralcontainers
+    - create /namespaces/team/R/N/eviction
+    - get /namespaces/team/R/N/log
+    - watch /namespaces/team/R/N/log
+    - get from other /namespaces/team/R/N/log
+    - get /namespaces/team/R/N/resize
+    - watch /namespaces/team/R/N/resize
+    - get from other /namespaces/team/R/N/resize
+    - update /namespaces/team/R/N/resize
+    - patch /namespaces/team/R/N/resize
+    - apply /namespaces/team/R/N/resize
+    - get /watch/namespaces/team/R/attach
+    - watch /watch/namespaces/team/R/attach
+    - get /watch/namespaces/team/R/binding
+    - watch /watch/namespaces/team/R/binding
+    - get /watch/namespaces/team/R/ephemeralcontainers
+    - watch /watch/namespaces/team/R/ephemeralcontainers
+    - get /watch/namespaces/team/R/eviction
+    - watch /watch/namespaces/team/R/eviction
+    - get /watch/namespaces/team/R/exec
+    - watch /watch/namespaces/team/R/exec
+    - get /watch/namespaces/team/R/log
+    - watch /watch/namespaces/team/R/log
+    - get /watch/namespaces/team/R/portforward
+    - watch /watch/namespaces/team/R/portforward
+    - get /watch/namespaces/team/R/resize
+    - watch /watch/namespaces/team/R/resize
+    - create /namespaces/team/R/N%2Fbinding
+    - get /namespaces/team/R/N%2Fephemeralcontainers
+    - watch /namespaces/team/R/N%2Fephemeralcontainers
+    - get from other /namespaces/team/R/N%2Fephemeralcontainers
+    - update /namespaces/team/R/N%2Fephemeralcontainers
+    - patch /namespaces/team/R/N%2Fephemeralcontainers
+    - apply /namespaces/team/R/N%2Fephemeralcontainers
+    - create /namespaces/team/R/N%2Feviction
+    - get /namespaces/team/R/N%2Flog
+    - watch /namespaces/team/R/N%2Flog
+    - get from other /namespaces/team/R/N%2Flog
+    - get /namespaces/team/R/N%2Fresize
+    - watch /namespaces/team/R/N%2Fresize
+    - get from other /namespaces/team/R/N%2Fresize
+    - update /namespaces/team/R/N%2Fresize
+    - patch /namespaces/team/R/N%2Fresize
+    - apply /namespaces/team/R/N%2Fresize
+    - create /namespaces/team/R/N/binding/
+    - get /namespaces/team/R/N/ephemeralcontainers/
+    - watch /namespaces/team/R/N/ephemeralcontainers/
+    - get from other /namespaces/team/R/N/ephemeralcontainers/
+    - update /namespaces/team/R/N/ephemeralcontainers/
+    - patch /namespaces/team/R/N/ephemeralcontainers/
+    - apply /namespaces/team/R/N/ephemeralcontainers/
+    - create /namespaces/team/R/N/eviction/
+    - get /namespaces/team/R/N/log/
+    - watch /namespaces/team/R/N/log/
+    - get from other /namespaces/team/R/N/log/
+    - get /namespaces/team/R/N/resize/
+    - watch /namespaces/team/R/N/resize/
+    - get from other /namespaces/team/R/N/resize/
+    - update /namespaces/team/R/N/resize/
+    - patch /namespaces/team/R/N/resize/
+    - apply /namespaces/team/R/N/resize/
+- kinds: Pod Service
+  succeeded:
+    - get /watch/namespaces/team/R/proxy
+    - watch /watch/namespaces/team/R/proxy
+- kinds: ReplicationController Deployment ReplicaSet StatefulSet Widget
+  succeeded:
+    - get /namespaces/team/R/N/scale
+    - watch /namespaces/team/R/N/scale
+    - get from other /namespaces/team/R/N/scale
+    - update /namespaces/team/R/N/scale
+    - patch /namespaces/team/R/N/scale
+    - get /watch/namespaces/team/R/scale
+    - watch /watch/namespaces/team/R/scale
+    - get /namespaces/team/R/N%2Fscale
+    - watch /namespaces/team/R/N%2Fscale
+    - get from other /namespaces/team/R/N%2Fscale
+    - update /namespaces/team/R/N%2Fscale
+    - patch /namespaces/team/R/N%2Fscale
+    - get /namespaces/team/R/N/scale/
+    - watch /namespaces/team/R/N/scale/
+    - get from other /namespaces/team/R/N/scale/
+    - update /namespaces/team/R/N/scale/
+    - patch /namespaces/team/R/N/scale/
+- kinds: ReplicationController Deployment ReplicaSet StatefulSet
+  succeeded:
+    - apply /namespaces/team/R/N/scale
+    - apply /namespaces/team/R/N%2Fscale
+    - apply /namespaces/team/R/N/scale/
+- kinds: ServiceAccount
+  succeeded:
+    - create /namespaces/team/R/N/token
+    - get /watch/namespaces/team/R/token
+    - watch /watch/namespaces/team/R/token
+    - create /namespaces/team/R/N%2Ftoken
+    - create /namespaces/team/R/N/token/
+- kinds: Widget
+  succeeded:
+    - head /namespaces/team/R
+    - head /watch/namespaces/team/R
+    - options /watch/namespaces/team/R
+    - create /watch/namespaces/team/R
+    - update /watch/namespaces/team/R
+    - patch /watch/namespaces/team/R
+    - apply /watch/namespaces/team/R
+    - delete /watch/namespaces/team/R
+    - head /namespaces/team/R/N
+    - create /namespaces/team/R/N
+    - head /watch/namespaces/team/R/N
+    - options /watch/namespaces/team/R/N
+    - create /watch/namespaces/team/R/N
+    - update /watch/namespaces/team/R/N
+    - patch /watch/namespaces/team/R/N
+    - apply /watch/namespaces/team/R/N
+    - delete /watch/namespaces/team/R/N
+    - head /namespaces/team/R/N/status
+    - head /namespaces/team/R/N/scale
+    - head /namespaces/team/R/
+    - head /watch/namespaces/team/R/
+    - options /watch/namespaces/team/R/
+    - create /watch/namespaces/team/R/
+    - update /watch/namespaces/team/R/
+    - patch /watch/namespaces/team/R/
+    - apply /watch/namespaces/team/R/
+    - delete /watch/namespaces/team/R/
+    - head /namespaces/team/R/N/
+    - create /namespaces/team/R/N/
+    - head /watch/namespaces/team/R/N/
+    - options /watch/namespaces/team/R/N/
+    - create /watch/namespaces/team/R/N/
+    - update /watch/namespaces/team/R/N/
+    - patch /watch/namespaces/team/R/N/
+    - apply /watch/namespaces/team/R/N/
+    - delete /watch/namespaces/team/R/N/
+    - head /namespaces/team/R%2FN
+    - create /namespaces/team/R%2FN
+    - head /watch/namespaces/team/R%2FN
+    - options /watch/namespaces/team/R%2FN
+    - create /watch/namespaces/team/R%2FN
+    - update /watch/namespaces/team/R%2FN
+    - patch /watch/namespaces/team/R%2FN
+    - apply /watch/namespaces/team/R%2FN
+    - delete /watch/namespaces/team/R%2FN
+    - create /namespaces/team/R/status
+    - head /watch/namespaces/team/R/status
+    - options /watch/namespaces/team/R/status
+    - create /watch/namespaces/team/R/status
+    - update /watch/namespaces/team/R/status
+    - patch /watch/namespaces/team/R/status
+    - apply /watch/namespaces/team/R/status
+    - delete /watch/namespaces/team/R/status
+    - head /watch/namespaces/team/R/scale
+    - options /watch/namespaces/team/R/scale
+    - create /watch/namespaces/team/R/scale
+    - update /watch/namespaces/team/R/scale
+    - patch /watch/namespaces/team/R/scale
+    - apply /watch/namespaces/team/R/scale
+    - delete /watch/namespaces/team/R/scale
+    - head /namespaces/team/R/N%2Fstatus
+    - head /namespaces/team/R/N%2Fscale
+    - head /namespaces/team/R/N/status/
+    - head /namespaces/team/R/N/scale/
+    - get /namespaces/team/R/N/status/extra
+    - watch /namespaces/team/R/N/status/extra
+    - get from other /namespaces/team/R/N/status/extra
+    - head /namespaces/team/R/N/status/extra
+    - update /namespaces/team/R/N/status/extra
+    - patch /namespaces/team/R/N/status/extra
+    - apply /namespaces/team/R/N/status/extra
+    - get /namespaces/team/R/N/scale/extra
+    - watch /namespaces/team/R/N/scale/extra
+    - get from other /namespaces/team/R/N/scale/extra
+    - head /namespaces/team/R/N/scale/extra
+    - update /namespaces/team/R/N/scale/extra
+    - patch /namespaces/team/R/N/scale/extra
