@@ -4,6 +4,7 @@ import { fullPlace } from "../operations/start/index.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
 import { errorText, processOut } from "./out.js";
+import { watchOutput } from "./output-failure.js";
 import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
 import { hideSecrets, isNamedEtcd, showAsEtcd } from "./terminal/index.js";
@@ -25,11 +26,8 @@ async function main(): Promise<void> {
     process.argv.splice(2, 0, "etcd");
   } else hideSecrets();
   const out = processOut();
-  // stdout may close early (`trimast up | head`); `up` must survive that.
-  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code !== "EPIPE") throw error;
-    if (process.argv[2] !== "up") process.exit(0);
-  });
+  let hasEnded = false;
+  const concludeOutput = watchOutput(process.argv[2], () => hasEnded);
   try {
     process.exitCode = await runProgram(process.argv.slice(2), out);
   } catch (error) {
@@ -40,7 +38,11 @@ async function main(): Promise<void> {
       out.complain(applySourceMaps(String(known.cause.stack)));
     process.exitCode = known.exit;
   }
+  hasEnded = true;
   // Sockets that idle and terminal input would hold the process back; what was printed leaves first.
-  process.stdout.write("", () => process.exit());
+  process.stdout.write("", (error) => {
+    concludeOutput(process.stdout.errored ?? error);
+    process.exit();
+  });
 }
 void main();

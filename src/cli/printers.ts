@@ -6,6 +6,7 @@ import {
   findLinkProblems,
   hasQuorum,
   isUnreachableRemote,
+  listAlarms,
   listClientFaults,
   type MemberView,
   replicationLag,
@@ -194,6 +195,8 @@ export function quorumLines(style: Style, view: ClusterView): string[] {
   else if (verdict === "noQuorum")
     lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes time out; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
+  else if (listAlarms(view).length > 0)
+    lines.push(bad(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}, but an ALARM is active. Writes are refused.`));
   else
     lines.push(
       (canLose > 0 && findApiProblems(view, detectClusterKind(view.dataDir)).length === 0 ? ok : warn)(

@@ -48,8 +48,7 @@ async function finish(before) {
   for (const ms of CLOSING_MS) {
     if ((await resourcesAfter(ms)) !== before) continue;
     process.chdir("/");
-    stdout.removeAllListeners("error");
-    for (const stream of [stdout, stderr]) stream.write(`${endMark}${process.exitCode}\n`);
+    for (const stream of [stdout, stderr]) stream.removeAllListeners("error").write(`${endMark}${process.exitCode}\n`);
     return;
   }
   exit();

@@ -3,6 +3,7 @@ import { ROLES, VERSION } from "../../cluster/settings/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.js";
+import { addArgumentChecks } from "./argument-checks.js";
 import { addTestingCommands } from "./clients.js";
 import { addHelp, COMMAND_SUGGESTIONS } from "./help.js";
 import { addKeyCommands } from "./keys.js";
@@ -57,6 +58,7 @@ export function buildProgram(out: Out, done: Done): Command {
   // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("etcd [flags...]").allowUnknownOption();
   addHelp(program);
+  addArgumentChecks(program);
   for (const command of [program, ...program.commands]) quiet(command, out);
   return program;
 }

@@ -1,6 +1,6 @@
 import { type ClusterFile, ClusterFileBroken, listLiveMasters, listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
 import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { type ClusterView, observeMembers, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, isHealthy, observeMembers, verdictOf } from "../../cluster/members/index.js";
 import { contextName } from "../../cluster/pki/index.js";
 import { withRemoteMembers } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
@@ -68,8 +68,7 @@ async function look({ name, directory }: { readonly name: string; readonly direc
 export function stateOf(view: ClusterView): ListedCluster["state"] {
   const verdict = verdictOf(view);
   if (verdict !== "quorum") return verdict;
-  const isSick = view.members.some((m) => m.status?.sickness !== undefined);
-  return isSick || view.quorum.up < view.quorum.members ? "degraded" : "running";
+  return isHealthy(view) ? "running" : "degraded";
 }
 
 const STATE_TEXTS: Partial<Record<ListedCluster["state"], string>> = { noQuorum: "no quorum", unknown: "unknown from here" };

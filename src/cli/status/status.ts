@@ -1,4 +1,4 @@
-import { type ClusterView, servesApi, verdictOf } from "../../cluster/members/index.js";
+import { type ClusterView, listAlarms, servesApi, verdictOf } from "../../cluster/members/index.js";
 import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
@@ -21,7 +21,8 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   };
   const view = { ...(await observeWholeCluster(dataDir)), ...omitUndefined(dates) };
   out.print(await statusIn(flags.output ?? "text", flags.output === "name" ? view : await withApi(dataDir, view), out));
-  return verdictOf(view) === "quorum" ? EXIT.done : EXIT.quorumLost;
+  if (verdictOf(view) !== "quorum") return EXIT.quorumLost;
+  return listAlarms(view).length === 0 ? EXIT.done : EXIT.notReady;
 }
 
 async function withApi(dataDir: string, view: ClusterView): Promise<StatusView> {

@@ -1,4 +1,13 @@
-import { type ClusterView, isUnreachableRemote, pause, pollUntil, servesApi, verdictOf } from "../../cluster/members/index.js";
+import {
+  type ClusterView,
+  isHealthy,
+  isUnreachableRemote,
+  listAlarms,
+  pause,
+  pollUntil,
+  servesApi,
+  verdictOf,
+} from "../../cluster/members/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { observeWholeCluster } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -17,8 +26,8 @@ export interface WaitFlags {
 }
 
 /**
- * `quorum` holds if a majority is up and its election is not overdue, and `leader` if there is also a leader. `ready` needs every master
- * up, and each that reports its state healthy and following. If the API was tried, it must be ready too.
+ * `quorum` holds if a majority is up and its election is not overdue, and `leader` if there is also a leader. `ready` needs a healthy
+ * cluster, in which every master that reports its state follows that leader. If the API was tried, it must be ready too.
  */
 export function holds(condition: Condition, view: ClusterView): boolean {
   switch (condition) {
@@ -28,7 +37,7 @@ export function holds(condition: Condition, view: ClusterView): boolean {
       return view.quorum.leader !== null;
     case "ready":
       return (
-        view.quorum.leader !== null &&
+        isHealthy(view) &&
         apiNote(view) === "" &&
         view.members.every(
           (m) =>
@@ -48,6 +57,9 @@ export function unknownNote(view: ClusterView | undefined): string {
   if (view?.isApiUnknown) names.push("the API");
   return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
 }
+
+const alarmNote = (view: ClusterView | undefined): string =>
+  (view === undefined ? [] : listAlarms(view)).map((alarm) => `; the alarm ${alarm} is active`).join("");
 
 /** Returns why the API is not ready. Any master may respond at the shared address, so each local one must be ready. */
 function apiNote(view: ClusterView | undefined): string {
@@ -77,7 +89,8 @@ export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
     }
     return latest && holds(flags.for, latest) ? latest : undefined;
   });
-  if (!view) throw new CliError("TE0402", `no ${flags.for} within ${timeoutMs} ms${apiNote(latest)}${unknownNote(latest)}`);
+  if (!view)
+    throw new CliError("TE0402", `no ${flags.for} within ${timeoutMs} ms${alarmNote(latest)}${apiNote(latest)}${unknownNote(latest)}`);
   const { up, members, leader, term } = view.quorum;
   out.print(
     ok(

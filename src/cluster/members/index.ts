@@ -21,7 +21,16 @@ export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
 export { brokenNow, type Fault, faultsIn, findComponentProblems, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
-export { checkSafeToStop, clusterMembers, computeQuorum, hasQuorum, isHealthy, isUnreachableRemote, verdictOf } from "./quorum.js";
+export {
+  checkSafeToStop,
+  clusterMembers,
+  computeQuorum,
+  hasQuorum,
+  isHealthy,
+  isUnreachableRemote,
+  listAlarms,
+  verdictOf,
+} from "./quorum.js";
 export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.js";
 export { replicationLag } from "./store-problems.js";
 export { SupervisorSilent } from "./supervision.js";

@@ -122,11 +122,17 @@ function margin(up: readonly Voter[], holds: (left: readonly Voter[]) => boolean
   return worst - 1;
 }
 
-/** Returns whether there is a leader, and every voter runs, is not sick, and reaches all others. */
+/** Returns the active alarms, such as `m1:nospace`. While there is one, the store refuses writes although it has a quorum. */
+export const listAlarms = ({ members }: Pick<ClusterView, "members">): readonly string[] => [
+  ...new Set(members.flatMap(({ status }) => status?.alarms ?? [])),
+];
+
+/** Returns whether there is a leader and no alarm, and every voter runs, is not sick, and reaches all others. */
 export function isHealthy({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): boolean {
   const voters = votersOf(members, clusterMembers(members));
   return (
     quorum.leader !== null &&
+    listAlarms({ members }).length === 0 &&
     voters.every((voter) => voter.isUp && isWhole(voter) && !hasNoDisk(voter) && groupOf(voter, voters) === voters.length)
   );
 }

@@ -3,6 +3,7 @@ import { readYamlDocuments } from "../../lib/base/yaml/index.js";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
 import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.js";
 import { parseManifestYaml } from "../schema/index.js";
+import { checkOptions } from "./arguments.js";
 import { isNotFound } from "./errors.js";
 import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.js";
 import type { WriteOptions } from "./resource-client.js";
@@ -18,13 +19,10 @@ export interface ApplyOptions extends WriteOptions {
   readonly force?: boolean;
 }
 
-const OPTION_NAMES = ["namespace", "force", "fieldManager", "fieldValidation", "dryRun", "signal"];
-
 /** Applies in order, and stops at the first error. Nothing is sent unless every object is well-formed. */
 export async function applyAll(client: RestClient, input: unknown, options: ApplyOptions & { fieldManager: string }): Promise<ApiObject[]> {
-  const unknownOption = Object.keys(options).find((field) => !OPTION_NAMES.includes(field));
-  if (unknownOption !== undefined)
-    throw new TypeError(`apply: options has no field "${unknownOption}": its fields are ${OPTION_NAMES.join(", ")}`);
+  const error = checkOptions("apply", "apply: options", options);
+  if (error !== undefined) throw error;
   const { namespace, fieldValidation = "Strict", ...patchOptions } = options;
   const manifests = readManifests(input);
   if (namespace) for (const manifest of manifests) throwIfInOtherNamespace(manifest, namespace);

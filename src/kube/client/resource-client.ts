@@ -1,5 +1,6 @@
 import type { ApiObject, Resource } from "../api/index.js";
 import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.js";
+import { checkDeleteOptions, checkName, checkOptions, checkSelection } from "./arguments.js";
 import { LIST_PAGE_OBJECTS } from "./limits.js";
 import type { ObjectToSend } from "./objects.js";
 import type { Query, RestClient, RestRequest } from "./rest.js";
@@ -95,7 +96,7 @@ export class ResourceClient<T extends ApiObject> {
     const parts = [
       group === "" ? "api" : `apis/${group}`,
       version,
-      ...(namespaced && this.namespace !== "" ? ["namespaces", this.namespace] : []),
+      ...(namespaced && this.namespace !== "" ? ["namespaces", encodeURIComponent(this.namespace)] : []),
       resource,
     ];
     if (name !== undefined) parts.push(encodeURIComponent(name));
@@ -104,6 +105,8 @@ export class ResourceClient<T extends ApiObject> {
   }
 
   get(name: string, options: { readonly resourceVersion?: string; readonly signal?: AbortSignal } = {}): Promise<T> {
+    const error = checkName(this.of.kind, name);
+    if (error !== undefined) return Promise.reject(error);
     return this.#send({
       method: "GET",
       path: this.path(name),
@@ -178,6 +181,8 @@ export class ResourceClient<T extends ApiObject> {
     return this.#replace(object, options, "status");
   }
   patch(name: string, type: keyof typeof PATCH_TYPES, patch: unknown, options: PatchOptions = {}): Promise<T> {
+    const error = checkName(this.of.kind, name) ?? checkOptions("patch", "patch: options", options);
+    if (error !== undefined) return Promise.reject(error);
     const { subresource, signal, dryRun, ...query } = options;
     return this.#send({
       method: "PATCH",
@@ -191,13 +196,20 @@ export class ResourceClient<T extends ApiObject> {
   }
   /** The Status, or the object when its deletion takes time. */
   async delete(name: string, options: DeleteOptions = {}): Promise<void> {
+    const error = checkName(this.of.kind, name) ?? checkDeleteOptions("delete", options);
+    if (error !== undefined) throw error;
     await this.#send({ method: "DELETE", path: this.path(name), body: deleteBody(options), unread: true });
   }
   async deleteCollection(selection: Selection & { readonly limit?: number } = {}, options: DeleteOptions = {}): Promise<void> {
+    const error = checkSelection(selection) ?? checkDeleteOptions("deleteCollection", options);
+    if (error !== undefined) throw error;
     await this.#send({ method: "DELETE", path: this.path(), query: { ...selection }, body: deleteBody(options), unread: true });
   }
   /** A subresource of an object: scale, status (GET and PUT), binding and eviction (POST). */
   subresource<R = Json>(method: RestRequest["method"], name: string, subresource: string, body?: unknown, query?: Query): Promise<R> {
+    // Without a subresource, the request would be for the object itself.
+    const error = checkName(this.of.kind, name) ?? (subresource ? undefined : new TypeError("subresource: the subresource is missing"));
+    if (error !== undefined) return Promise.reject(error);
     return this.#send({
       method,
       path: this.path(name, subresource),
@@ -216,7 +228,7 @@ export class ResourceClient<T extends ApiObject> {
   /** A client for all namespaces writes each object to the namespace in the object's metadata. */
   #home(object: unknown): ResourceClient<T> {
     if (!this.of.namespaced || this.namespace !== "") return this;
-    return this.in(encodeURIComponent((object as Partial<ObjectToSend> | undefined)?.metadata?.namespace ?? ""));
+    return this.in((object as Partial<ObjectToSend> | undefined)?.metadata?.namespace ?? "");
   }
   /** If the namespace is missing, the server only reports an unknown path, so the error gets an explanation here. */
   #send<R>(request: RestRequest): Promise<R> {
@@ -232,6 +244,8 @@ export class ResourceClient<T extends ApiObject> {
     return this.#as === undefined ? {} : { accept: `${this.#as};as=${kind}` };
   }
   #write(method: "POST" | "PUT", path: string, body: unknown, options: WriteOptions): Promise<T> {
+    const error = checkOptions("write", `${method === "POST" ? "create" : "update"}: options`, options);
+    if (error !== undefined) return Promise.reject(error);
     const { signal, dryRun, fieldManager, fieldValidation } = options;
     const query = { fieldManager, fieldValidation, dryRun: dryRun ? "All" : undefined };
     return this.#send({ method, path, query, body, signal, unread: this.#unread });

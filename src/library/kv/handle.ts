@@ -42,7 +42,8 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
       const { prefix, ...conditions } = validate.readDeleteOptions(options, "delete: options");
       if (prefix && conditions.ifRevision !== undefined)
         throw new TypeError("delete: ifRevision applies to a single key: omit either ifRevision or prefix");
-      const range = parseKeyRange(key, prefix, "delete: key");
+      // An empty prefix usually comes from an unset variable, and would delete every key.
+      const range = (prefix ? withPrefix : oneKey)(validate.readKey(key, "delete: key"));
       const [result] = (await write(session, { kind: "deleteRange", ...range, prevKv: false }, conditions)).responses;
       return result?.kind === "deleteRange" ? result.deleted : 0;
     },

@@ -5,7 +5,7 @@ import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { RunsInOtherContainer } from "../../cluster/lock/index.js";
-import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, statusOf } from "../../cluster/members/index.js";
+import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, listAlarms, statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
 import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
 import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
@@ -190,7 +190,8 @@ async function describeCluster(dataDir: string): Promise<readonly Finding[]> {
 /** A faulty cluster is only a warning here, because the exit code of `doctor` is about the machine. */
 export function judgeCluster(view: ClusterView): Finding {
   const { dataDir, quorum } = view;
-  const text = `cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}`;
+  const alarms = listAlarms(view).map((alarm) => `, alarm ${alarm}`);
+  const text = `cluster in ${dataDir}: ${quorum.up} of ${quorum.members} up, leader ${quorum.leader ?? "none"}${alarms.join("")}`;
   return isHealthy(view) && findApiProblems(view, detectClusterKind(dataDir)).length === 0
     ? ok(text)
     : warn(`${text}   details: trimast status`);

@@ -54,6 +54,7 @@ export interface StartOptions {
  * daemons.
  */
 export async function startCluster({ dataDir, names, all, report }: StartOptions): Promise<void> {
+  if (all && names.length > 0) throw new OperationError("usage", "start takes names or --all, not both", { fix: "leave one of them out" });
   throwIfRestoreUnfinished(dataDir);
   throwIfCopyOfRunningCluster(dataDir);
   await restoreSupervisor(dataDir, report);

@@ -1,0 +1,44 @@
+import { isRecord } from "../../lib/base/index.js";
+import { failure } from "../meta/index.js";
+
+// Checks the arguments that JavaScript callers can get wrong in a way that the server would accept, with a wider effect than they meant.
+// Each function returns the error, or undefined.
+
+const WRITE_OPTIONS = ["fieldManager", "fieldValidation", "dryRun", "signal"];
+const OPTION_NAMES = {
+  write: WRITE_OPTIONS,
+  patch: [...WRITE_OPTIONS, "subresource", "force"],
+  apply: ["namespace", "force", ...WRITE_OPTIONS],
+  delete: ["gracePeriodSeconds", "propagationPolicy", "preconditions"],
+  preconditions: ["uid", "resourceVersion"],
+  selection: ["labelSelector", "fieldSelector", "limit"],
+};
+
+/** Without a usable name, the path would be that of the whole collection. Slashes count as separators even if they are escaped. */
+export function checkName(kind: string, name: unknown): Error | undefined {
+  if (typeof name === "string" && name !== "" && name !== "." && name !== ".." && !name.includes("/")) return undefined;
+  return failure("BadRequest", `${typeof name === "string" ? `"${name}"` : String(name)} is not the name of a ${kind}`);
+}
+
+/** A misspelt option would be dropped, and with it a dry run, a precondition or a selector. `path` names the argument in the message. */
+export function checkOptions(table: keyof typeof OPTION_NAMES, path: string, options: unknown): Error | undefined {
+  if (!isRecord(options)) return new TypeError(`${path} must be an object`);
+  const names = OPTION_NAMES[table];
+  const unknownName = Object.keys(options).find((name) => !names.includes(name));
+  if (unknownName === undefined) return undefined;
+  return new TypeError(`${path} has no field "${unknownName}": its fields are ${names.join(", ")}`);
+}
+
+export const checkDeleteOptions = (method: string, options: { readonly preconditions?: unknown }): Error | undefined =>
+  checkOptions("delete", `${method}: options`, options) ??
+  checkOptions("preconditions", `${method}: options.preconditions`, options.preconditions ?? {});
+
+/** A selector that is present but empty usually comes from an unset variable, and would select every object. */
+export function checkSelection(selection: object): Error | undefined {
+  const error = checkOptions("selection", "deleteCollection: selection", selection);
+  if (error !== undefined) return error;
+  const isEmpty = (value: unknown): boolean => typeof value !== "string" || value.trim() === "";
+  const [emptySelector] = Object.entries(selection).find(([name, value]) => name !== "limit" && isEmpty(value)) ?? [];
+  if (emptySelector === undefined) return undefined;
+  return new TypeError(`deleteCollection: selection.${emptySelector} must be a selector: to delete every object, pass no selection`);
+}
