@@ -1,7 +1,7 @@
 // A command acts on the cluster that was named, or refuses, also when other stores have taken the ports of its masters.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { utf8 } from "../../src/lib/base/index.js";
@@ -9,13 +9,18 @@ import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { connect } from "../kit/etcd.js";
 import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { missingProgram } from "../kit/missing.js";
+import { missingProgram, missingRoot } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 
 const UP = ["up", "--detach", "--no-context", "--roles", "store"];
+/** Accepts the masters' streams, as a member would, and prints what arrives on them. */
+const IMPOSTOR = `require("node:http2").createServer().on("sessionError", () => {}).on("stream", (stream) => {
+  stream.on("error", () => {}).on("data", () => console.log("frame")).on("close", () => console.log("closed"));
+  stream.respond({ ":status": 200, "content-type": "application/grpc" });
+}).listen(process.argv[1], "127.0.0.1")`;
 const at = new Workshop();
 afterAll(() => at.close());
 
@@ -101,6 +106,28 @@ describe.skipIf(lacks(missingProgram("etcd")))("with another store at the addres
     await putAt(url, "stranger again");
     expect(await keysAt(url), violation("a command changed another store")).toEqual(["owner=stranger again"]);
     expect(events).not.toContain("stranger");
+  });
+
+  test.skipIf(lacks(missingRoot(), missingProgram("setpriv")))("the masters send no handshake to another user at a peer port", async () => {
+    await at.done("kill", "m1", "--data-dir", "blue");
+    const { port } = new URL(at.clusterFile("blue").spec.masters[0]?.peerUrls[0] ?? "");
+    const asNobody = ["--reuid=65534", "--regid=65534", "--clear-groups"];
+    // Node.js may be installed where that user cannot reach it, so the program is opened here.
+    const node = openSync(process.execPath, "r");
+    const impostor = spawn("setpriv", [...asNobody, "/proc/self/fd/3", "-e", IMPOSTOR, port], {
+      cwd: "/",
+      env: {},
+      stdio: ["ignore", "pipe", "inherit", node],
+    });
+    closeSync(node);
+    let seen = "";
+    impostor.stdout?.on("data", (chunk) => (seen += chunk));
+    onTestFinished(async () => {
+      await stopEtcd(impostor);
+      await at.done("start", "--all", "--data-dir", "blue");
+    });
+    await until("the masters have dialled it several times", () => seen.split("\n").length > 4);
+    expect(seen, violation("another user could pose as a member")).not.toContain("frame");
   });
 
   test("a cluster on the command line overrules TRIMAST_ENDPOINTS", async () => {

@@ -224,7 +224,7 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   // `Host` bundles the operating system services that the member uses, so that simulation tests can replace them.
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
   const startContext = { ...options, clusterDir: launchMode.clusterDir, spec, log };
-  const guardDependencies = buildGuardDependencies(startContext, options, { ...host, security: security.peer });
+  const guardDependencies = buildGuardDependencies(startContext, options, { ...host, security: security.peer, admit: localUserFilter });
   guard = await StartGuard.check(guardDependencies);
   // These texts are the fixes that error messages suggest: how to rejoin the cluster, and how to force a new cluster.
   const { rejoinFix, forceFix } = guardDependencies.messageContext;

@@ -4,8 +4,8 @@ import { connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import type { Link, LinkHandlers, Net } from "../../../src/lib/host/index.js";
-import { type AdmitSocket, callPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
+import { type Link, type LinkHandlers, type Net, SILENT } from "../../../src/lib/host/index.js";
+import { type AdmitSocket, callPeerPort, createLocalUserFilter, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
 import { ADMISSION_MS_MAX } from "../../../src/lib/host/node/limits.js";
 import { readOrCreateUserKey } from "../../../src/lib/host/node/user-key.js";
 import { connectWithProof } from "../../../src/lib/host/node/user-proof.js";
@@ -57,6 +57,39 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
     expect(await isServed()).toBe(true);
     const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10 };
     expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
+  });
+
+  test("of the listener admits it without a lookup", async () => {
+    await listen(wireNet({ limits, admit: refuse, calls: async (_, request) => request }));
+    expect(await isServed(wireNet({ limits, admit: refuse }))).toBe(true);
+    const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10, admit: refuse };
+    expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
+  });
+
+  test("is replaced by a lookup if the listener gives none, and a refused listener gets no frame and is not believed", async () => {
+    const frames: unknown[] = [];
+    const net = wireNet({ limits, calls: async (_, request) => request });
+    servers.push(
+      await net.listen(`http://${host}:${port}`, (link) => ({ onFrame: (bytes) => frames.push(link.send(bytes)), onClose() {} })),
+    );
+    expect([await isServed(wireNet({ limits, admit: refuse })), frames]).toEqual([false, []]);
+    const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10, admit: refuse };
+    expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual({ why: expect.stringContaining("not trusted: another user") });
+    expect(await isServed(wireNet({ limits, admit: createLocalUserFilter([], SILENT) }))).toBe(true);
+  });
+
+  test("of the listener does not count through a relay", async () => {
+    await listen(wireNet({ limits, admit: async () => undefined }));
+    const relay = createServer((from) =>
+      from
+        .on("error", () => {})
+        .pipe(connect(port, host).on("error", () => from.destroy()))
+        .pipe(from),
+    );
+    servers.push(relay);
+    await once(relay.listen(otherPort, host), "listening");
+    expect(await isServed(undefined, otherPort)).toBe(true);
+    expect(await isServed(wireNet({ limits, admit: refuse }), otherPort)).toBe(false);
   });
 
   test("is not needed for single requests to the port of grpc-js", async () => {

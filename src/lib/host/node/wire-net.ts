@@ -10,7 +10,7 @@ import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER
 import type { NetLimits, PeerPortCalls } from "./net.js";
 import { openPeerPort } from "./peer-port.js";
 import { type AdmitSocket, isLoopback } from "./socket-owner.js";
-import { connectWithProof } from "./user-proof.js";
+import { connectWithProof, receiveFromAdmittedListener, respondWithProof } from "./user-proof.js";
 
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";
 const UNKNOWN = 2;
@@ -27,7 +27,7 @@ export interface WireNetOptions {
   /** Answers clients that only know peer addresses, such as a member that is about to join. */
   readonly calls?: PeerPortCalls;
   readonly security?: PeerSecurity | undefined;
-  /** Decides on plaintext connections that have no user proof. By default all are admitted. */
+  /** Decides on plaintext connections, accepted or dialled, whose other end has no user proof. By default all are admitted. */
   readonly admit?: AdmitSocket | undefined;
   /** Called when a request from an etcd member was refused: it took this port for one of its own members'. */
   readonly etcdRefused?: (caller: EtcdCaller) => void;
@@ -91,7 +91,7 @@ function once(handlers: () => LinkHandlers | undefined): (reason: string) => voi
   };
 }
 
-function dial(address: string, handlers: LinkHandlers, { limits, security }: WireNetOptions): Link {
+function dial(address: string, handlers: LinkHandlers, { limits, security, admit }: WireNetOptions): Link {
   const endpoint = endpointOf(address);
   const socket = open(endpoint, security);
   const closed = once(() => handlers);
@@ -128,7 +128,7 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
     handlers.onQueued?.(ADMISSION_MS_MAX);
   });
   onHttp1Response(socket, closed);
-  socket.on("data", (chunk: Buffer) => {
+  receiveFromAdmittedListener(socket, admit, (chunk) => {
     heard();
     isWaiting = false;
     session.connection.receive(chunk);
@@ -187,6 +187,7 @@ export interface PeerQuestion {
   readonly timeoutMs: number;
   readonly answerBytesMax: number;
   readonly security?: PeerSecurity | undefined;
+  readonly admit?: AdmitSocket | undefined;
 }
 
 /** Returns the version of the etcd that listens at a peer address, if there is one. */
@@ -226,7 +227,7 @@ export function callPeerPort(address: string, question: PeerQuestion): Promise<B
     // grpc-js handles a unary call only when its request has ended.
     stream?.send(question.request, true);
     onHttp1Response(socket, (why) => done({ why }));
-    socket.on("data", (chunk: Buffer) => session.connection.receive(chunk));
+    receiveFromAdmittedListener(socket, question.admit, (chunk) => session.connection.receive(chunk));
     socket.on("error", (error) => done({ why: explainDialError(error) }));
     const hint = endpoint.secure ? ", perhaps because it refuses this member's certificate" : "";
     socket.on("close", () => done({ why: `the peer closed the connection${hint}` }));
@@ -320,6 +321,7 @@ function speak(socket: Socket, first: Buffer, at: Listening & { readonly strange
     },
   });
   outlet.dirty();
+  if (at.admit !== undefined) respondWithProof(socket, first);
   const hear = (chunk: Buffer): void => {
     if (stranger.acceptBytes(chunk.length)) session.connection.receive(chunk);
   };

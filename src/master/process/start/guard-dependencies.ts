@@ -2,7 +2,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { findStoreFolder, lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
 import { shellQuote } from "../../../cluster/settings/index.js";
 import { type Host, isSecure } from "../../../lib/host/index.js";
-import { callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
+import { type AdmitSocket, callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
 import { openLevelBackend } from "../../../store/backend/index.js";
 import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
 import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.js";
@@ -30,18 +30,19 @@ export interface GuardOptions extends Pick<GuardDeps, "fatal"> {
 
 export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
   readonly security: PeerSecurity | undefined;
+  readonly admit?: AdmitSocket | undefined;
 }
 
 /** Builds the start guard's dependencies for a real machine. */
 export function buildGuardDependencies(context: MasterStartContext, options: GuardOptions, host: GuardHost): GuardDeps {
   const { cluster, dataDir } = context;
-  const { disk, log, security } = host;
+  const { disk, log, security, admit } = host;
   return {
     host,
     flags: buildGuardFlags(context, options),
     timeouts: deriveTimeouts(cluster.store),
     peerRequests: {
-      request: (url, call) => callPeerPort(url, { ...call, security }),
+      request: (url, call) => callPeerPort(url, { ...call, security, admit }),
       fetchEtcdVersion: (url, timeoutMs) => probeEtcdVersion(url, { security, timeoutMs }),
     },
     isSameAddress: async (first, second) => isSecure(first) === isSecure(second) && (await compareAddresses(first, second)) === "same",
