@@ -1,5 +1,5 @@
 import type { MasterFailure, StartRefusal } from "../cluster/control/index.js";
-import { ControlUnreachable } from "../cluster/control/index.js";
+import { ControlUnreachable, isInImage } from "../cluster/control/index.js";
 import {
   ClusterFileBroken,
   ClusterFileTooNew,
@@ -25,6 +25,9 @@ import { ERRORS, type ErrorCode, type ExitCode } from "./error-table.js";
 
 export { ERRORS, type ErrorCode, EXIT, type ExitCode } from "./error-table.js";
 
+const NOT_WRITABLE_IN_IMAGE =
+  "the image does not run as root: pass the owner of that path as --user, or put the data below /var/lib/etcd, /var/etcd or /etcd-data, with a volume there";
+
 /** An error with what happened, why, and the next command to type. */
 export class CliError extends Error {
   override readonly name = "CliError";
@@ -34,7 +37,7 @@ export class CliError extends Error {
   constructor(code: ErrorCode, what: string, options: { readonly fix?: Fix; readonly exit?: ExitCode; readonly cause?: unknown } = {}) {
     super(what, { cause: options.cause });
     this.code = code;
-    this.fix = options.fix ?? ERRORS[code].fix;
+    this.fix = options.fix ?? (code === "TE0116" && isInImage() ? NOT_WRITABLE_IN_IMAGE : ERRORS[code].fix);
     this.exit = options.exit ?? ERRORS[code].exit;
   }
 }

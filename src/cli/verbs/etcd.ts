@@ -13,6 +13,7 @@ import {
   prepareMember,
   REFUSED,
   readConfigFile,
+  requireAuthentication,
   SUPPORTED,
   serviceManager,
   storeFlags,
@@ -43,7 +44,7 @@ async function runMember(args: readonly string[], out: Out): Promise<ExitCode> {
   const { settings, notes } = parsed;
   const log = etcdLog(settings);
   for (const note of [...notes, ...describeIgnoredGates(settings)]) log[note.level](note.message, note.fields);
-  const master = await prepareMember(parsed, log);
+  const master = await prepareMember(parsed, log, process.env);
   log.info("starting an etcd server", { name: master.name, "data-dir": master.dataDir, ...storeFlags(master.cluster.store) });
   warnOfPlainText(master, log);
   await serve(master, { log, manager });
@@ -67,7 +68,7 @@ interface Told {
 }
 async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
   const { runInspectedMaster, startFailureOf } = await import("../../master/process/index.js");
-  const { cluster, name, initialState, forceNewCluster } = master;
+  const { cluster, name, initialState, forceNewCluster, rootPassword } = master;
   try {
     const running = await runInspectedMaster(
       {
@@ -75,6 +76,8 @@ async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<
         name,
         initialState,
         inspect: async (member) => (master.waitsForFormerPeers ? waitForFormerPeers(member, master, log) : undefined),
+        beforeServing: async (member, api) =>
+          rootPassword === undefined ? undefined : requireAuthentication(member, api.auth, rootPassword, log),
         errorCodeOf: (error) => (refusalOf(error) === undefined ? undefined : toCliError(error).code),
         dataDecides: true,
         dataDir: resolve(master.dataDir),
@@ -138,12 +141,14 @@ const failed = (failure: MasterFailure, master: EtcdMemberConfig): CliError =>
   );
 
 /** Here etcd's scripts decide: it is warned of and obeyed. */
-function warnOfPlainText({ cluster, name }: EtcdMemberConfig, log: Log): void {
+function warnOfPlainText({ cluster, name, rootPassword }: EtcdMemberConfig, log: Log): void {
   const mine = cluster.masters.find((m) => m.name === name);
   for (const url of [...(mine?.clientUrls ?? []), ...(mine?.peerUrls ?? [])]) {
+    const hasPassword = rootPassword !== undefined && mine?.clientUrls.includes(url);
+    const risk = hasPassword ? "can intercept passwords and data" : "can read and write everything";
     const endpoint = endpointOf(url);
     if (endpoint.kind === "tcp" && !endpoint.secure && !isLoopback(endpoint.host))
-      log.warn("plain text off loopback: everybody on this network can read and write everything", { address: stripHttpScheme(url) });
+      log.warn(`plain text off loopback: everybody on this network ${risk}`, { address: stripHttpScheme(url) });
   }
 }
 

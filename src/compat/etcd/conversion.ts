@@ -1,5 +1,6 @@
 import { copyFileSync, existsSync, linkSync, mkdirSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { isInImage } from "../../cluster/control/index.js";
 import {
   adviseSetAside,
   CONVERSION_FOLDER,
@@ -106,13 +107,22 @@ function throwIfLogFolderInUse(walDir: string, dataDir: string): void {
   });
 }
 
+/** The image has no etcdutl. A volume's mount point cannot be renamed, so the restore goes into a new folder of it. */
+function adviseRestoreInImage({ dataDir, name }: Conversion, peerUrls: string): string {
+  const target = findFreePath(join(resolve(dataDir), "restored"));
+  const flags = ["--data-dir", target, "--name", name, "--initial-advertise-peer-urls", peerUrls].map(shellQuote).join(" ");
+  return `run etcdutl snapshot restore FILE ${flags} --initial-cluster ALL-MEMBERS in etcd's image with this volume, and start this one with --data-dir ${shellQuote(target)} and the files' owner as --user`;
+}
+
 /** The list of members is left to the operator, because the flags of a cluster that has grown name only some of them. */
-function adviseRestore({ dataDir, walDir, name, cluster }: Conversion): string {
+function adviseRestore(conversion: Conversion): string {
+  const { dataDir, walDir, name, cluster } = conversion;
   const isLogElsewhere = walDir !== undefined && existsSync(walDir) && isOutside(walDir, dataDir);
   const moves = [dataDir, ...(isLogElsewhere ? [walDir] : [])].map(
     (path) => `mv ${shellQuote(resolve(path))} ${shellQuote(findFreePath(`${resolve(path)}.old`))}`,
   );
   const peerUrls = cluster.masters.find((master) => master.name === name)?.advertisePeerUrls.join() ?? "";
+  if (isInImage()) return adviseRestoreInImage(conversion, peerUrls);
   const flags = ["--data-dir", dataDir, "--name", name, "--initial-advertise-peer-urls", peerUrls].map(shellQuote).join(" ");
   return [...moves, `etcdutl snapshot restore FILE ${flags} --initial-cluster ALL-MEMBERS`].join(" && ");
 }

@@ -167,11 +167,8 @@ export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
     const kind = flagKind(name);
     if (kind === undefined) {
       unknown.push({ name, written: variable });
-      notes.push({
-        level: "warn",
-        message: "unrecognized environment variable",
-        fields: { "environment-variable": `${variable}=${value}` },
-      });
+      // etcd logs the value too, but that may be a password.
+      notes.push({ level: "warn", message: "unrecognized environment variable", fields: { "environment-variable": variable } });
       continue;
     }
     if (flags.has(name)) {
@@ -184,11 +181,13 @@ export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
     notes.push({
       level: "info",
       message: "recognized and used environment variable",
-      fields: { "variable-name": variable, "variable-value": value },
+      fields: { "variable-name": variable, "variable-value": SECRET_FLAGS.has(name) ? "[redacted]" : value },
     });
   }
   return { settings, notes: [...notes, ...meaningsOf(settings.keys())], unknown };
 }
+/** The user may be given as NAME:PASSWORD. */
+const SECRET_FLAGS: ReadonlySet<string> = new Set(["discovery-password", "discovery-user"]);
 const IGNORED_VARIABLES: ReadonlySet<string> = new Set([
   "ETCD_UNSUPPORTED_ARCH",
   "ETCD_VERIFY",
@@ -196,6 +195,9 @@ const IGNORED_VARIABLES: ReadonlySet<string> = new Set([
   // In scripts these name the release to install; neither is the flag --version.
   "ETCD_VER",
   "ETCD_VERSION",
+  // These are not flags. `bitnami.ts` reads them.
+  "ETCD_ROOT_PASSWORD",
+  "ETCD_ROOT_PASSWORD_FILE",
 ]);
 
 /** What the flags mean here that etcd needs and this store does not. */

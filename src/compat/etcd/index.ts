@@ -8,6 +8,7 @@ export { etcdLog } from "./log.js";
 export type { EtcdMemberConfig } from "./member-config.js";
 export { warnOfOtherMembers } from "./member-hint.js";
 export { prepareMember } from "./prepare.js";
+export { requireAuthentication } from "./root-password.js";
 export { serviceManager, type TellServiceManager, watchdogMs } from "./service-manager.js";
 export { inUsersFormat } from "./spelling.js";
 export { suggestFinishUpgrade } from "./upgrade-hint.js";

@@ -27,6 +27,8 @@ export interface EtcdMemberConfig {
   readonly initialState: "new" | "existing";
   readonly forceNewCluster: boolean;
   readonly waitsForFormerPeers?: boolean;
+  /** If set, the member serves clients only after authentication is enabled. */
+  readonly rootPassword?: string | undefined;
 }
 
 export const DEFAULT_CLIENT = "http://localhost:2379";

@@ -9,11 +9,12 @@ import {
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
 import type { Log } from "../../lib/host/index.js";
+import { checkBitnamiSetup, readRootPassword } from "./bitnami.js";
 import { checkNewDirectory } from "./data-directory.js";
 import { discoverCluster } from "./discovery.js";
 import { checkEarlierDirectories } from "./earlier-directory.js";
 import { listEtcdFiles } from "./etcd-files.js";
-import type { ParsedEtcd } from "./flags.js";
+import type { Env, ParsedEtcd } from "./flags.js";
 import { mayHaveFormerPeers } from "./former-peers.js";
 import { adoptListedUrls } from "./initial-cluster.js";
 import { prepareLayout } from "./layout.js";
@@ -25,7 +26,8 @@ import { widenMemberWildcards } from "./wildcards.js";
  * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
  * checks its data directory, and returns the configuration. Nothing is written before all checks have passed.
  */
-export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdMemberConfig> {
+export async function prepareMember(parsed: ParsedEtcd, log: Log, env: Env = {}): Promise<EtcdMemberConfig> {
+  const rootPassword = readRootPassword(env);
   const dataDir = dataDirOf(parsed.settings);
   const walDir = parsed.settings.get("wal-dir") || undefined;
   throwIfRestoreUnfinished(dataDir);
@@ -37,6 +39,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   const hasData = needsConversion || hasTrimastWal(dataDir) || hasState;
   const context = { hasData, log };
   await checkEarlierDirectories(parsed, context);
+  checkBitnamiSetup(parsed.settings, { ...context, env, hasConfigFile: parsed.earlierReadings !== undefined });
 
   // Like etcd, a member with data skips discovery.
   if (!hasData) throwIfMembersUnclear(parsed);
@@ -48,5 +51,10 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log): Promise<EtcdM
   await prepareLayout(dataDir, walDir, log);
   const { cluster, name } = memberConfig;
   const masters = await Promise.all(cluster.masters.map((master) => (master.name === name ? widenMemberWildcards(master, log) : master)));
-  return { ...memberConfig, cluster: { ...cluster, masters }, waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig) };
+  return {
+    ...memberConfig,
+    cluster: { ...cluster, masters },
+    waitsForFormerPeers: mayHaveFormerPeers(settings, memberConfig),
+    rootPassword,
+  };
 }

@@ -27,7 +27,7 @@ import { collectYoungGeneration } from "./young-collector.js";
 export type { MasterArguments } from "../../cluster/settings/index.js";
 
 type ProcessArguments = MasterArguments & Pick<MasterOptions, "checkNextStart">;
-interface Hooks extends Pick<MasterOptions, "inspect"> {
+interface Hooks extends Pick<MasterOptions, "inspect" | "beforeServing"> {
   /** Returns the command line's code for an error that stops the running member, if there is one. */
   readonly errorCodeOf?: (error: unknown) => string | undefined;
 }
