@@ -27,7 +27,7 @@ export interface OpenOptions {
   readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly trustedCaFile: string };
   /** Set this if the member was added to a running store with `api.memberAdd`. */
   readonly join?: boolean;
-  /** How long revisions are kept before they are compacted, such as "1h". Without it all are kept, until the store reaches its quota. */
+  /** How long revisions are kept before they are compacted, such as "1h". In any case, old ones go when the store nears its quota. */
   readonly history?: string;
   /** Aborts the wait for a quorum. */
   readonly signal?: AbortSignal;
@@ -39,6 +39,7 @@ export interface ResolvedOpenOptions {
   readonly name: string;
   readonly dataDir: string;
   readonly initialState: "new" | "existing";
+  readonly compactsNearQuota: true;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -55,7 +56,14 @@ export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
   // Each member is configured as a master (a control-plane process) that runs only the store.
   const masters = peers === undefined ? [buildSingleMember(options)] : buildReplicatedMembers(options, peers);
   const cluster = { name: SINGLE_MEMBER_NAME, store, masters };
-  return { cluster, name, dataDir: resolve(options.dataDir), initialState: options.join ? "existing" : "new", signal };
+  return {
+    cluster,
+    name,
+    dataDir: resolve(options.dataDir),
+    initialState: options.join ? "existing" : "new",
+    compactsNearQuota: true,
+    signal,
+  };
 }
 
 const readPath: readers.Validator<string> = (value, path) =>

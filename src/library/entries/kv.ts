@@ -106,7 +106,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   // The lifetime ends when the store fails or is closed. Calls that go through `lifetime.run` then reject.
   const lifetime = new Lifetime();
   if (options === undefined) {
-    const member = await openInMemory();
+    const member = await openInMemory(undefined, undefined, { compactsNearQuota: true });
     return { ...createHandle(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
   }
   const config = parseOpenOptions(options);

@@ -5,7 +5,7 @@ import { type Host, NO_NET, SILENT } from "../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
 import { SimDisk } from "../../lib/host/sim/index.js";
 import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../store/backend/index.js";
-import { MEMBER_LIMITS, MemberApi, StoreMember } from "../../store/etcd/member/index.js";
+import { MEMBER_LIMITS, MemberApi, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { createRaft } from "../../store/raft/index.js";
 import { createAuth } from "../process/auth/index.js";
@@ -58,19 +58,22 @@ export interface MemoryMember {
   stop(): Promise<void>;
 }
 
+type QuotaSettings = Partial<Pick<MemberConfig, "quotaBytes" | "compactsNearQuota">>;
+
 /** Opens a single-member cluster. */
 export function openInMemory(
   initialData?: MemoryStore,
   host: Pick<Host, "clock" | "random"> = { clock: createNodeClock(), random: createNodeRandom() },
+  quota: QuotaSettings = {},
 ): Promise<MemoryMember> {
-  return openMember(new MemoryFiles(initialData, 1), { ...host, net: NO_NET }, { memberNumber: 1, memberCount: 1 });
+  return openMember(new MemoryFiles(initialData, 1), { ...host, net: NO_NET }, { memberNumber: 1, memberCount: 1, ...quota });
 }
 
 /** Opens one member of a cluster. Members are numbered from 1. */
 export async function openMember(
   { store, log, disk }: MemoryFiles,
   { clock, random, net }: Pick<Host, "clock" | "random" | "net">,
-  { memberNumber, memberCount }: { readonly memberNumber: number; readonly memberCount: number },
+  { memberNumber, memberCount, ...quota }: QuotaSettings & { readonly memberNumber: number; readonly memberCount: number },
 ): Promise<MemoryMember> {
   const self = buildMemberEntry(memberNumber);
   const members = Array.from({ length: memberCount }, (_, i) => buildMemberEntry(i + 1));
@@ -78,6 +81,7 @@ export async function openMember(
     host: { clock, random, disk: disk.disk, net, log: SILENT },
     config: {
       ...DEFAULT_STORE,
+      ...quota,
       heartbeatMs: MEMBER_LIMITS.HEARTBEAT_MS,
       electionMs: MEMBER_LIMITS.ELECTION_MS,
       name: self.name,

@@ -49,6 +49,7 @@ import { otherHistory, refuseOtherData } from "./upkeep/corruption.js";
 import { LeaderTransferMonitor } from "./upkeep/handover.js";
 import { Health } from "./upkeep/health.js";
 import { QuotaAlarm } from "./upkeep/quota-alarm.js";
+import { QuotaCompaction } from "./upkeep/quota-compaction.js";
 import { RoundTripMonitor } from "./upkeep/round-trips.js";
 import { SpotCheck, serveSpotCheck } from "./upkeep/spot-check.js";
 import { addUpkeep } from "./upkeep/upkeep.js";
@@ -101,6 +102,7 @@ export class StoreMember {
   readonly #chores: Chores;
   readonly #removal: Removal;
   readonly #quota = new QuotaAlarm(this);
+  readonly #quotaCompaction = new QuotaCompaction(this, () => this.#compaction.idle());
   readonly #linkObservers = new Set<(isUp: boolean) => void>();
   #stopping: Promise<void> | undefined;
   #handingOver: { readonly term: number; readonly done: Promise<void> } | undefined;
@@ -216,7 +218,10 @@ export class StoreMember {
 
   #createLoop(fatal: (error: unknown) => void): Loop {
     return new Loop(this.parts.host.clock, this.parts.config, {
-      turn: (events, nowMs) => this.#turn.run(events, nowMs),
+      turn: (events, nowMs) => {
+        this.#turn.run(events, nowMs);
+        if (this.parts.config.compactsNearQuota) this.#quotaCompaction.check();
+      },
       ticksUntilDeadline: () => this.raft.ticksUntilDeadline(),
       deadlineMs: (nowMs) => Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs),
       fatal,
