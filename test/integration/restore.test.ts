@@ -205,3 +205,17 @@ describe("nodes that were added", () => {
     expect(at.clusterFile("d").addedNodes).toEqual([]);
   });
 });
+
+test("a snapshot without Kubernetes' keys is restored as a store alone, with its history", async () => {
+  await start(...ONE.slice(1), "--roles", "store", "--data-dir", "old");
+  for (const value of ["first", "second"]) await at.done("kv", "put", "a", value, "--data-dir", "old");
+  await at.done("snapshot", "save", "plain.db", "--data-dir", "old");
+  rmSync(at.path("plain.db.cluster"));
+  const restored = await at.done("snapshot", "restore", "plain.db", "--masters", "1", "--ports", "auto", "--data-dir", "new");
+  expect(restored).toContain("roles store; 0 hollow nodes");
+  expect(restored).not.toMatch(/kubeconfig|seccomp/);
+  await start("--data-dir", "new");
+  expect(existsSync(at.path("new/kubeconfig"))).toBe(false);
+  expect((await at.done("kv", "get", "", "--prefix", "--keys-only", "--data-dir", "new")).trim()).toBe("a");
+  expect(await at.done("kv", "get", "a", "--rev", "2", "--data-dir", "new")).toContain("first");
+});

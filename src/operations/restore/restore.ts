@@ -58,19 +58,26 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   const { holdsKubernetes, restoreBackup } = await import("../member-data/index.js");
   // `keysSource` supplies everything that is saved apart from the snapshot: the PKI, the settings and the list of volumes.
   const savedVolumes = prepared.keysSource?.backup.volumes ?? [];
-  let { bumpRevision } = options;
-  const restored = await writeCluster(options, prepared, {
-    // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
-    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
-    stageMember: async (newMember) => {
-      // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
-      // that the store has not reached, and miss changes.
-      bumpRevision ??= (await holdsKubernetes(file)) ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0;
-      return restoreBackup({ ...newMember, bumpRevision, file });
+  const hasKubernetes = await holdsKubernetes(file);
+  // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
+  // that the store has not reached, and miss changes.
+  const { bumpRevision = hasKubernetes ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0 } = options;
+  // An API server would write its own keys into the data of a plain etcd, and compact its history.
+  const hasSettings = prepared.keysSource !== undefined || options.requestedCluster?.isFromFile === true;
+  const spec = hasKubernetes || hasSettings ? prepared.spec : toStoreAlone(prepared.spec);
+  const restored = await writeCluster(
+    options,
+    { ...prepared, spec },
+    {
+      // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
+      stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
+      stageMember: (newMember) => restoreBackup({ ...newMember, bumpRevision, file }),
     },
-  });
-  return { ...restored, bumpRevision: bumpRevision ?? 0 };
+  );
+  return { ...restored, bumpRevision };
 }
+
+const toStoreAlone = (spec: ClusterSpec): ClusterSpec => ({ ...withoutApi(spec), nodes: 0 });
 
 export interface EtcdOptions extends RestoreDestination {
   readonly etcdDirectory: string;
@@ -84,7 +91,7 @@ export interface EtcdOptions extends RestoreDestination {
 export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<ImportedMember>> {
   const { etcdDirectory, etcdWalDirectory } = options;
   const prepared = await prepareRestore(etcdDirectory, options);
-  const spec = prepared.keysSource === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
+  const spec = prepared.keysSource === undefined ? toStoreAlone(prepared.spec) : prepared.spec;
   const { importEtcd } = await import("../member-data/index.js");
   const steps: StagingSteps<ImportedMember> = {
     stageVolumes: async () => NO_VOLUMES,
