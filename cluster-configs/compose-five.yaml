@@ -9,6 +9,7 @@ name: trimast-five
 x-member: &member
   image: ${TRIMAST_IMAGE:-trimast}
   read_only: true
+  tmpfs: [/tmp]
   cap_drop: [ALL]
   environment:
     ETCD_DATA_DIR: /var/lib/etcd/data

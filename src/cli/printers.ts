@@ -245,9 +245,10 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const apiNote = f.apiBindHost === undefined ? "" : `   also open on ${f.apiBindHost}; --listen 127.0.0.1 closes it`;
   const localStoreNote = f.isOpen ? "   open to every user of this machine: docs/security/access.md" : "";
   const storeNote = f.storeBindHost === undefined ? localStoreNote : `   also open on ${f.storeBindHost}`;
-  const api =
-    f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}${apiNote}`, `  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`];
-  const { context } = f;
+  const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}${apiNote}`];
+  // The reader is outside the container, where neither its files nor the dashboard on its loopback can be reached.
+  if (f.api !== undefined && !f.isInImage) api.push(`  ${arrow}  ${kubeconfigExportCommand(f.api.kubeconfig)}`);
+  const context = f.isInImage ? undefined : f.context;
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
   if (context !== undefined)
     api.push(`  ${arrow}  context  ${context.name}${context.isCurrent ? ", which kubectl uses now" : ""}   in ${fromHome(context.file)}`);
@@ -259,7 +260,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
     "trimast kill leader",
     f.detached ? "trimast down" : f.keys ? "press h + enter for help" : "ctrl-c stops",
   ];
-  const page = f.dashboard === undefined ? [] : [`  ${arrow}  page     ${f.dashboard}${f.keys ? "   o opens it" : ""}`];
+  const page = f.dashboard === undefined || f.isInImage ? [] : [`  ${arrow}  page     ${f.dashboard}${f.keys ? "   o opens it" : ""}`];
   return [
     `  ${title}   ${n} master${n === 1 ? "" : "s"}${dot}data ${f.dataDir}   ready in ${paint(style, "bold", `${Math.round(f.readyMs)} ms`)}`,
     "",

@@ -341,7 +341,10 @@ test("in the container image, the ready block suggests only programs that the im
     keys: false,
     detached: false,
     isInImage: true,
+    dashboard: "http://127.0.0.1:6480/#token",
+    context: { name: "trimast", file: "/var/lib/etcd/.kube/config", isCurrent: true },
   });
+  expect(block).not.toMatch(/KUBECONFIG|6480|context/);
   expect(block.split("\n").at(-1)).toBe(
     "  try:  trimast kubeconfig --for NAME --server PUBLISHED_URL  ·  trimast kv put hello world  ·  trimast kill leader  ·  ctrl-c stops",
   );

@@ -1,3 +1,7 @@
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { DiskError } from "../../lib/host/index.js";
+
 // `trimast verify` checks the integrity of the store's data, like fsck. Its report is a list of checks. This module has
 // their types and constructors.
 
@@ -63,4 +67,12 @@ export const errorMessage = (error: unknown): string => (error instanceof Error 
 
 /** An I/O error proves nothing about the data, so the verdict is unknown. */
 export const unreadableFinding = (part: Check["part"], error: unknown): Finding =>
-  unknownFinding(part, `cannot be read: ${errorMessage(error)}`, "remove the cause, or run as the directory's owner; then verify again");
+  unknownFinding(part, `cannot be read: ${errorMessage(error)}`, `${adviseForIoError(error)}; then verify again`);
+
+/** A stopped member's backend is read through a copy in the temporary directory. */
+function adviseForIoError(error: unknown): string {
+  const isAboutCopy = error instanceof DiskError && (error.path === tmpdir() || error.path.startsWith(join(tmpdir(), "trimast-copy-")));
+  return isAboutCopy
+    ? "set TMPDIR to a writable folder with room, such as /dev/shm in a container"
+    : "remove the cause, or run as the directory's owner";
+}
