@@ -2,7 +2,7 @@
 // Usage: node scripts/run-ts.mjs scripts/stage-image.ts FOLDER
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../src/cluster/processes/engine-settings.js";
+import { MASTER_ENVIRONMENT, selectEngineFlags } from "../src/cluster/processes/engine-settings.js";
 
 const PACKAGE = "/opt/trimast";
 const BIN = "/usr/local/bin";
@@ -19,7 +19,7 @@ ${runsMember} && [ -z "$NODE_OPTIONS" ] || exec node ${program} "$@"
 ${Object.entries(MASTER_ENVIRONMENT)
   .map(([name, value]) => `export ${name}="\${${name}-${value}}"`)
   .join("\n")}
-exec node ${ENGINE_FLAGS.join(" ")} ${program} "$@"
+exec node ${selectEngineFlags().join(" ")} ${program} "$@"
 `;
 const LAUNCHERS = {
   etcd: launcher(`${PACKAGE}/etcd`, "true"),

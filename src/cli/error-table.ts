@@ -126,7 +126,7 @@ export const ERRORS = {
   TE0117: defineError(
     EXIT.failed,
     "the file system is not supported",
-    "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may not support them.",
+    "Masters need locks in their data directory, and Unix sockets or symbolic links. Network file systems and shared folders may not support them.",
     fixFor("unsupportedFileSystem"),
   ),
   TE0118: defineError(

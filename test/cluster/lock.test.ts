@@ -1,9 +1,9 @@
 // Needs Linux: it uses flock.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { controlGet, serveControl } from "../../src/cluster/control/index.js";
 import { DirectoryLocked } from "../../src/cluster/directory/index.js";
 import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.js";
@@ -67,6 +67,28 @@ needsFlock("the owner keeps its lock when it reads the file or fails to lock aga
   });
   expect(await tryFlock()).toBe(0);
   expect(readdirSync(directory)).toEqual(["LOCK"]);
+});
+
+test("on macOS only one of the contenders for a dead owner's lock gets it", async () => {
+  const directory = folderFor("trimast-lock-");
+  writeFileSync(join(directory, "LOCK"), "999999999 1\n");
+  // This contender has the record lock, but has not replaced the dead owner's file yet.
+  const other = join(folderFor("trimast-lock-"), "database");
+  mkdirSync(other);
+  symlinkSync(join(directory, "LOCK.fcntl"), join(other, "LOCK"));
+  const hold = 'new (require("level").Level)(process.argv[1]).open().then(() => console.log("held")); process.stdin.resume()';
+  const holder = spawn(process.execPath, ["-e", hold, other]);
+  onTestFinished(() => void holder.stdin.end());
+  await once(holder.stdout, "data");
+  // LevelDB must be loaded for this system before another one is played.
+  await import("level");
+  const platform = vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
+  onTestFinished(() => platform.mockRestore());
+  await expect(lockStoreFolder(directory)).rejects.toThrow(DirectoryLocked);
+  expect([await isMemberInUse(directory), readFileSync(join(directory, "LOCK"), "latin1")]).toEqual([true, "999999999 1\n"]);
+  await (holder.stdin.end() && once(holder, "exit"));
+  await (await lockStoreFolder(directory)).release();
+  expect(readdirSync(directory)).toEqual([]);
 });
 
 const disk = mountSmallDisk(1);

@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import { chmodSync, existsSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, resolve as resolvePath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
+import { removeControlSocket, toTemporarySocketPath } from "./socket-link.js";
 
 /** One row a request: method and path to what answers it. A thrown error is a refusal with its text. */
 export type ControlRoutes = Readonly<Record<string, (body: unknown) => Promise<unknown> | unknown>>;
@@ -17,37 +18,75 @@ export interface ControlServer {
 /** Listens on a Unix socket (a named pipe on Windows). A socket file that a dead process left behind is replaced. */
 export async function serveControl(socket: string, routes: ControlRoutes): Promise<ControlServer> {
   const server = createServer((request, response) => void answer(routes, request, response));
-  await listen(server, socket);
+  const boundPath = await listen(server, socket);
   // The temporary directory may be cleaned at any time. Without its socket, a healthy master would count as unreachable.
   const renew = (): void => {
     if (existsSync(socket)) return;
     if (server.listening) server.close();
     listen(server, socket).catch(() => {});
   };
-  const renewal = resolvePath(dirname(socket)) === resolvePath(tmpdir()) ? setInterval(renew, SOCKET_LOOK_MS).unref() : undefined;
+  const renewal = resolvePath(dirname(boundPath)) === resolvePath(tmpdir()) ? setInterval(renew, SOCKET_LOOK_MS).unref() : undefined;
   return {
     close: () =>
       new Promise((resolve) => {
         clearInterval(renewal);
+        // Closing the server deletes the socket, but not the link to it.
+        if (boundPath !== socket && server.listening) removeLink(socket);
         server.close(() => resolve());
         server.closeAllConnections();
       }),
   };
 }
 
-async function listen(server: Server, socket: string): Promise<void> {
-  const isFile = !socket.startsWith("\\\\");
-  if (isFile) await removeStaleSocket(socket);
+function removeLink(socket: string): void {
+  try {
+    removeControlSocket(socket);
+  } catch {
+    // The folder may have become read-only. The next start replaces the link.
+  }
+}
+
+/** Folders that a virtual machine shares with its host refuse to bind a socket, or to set its mode, with these codes. */
+const UNFIT_FOR_SOCKETS: ReadonlySet<string> = new Set(["EINVAL", "EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
+
+/** Returns the path that is bound. If the folder cannot hold a socket, it gets a link to one in the temporary directory, which clients follow. */
+async function listen(server: Server, socket: string): Promise<string> {
+  if (socket.startsWith("\\\\")) return once(server.listen(socket), "listening").then(() => socket);
+  try {
+    await listenPrivately(server, socket);
+    return socket;
+  } catch (error) {
+    const { code = "", syscall = "" } = error as NodeJS.ErrnoException;
+    if (!UNFIT_FOR_SOCKETS.has(code) || !["listen", "chmod"].includes(syscall)) throw error;
+    const temporary = toTemporarySocketPath(socket);
+    try {
+      await listenPrivately(server, temporary);
+      symlinkSync(temporary, socket);
+      return temporary;
+    } catch {
+      if (server.listening) server.close();
+      throw error;
+    }
+  }
+}
+
+async function listenPrivately(server: Server, socket: string): Promise<void> {
+  await removeStaleSocket(socket);
   await once(server.listen(socket), "listening");
-  // Write access to the socket is full control of the master. With a permissive umask, a socket in the temporary directory would be open to all users.
-  if (isFile) chmodSync(socket, FILE_MODE);
+  try {
+    // Write access to the socket is full control of the master. With a permissive umask, a socket in the temporary directory would be open to all users.
+    chmodSync(socket, FILE_MODE);
+  } catch (error) {
+    server.close();
+    throw error;
+  }
 }
 
 /** A living owner may be in another container, where its pid says nothing. One that was just killed listens until its last thread has ended. */
 async function removeStaleSocket(socket: string): Promise<void> {
   for (const deadlineMs = performance.now() + CONTROL_TIMEOUT_MS; await isListening(socket); await sleep(EXIT_POLL_MS))
     if (performance.now() > deadlineMs) throw new Error(`another process listens on ${socket}, perhaps in another container`);
-  rmSync(socket, { force: true });
+  removeControlSocket(socket);
 }
 
 function isListening(socket: string): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
-import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
+import { formatRef, getProcessRef, parseRef, stateOf, withPrefetchedStates } from "../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.js";
 import { withDirectory, withoutOriginalProcesses } from "./copied-directory.js";
 import { replaceFile } from "./durable-file.js";
@@ -156,6 +156,13 @@ export function withoutSupervisor(file: ClusterFile): ClusterFile {
   const { supervisor: _attached, detachedSupervisor: _detached, ...rest } = file;
   return rest;
 }
+
+/** Runs `work` with the states of the cluster's processes read in advance, because on macOS each single check blocks the thread. */
+export const withProcessStates = <T>(file: ClusterFile, work: () => Promise<T>): Promise<T> =>
+  withPrefetchedStates(
+    [...file.masters, ...(file.nodes ?? []), ...[file.supervisor, file.detachedSupervisor].flatMap((ref) => ref ?? [])],
+    work,
+  );
 
 export const listLiveMasters = (file: ClusterFile): readonly MasterProcess[] => file.masters.filter((m) => isAlive(m));
 /**

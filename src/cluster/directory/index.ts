@@ -12,6 +12,7 @@ export {
   updateClusterFileUnlessDiskFull,
   withMaster,
   withoutSupervisor,
+  withProcessStates,
 } from "./cluster-file.js";
 export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.js";
 export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory.js";

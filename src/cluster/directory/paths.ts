@@ -1,8 +1,7 @@
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TlsFiles } from "../../lib/host/index.js";
+import { toShortSocketName, toTemporarySocketPath } from "../control/index.js";
 import { SOCKET_PATH_BYTES_MAX } from "../limits/index.js";
 
 /** Where things lie in a data directory. */
@@ -45,9 +44,8 @@ export function clusterCertificate(dataDir: string): TlsFiles {
  *  on Windows. */
 export function controlSocketPath(dataDir: string, name: string, platform: string = process.platform): string {
   const inside = join(resolve(dataDir), name, "control.sock");
-  const short = createHash("sha256").update(inside).digest("hex").slice(0, 16);
-  if (platform === "win32") return `\\\\.\\pipe\\trimast-${short}`;
-  return Buffer.byteLength(inside) <= SOCKET_PATH_BYTES_MAX ? inside : join(tmpdir(), `trimast-${short}.sock`);
+  if (platform === "win32") return `\\\\.\\pipe\\${toShortSocketName(inside)}`;
+  return Buffer.byteLength(inside) <= SOCKET_PATH_BYTES_MAX ? inside : toTemporarySocketPath(inside);
 }
 /** The supervisor's own channel. */
 export const supervisorSocketPath = (dataDir: string): string => controlSocketPath(dataDir, "run");

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseRef } from "../../lib/host/process/index.js";
-import type { ClusterSpec, MasterArguments } from "../settings/index.js";
+import type { MasterArguments } from "../settings/index.js";
 import { isOtherDirectory } from "./copied-directory.js";
 import type { ClusterFile, MasterProcess } from "./formats.js";
 import { findStoreFolder, hasTrimastWal } from "./member-layout.js";
@@ -11,10 +11,10 @@ import { isAlive } from "./process-state.js";
 /** The contents of cluster.json, from the arguments of the masters' last start. undefined where no master's log is there: without
  *  one there is no cluster, whatever a start that failed has left. */
 export function rebuildClusterFile(dataDir: string): ClusterFile | undefined {
-  const spec = specOfLastStart(dataDir);
+  const { cluster: spec, hasUserLookup } = readLastStart(dataDir) ?? {};
   if (!spec?.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)))) return undefined;
   const masters = spec.masters.flatMap((m) => livingMaster(dataDir, m.name) ?? []);
-  return { formatVersion: 1, spec, origin: `${clusterFilePath(dataDir)}, made again`, masters };
+  return { formatVersion: 1, spec, origin: `${clusterFilePath(dataDir)}, made again`, masters, ...(hasUserLookup && { hasUserLookup }) };
 }
 
 /** For a cluster.json that is lost for good: directories with a master's log, and the processes that have them open. */
@@ -24,15 +24,15 @@ export function findMasters(dataDir: string): readonly { readonly name: string; 
     .map((name) => ({ name, process: livingMaster(dataDir, name) }));
 }
 
-function specOfLastStart(dataDir: string): ClusterSpec | undefined {
+function readLastStart(dataDir: string): Partial<MasterArguments> | undefined {
   const run = dirname(argumentsPath(dataDir, ""));
   const starts = namesIn(run)
     .filter((name) => name.endsWith(".json"))
     .flatMap((name) => {
-      const cluster = readArguments(join(run, name))?.cluster;
-      return cluster === undefined ? [] : [{ cluster, at: statSync(join(run, name)).mtimeMs }];
+      const args = readArguments(join(run, name));
+      return args === undefined ? [] : [{ args, at: statSync(join(run, name)).mtimeMs }];
     });
-  return starts.sort((a, b) => b.at - a.at)[0]?.cluster;
+  return starts.sort((a, b) => b.at - a.at)[0]?.args;
 }
 
 /** Arguments of other components have no cluster in them, and a power cut can leave an empty file. */

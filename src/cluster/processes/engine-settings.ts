@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { getOwnArchive } from "../../lib/host/start/index.js";
 
@@ -21,6 +22,30 @@ export const ENGINE_FLAGS = [
   ...(process.platform === "win32" ? ["--title=trimast"] : []),
 ] as const;
 
+/** All releases of Node.js up to this one know the flags. V8 may remove one at any time, and Node.js then refuses to start. */
+const TESTED_NODE_MAJOR = 24;
+const BAD_OPTION_EXIT_CODE = 9;
+const PROBE_MS_MAX = 30_000;
+const probedFlags = new Map<string, readonly string[]>();
+
+/** Returns the flags that this Node.js program accepts. Only an untested program is tried first, because that takes a process. */
+export function selectEngineFlags(node: string = process.execPath): readonly string[] {
+  const changedMs = statSync(node, { throwIfNoEntry: false })?.ctimeMs ?? 0;
+  // An upgrade may have replaced the file since this process started.
+  const isThisProgram = node === process.execPath && changedMs < performance.timeOrigin;
+  if (isThisProgram && Number.parseInt(process.versions.node, 10) <= TESTED_NODE_MAJOR) return ENGINE_FLAGS;
+  const key = `${node} ${changedMs}`;
+  const flags = probedFlags.get(key) ?? probeEngineFlags(node);
+  probedFlags.set(key, flags);
+  return flags;
+}
+
+function probeEngineFlags(node: string): readonly string[] {
+  const options = { env: { ...process.env, NODE_OPTIONS: "" }, stdio: "ignore", timeout: PROBE_MS_MAX, windowsHide: true } as const;
+  const accepts = (flags: readonly string[]): boolean => spawnSync(node, [...flags, "-e", "0"], options).status !== BAD_OPTION_EXIT_CODE;
+  return accepts(ENGINE_FLAGS) ? ENGINE_FLAGS : ENGINE_FLAGS.filter((flag) => accepts([flag]));
+}
+
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
 
 /**
@@ -33,8 +58,10 @@ export function restartWithEngineSettings(): void {
   if (execve === undefined || !isNode || process.platform !== "linux") return;
   const flagName = (flag: string): string => flag.replace(/=.*/s, "").replaceAll("_", "-");
   const userFlags = new Set([...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")].map(flagName));
-  const missingFlags = ENGINE_FLAGS.filter((flag) => !userFlags.has(flagName(flag)));
-  if (missingFlags.length === 0 || !keepsInheritedFiles() || !hasOriginalArguments()) return;
+  const isMissing = (flag: string): boolean => !userFlags.has(flagName(flag));
+  if (!ENGINE_FLAGS.some(isMissing) || !keepsInheritedFiles() || !hasOriginalArguments()) return;
+  const missingFlags = selectEngineFlags().filter(isMissing);
+  if (missingFlags.length === 0) return;
   const args = [process.argv0, ...missingFlags, ...process.execArgv, ...process.argv.slice(1)];
   execve(process.execPath, args, { ...MASTER_ENVIRONMENT, ...process.env });
 }

@@ -6,7 +6,7 @@ export type { ContainerNode, NodeView } from "./container-nodes.js";
 export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
 export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } from "./detached-supervisor.js";
-export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings } from "./engine-settings.js";
+export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings, selectEngineFlags } from "./engine-settings.js";
 export { connectedMajority, type Links, mastersDown } from "./links.js";
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";

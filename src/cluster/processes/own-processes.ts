@@ -19,7 +19,7 @@ import { kubeconfigPath } from "../pki/index.js";
 import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.js";
 import { confirmRecord } from "./child-start.js";
 import { containerNodeProcess } from "./container-nodes.js";
-import { ENGINE_FLAGS, ONE_ARENA } from "./engine-settings.js";
+import { ONE_ARENA, selectEngineFlags } from "./engine-settings.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 import { bundledScriptPath } from "./release.js";
@@ -164,7 +164,7 @@ function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {
   const log = openLog(dataDir, name);
   // The child has its own copy by the time the loop turns.
   setImmediate(() => closeSync(log));
-  return startChild(process.execPath, [...ENGINE_FLAGS, bundledScriptPath("component-process.js"), path], {
+  return startChild(process.execPath, [...selectEngineFlags(), bundledScriptPath("component-process.js"), path], {
     stdio: ["ignore", log, log, "ipc"],
     detached: isDetached(attached),
     windowsHide: true,

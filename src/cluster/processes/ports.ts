@@ -13,9 +13,9 @@ export interface PortTaken {
   readonly code: string;
 }
 
-/** macOS lets a program listen on one address beside another that listens on all: the first would lose its local clients. */
+/** macOS and Windows let a program listen on one address beside another that listens on all: the first would lose its local clients. */
 async function listen(host: string, port: number, platform: string = process.platform): Promise<Server | string> {
-  if (platform === "darwin" && port !== 0 && isLoopback(host) && (await answers(host, port))) return "EADDRINUSE";
+  if (platform !== "linux" && port !== 0 && isLoopback(host) && (await answers(host, port))) return "EADDRINUSE";
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));

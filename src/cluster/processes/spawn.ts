@@ -3,12 +3,20 @@ import { dirname, join, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
-import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.js";
+import {
+  argumentsPath,
+  controlSocketPath,
+  hasRemoteMasters,
+  logDirectory,
+  logPath,
+  masterDirectory,
+  readClusterFile,
+} from "../directory/index.js";
 import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import type { SharedAddresses } from "./addresses.js";
 import { confirmRecord } from "./child-start.js";
-import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "./engine-settings.js";
+import { MASTER_ENVIRONMENT, selectEngineFlags } from "./engine-settings.js";
 import { turnOver } from "./own-log.js";
 import { bundledScriptPath } from "./release.js";
 import { offerSockets, type SharedSockets } from "./shared-sockets.js";
@@ -22,6 +30,8 @@ export interface SpawnOptions {
   /** True if other masters already accept connections on the shared socket. */
   readonly joinsFront: boolean;
   readonly program: MasterProgram;
+  /** `up` passes the result of its test. Later starts take it from cluster.json. */
+  readonly hasUserLookup?: boolean | undefined;
 }
 
 /** The arguments of a master that a supervisor starts. Those of earlier releases set neither field. */
@@ -65,7 +75,7 @@ export function spawnMaster(name: string, options: SpawnOptions, handlers: Spawn
   const socket = controlSocketPath(options.dataDir, name);
   const file = writeArguments(name, socket, options);
   const { program, addresses } = options;
-  const child = startChild(program.node, [...ENGINE_FLAGS, program.file, file], {
+  const child = startChild(program.node, [...selectEngineFlags(program.node), program.file, file], {
     stdio: stdioOf(name, options),
     detached: isDetached(options.attached),
     windowsHide: true,
@@ -98,6 +108,7 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
   mkdirSync(dirname(file), { recursive: true, mode: DIRECTORY_MODE });
   const inherited = inheritedSockets(options);
   const { dashboardUrl, isFrontInUse } = options.addresses;
+  const hasUserLookup = process.platform !== "linux" && (options.hasUserLookup ?? readClusterFile(options.dataDir)?.hasUserLookup);
   const args: SpawnArguments = {
     cluster: options.cluster,
     name,
@@ -111,6 +122,7 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     ...(options.cluster.masters.some((m) => m.name === name && hasRemoteMasters(options.cluster, m)) ? { dataDecides: true } : {}),
     isSupervised: options.program.inheritsSockets !== true,
     joinsFront: options.joinsFront,
+    ...(hasUserLookup && { hasUserLookup }),
     ...(isFrontInUse && { lacksSharedSocket: true }),
     ...(dashboardUrl !== undefined && { dashboard: dashboardUrl }),
     ...(inherited.front && { frontFd: FRONT_FD }),

@@ -52,6 +52,8 @@ export interface SupervisorOptions {
   readonly attached: boolean;
   /** A master that dies is started again. */
   readonly restart: boolean;
+  /** @internal Whether the masters look up local users with the system's programs. By default, cluster.json decides. */
+  readonly hasUserLookup?: boolean;
   readonly onEvent: (event: SupervisorEvent) => void;
 }
 
@@ -153,8 +155,8 @@ export class Supervisor {
       const isMissing = (name: string): boolean => !this.#runs.has(name) && cluster.masters.some((m) => m.name === name);
       const missing = this.#stopping ? [] : this.#members(names).filter(isMissing);
       const joinsFront = this.#sharesFront && hasLiveMasters(dataDir);
-      for (const name of missing)
-        this.#spawn(name, { dataDir, cluster, attached, addresses, joinsFront, program: program ?? ownProgram() });
+      const shared = { dataDir, cluster, attached, addresses, joinsFront, hasUserLookup: this.#options.hasUserLookup };
+      for (const name of missing) this.#spawn(name, { ...shared, program: program ?? ownProgram() });
       this.#started = Math.max(this.#started, missing.length);
     } finally {
       this.#closeSocketsIfUnused();

@@ -284,7 +284,7 @@ export const SERVING = {
   allowedUsers: key({
     type: value.users,
     about:
-      "UIDs of local users that may use the store's plain-text loopback ports, besides the masters' owner and root; * for all. Linux only: elsewhere every user may",
+      "UIDs of local users that may use the store's plain-text loopback ports, besides the masters' owner and root; * for all. On macOS and Windows, only * has an effect",
   }),
 };
 

@@ -43,11 +43,11 @@ export interface ServingSettings extends Partial<Settings<typeof SERVING>> {
   readonly keepAliveTimeoutMs?: number;
 }
 
-/** Whether other users of the machine reach the store in plain text: only Linux reports the user behind a connection. */
-export const isOpenToAll = (masters: readonly MasterSpec[], platform: string): boolean =>
+/** Whether other users of the machine reach the store in plain text. `canFindUsers` is true if the masters look up who connects. */
+export const isOpenToAll = (masters: readonly MasterSpec[], canFindUsers: boolean): boolean =>
   masters.some(
     ({ clientUrls, serving }) =>
-      clientUrls.some((url) => !isSecure(url) && !isUnix(url)) && (platform !== "linux" || serving?.allowedUsers?.includes("*") === true),
+      clientUrls.some((url) => !isSecure(url) && !isUnix(url)) && (!canFindUsers || serving?.allowedUsers?.includes("*") === true),
   );
 
 export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE_SETTINGS>> {
@@ -101,6 +101,8 @@ export interface MasterArguments {
   readonly attached?: boolean;
   readonly logFormat?: "json" | "text";
   readonly logLevel?: "debug" | "info" | "warn" | "error";
+  /** @internal If true, local users are looked up with the programs of macOS or Windows, which `up` has tested. */
+  readonly hasUserLookup?: boolean;
 }
 
 export type ServiceCommand = "serve" | "master";

@@ -1,5 +1,5 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
-import { readClusterFile } from "../../cluster/directory/index.js";
+import { readClusterFile, withProcessStates } from "../../cluster/directory/index.js";
 import {
   brokenNow,
   type ClusterView,
@@ -12,13 +12,16 @@ import {
 import type { LinkFrame, MemberFrame, MemberNow, QuorumFrame, Remedy } from "../../dashboard/server/feed/index.js";
 
 /** All masters of this machine, as they are now. */
-export async function observeCluster(dataDir: string): Promise<ClusterView> {
+export const observeCluster = (dataDir: string): Promise<ClusterView> => withClusterView(dataDir, (view) => view);
+export const quorumFrame = (dataDir: string, nowMs: () => number): Promise<QuorumFrame> =>
+  withClusterView(dataDir, (view) => frameOf(view, nowMs()));
+
+/** This runs on a master's API thread several times a second, so it must not wait for `ps` there. */
+async function withClusterView<T>(dataDir: string, use: (view: ClusterView) => T): Promise<T> {
   const file = readClusterFile(dataDir);
   if (file === undefined) throw new Error(`no cluster in ${dataDir}`);
-  return observeMembers(dataDir, file);
+  return withProcessStates(file, async () => use(await observeMembers(dataDir, file)));
 }
-export const quorumFrame = async (dataDir: string, nowMs: () => number): Promise<QuorumFrame> =>
-  frameOf(await observeCluster(dataDir), nowMs());
 
 export function frameOf(view: ClusterView, atMs: number): QuorumFrame {
   const { leader, term, members: voters, up, canLose } = view.quorum;

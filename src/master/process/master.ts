@@ -15,6 +15,7 @@ import {
   createNodeClock,
   createNodeDisk,
   createNodeRandom,
+  createProgramOwners,
   grpcNet,
   type WireNetOptions,
   wireNet,
@@ -84,6 +85,10 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly opened?: (statusSources: WatchedMember) => void;
   /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
+  /** @internal Called before the client ports open. A rejection aborts startup. */
+  readonly beforeServing?: (member: StoreMember, api: MasterApi) => Promise<void>;
+  /** @internal If true, old revisions are compacted before they fill the store's quota. */
+  readonly compactsNearQuota?: boolean;
   /** Called when an operator has requested a restart. The process should stop the master and exit. */
   readonly restart?: () => void;
   /** Runs before `restart`. If it rejects, the master keeps running, and the operator gets the reason. */
@@ -208,7 +213,8 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   // `spec.serving` holds the settings for serving clients. The filter admits or rejects a local connection based on its Unix user.
-  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log, undefined, (reason) =>
+  const owners = options.hasUserLookup ? createProgramOwners() : undefined;
+  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log, owners, (reason) =>
     noteRefusedUser(options.faults.clients.store, reason),
   );
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };
@@ -243,8 +249,7 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
  * succeeded, stopping transfers leadership by default.
  */
 async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
-  const { cluster, faults } = options;
-  const { clusterDir } = options.start;
+  const { cluster, faults, start: launchMode } = options;
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
   const metrics = new Metrics();
@@ -290,13 +295,14 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
   // it has caught up once it has applied that entry.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
+  await options.beforeServing?.(member, storeApi);
   const probed = { member, api: internalStoreApi, metrics, departure };
   await serveClients({ cluster, spec, security, admit: localUserFilter, clientPorts, probed }, { ...components, storeApi, admin });
   const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
   const kubeApi = await thread?.startServer(storeServices, options.mayServe);
   disposers.use(await serveContainerHealth(probed, kubeApi?.ready));
-  if (clusterDir !== undefined)
-    startKeyMaintenance({ thread, dataDir: clusterDir, cluster, member, api: internalStoreApi, security, backups, host }, disposers);
+  const maintained = { thread, cluster, member, api: internalStoreApi, security, backups, host };
+  if (launchMode.clusterDir !== undefined) startKeyMaintenance({ ...maintained, dataDir: launchMode.clusterDir }, disposers);
   backups?.start();
   if (kubeApi !== undefined) vipManager?.start(kubeApi.ready);
   // A removed member can complete no write, so its clients must move at once. An error is reported by the stop that follows.
@@ -464,7 +470,7 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
 }
 
 export function memberConfig(
-  options: Pick<StartOptions, "cluster" | "forceNewCluster" | "start">,
+  options: Pick<StartOptions, "cluster" | "forceNewCluster" | "start" | "compactsNearQuota">,
   spec: MasterSpec,
   identity: Identity,
 ): MemberConfig {
@@ -480,6 +486,7 @@ export function memberConfig(
     peerListenUrls: spec.peerUrls,
     advertisePeerUrls: spec.advertisePeerUrls,
     forceNewCluster: options.forceNewCluster ?? false,
+    compactsNearQuota: options.compactsNearQuota ?? false,
     // Under `trimast serve` the seeds' IDs are unknown, so a member without data waits for its peers to dial it.
     waitsForPeers: getServiceCommand(options.start) === "serve",
     // If the master runs as a service, it follows a peer that has moved to a new address: once the peer connects from that address, the

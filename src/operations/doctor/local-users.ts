@@ -1,12 +1,11 @@
-import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { type AdmitSocket, createLocalUserFilter } from "../../lib/host/node/index.js";
+import { type AdmitSocket, createLocalUserFilter, createProgramOwners, testOwnConnection } from "../../lib/host/node/index.js";
 
-const HOST = "127.0.0.1";
+const IS_LINUX = process.platform === "linux";
+const ON_FAILURE = IS_LINUX ? "would refuse its own user" : "would admit every local user, because it cannot recognize its own";
 const RESPONSE_MS_MAX = 5_000;
 const FORBIDDEN = 403;
 
@@ -15,7 +14,7 @@ const FORBIDDEN = 403;
  * running master that refuses this user: a master may have been started in another environment.
  */
 export async function findLocalUserWarnings(dataDir: string): Promise<readonly string[]> {
-  const admit = createLocalUserFilter([], SILENT);
+  const admit = createLocalUserFilter([], SILENT, IS_LINUX ? undefined : createProgramOwners());
   if (admit === undefined) return [];
   const warnings = await Promise.all([checkOwnConnection(admit), ...listPlainUrls(dataDir).map(checkMaster)]);
   return warnings.filter((warning) => warning !== undefined);
@@ -29,23 +28,11 @@ function listPlainUrls(dataDir: string): readonly string[] {
   return liveMasters.flatMap(({ clientUrls }) => clientUrls.filter((url) => url.startsWith("http://")));
 }
 
-async function checkOwnConnection(admit: AdmitSocket): Promise<string | undefined> {
-  const sockets: Socket[] = [];
-  const server = createServer((socket) => sockets.push(socket));
-  try {
-    await once(server.listen(0, HOST), "listening");
-    const client = connect((server.address() as AddressInfo).port, HOST);
-    sockets.push(client);
-    const [[accepted]] = await Promise.all([once(server, "connection"), once(client, "connect")]);
-    const refusal = await admit(accepted as Socket);
-    return refusal && `a store without TLS that is started here would refuse its own user: ${refusal}`;
-  } catch (error) {
-    return `cannot test a connection over ${HOST}: ${String(error)}`;
-  } finally {
-    for (const socket of sockets) socket.destroy();
-    server.close();
-  }
-}
+const checkOwnConnection = (admit: AdmitSocket): Promise<string | undefined> =>
+  testOwnConnection(admit).then(
+    (refusal) => refusal && `a store without TLS that is started here ${ON_FAILURE}: ${refusal}`,
+    (error: unknown) => `cannot test a connection over loopback: ${String(error)}`,
+  );
 
 async function checkMaster(url: string): Promise<string | undefined> {
   try {

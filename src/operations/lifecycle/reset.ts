@@ -1,5 +1,6 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { removeControlSocket } from "../../cluster/control/index.js";
 import {
   ClusterFileBroken,
   clusterFolder,
@@ -85,7 +86,7 @@ async function deleteLockedFiles({ dataDir, masterNames, fileToDeleteLast, remov
   // Free the name that `--name` registered for this cluster.
   unregisterClusterName(dataDir);
   // Remove the control sockets explicitly, because one with a very long path is created outside the directory.
-  for (const name of [...masterNames, SUPERVISOR_SOCKET_NAME]) rmSync(controlSocketPath(dataDir, name), { force: true });
+  for (const name of [...masterNames, SUPERVISOR_SOCKET_NAME]) removeControlSocket(controlSocketPath(dataDir, name));
 
   const trimastFilePatterns = clusterFolder(masterNames);
   const keptTopLevelEntries = removeTrimastFiles(dataDir, trimastFilePatterns, fileToDeleteLast);

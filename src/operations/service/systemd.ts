@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { MACHINE_DIRECTORY, replaceFile } from "../../cluster/directory/index.js";
-import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../cluster/processes/index.js";
+import { MASTER_ENVIRONMENT } from "../../cluster/processes/index.js";
 import { runProgram } from "../../lib/host/programs/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
 
@@ -41,8 +41,9 @@ const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON
 
 export function renderUnit({ dataDir, nodeJsPath, program, noRestartExitCode }: UnitOptions): string {
   const directory = resolve(dataDir);
-  // ENGINE_FLAGS are options for Node.js and V8. MACHINE_DIRECTORY is the default data directory, so it needs no flag.
-  const command = [nodeJsPath, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
+  // The unit has no flags for V8, because a later Node.js may refuse one. `serve` restarts Node.js with those that it accepts.
+  // MACHINE_DIRECTORY is the default data directory, so it needs no flag.
+  const command = [nodeJsPath, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
   const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
   return `${unitHeader(dataDir)}
 # For changes of your own: systemctl edit trimast

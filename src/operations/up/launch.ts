@@ -23,6 +23,7 @@ import { stopProcesses } from "../../node/lifecycle/index.js";
 import { StartedProcesses } from "../observe/index.js";
 import { Beside } from "./beside.js";
 import { contextFor } from "./context.js";
+import { testUserLookup } from "./local-users.js";
 import type { StopCluster, UpOptions, UpOutcome } from "./options.js";
 import type { UpPlan } from "./plan.js";
 
@@ -33,11 +34,12 @@ import type { UpPlan } from "./plan.js";
 export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Unlock): Promise<UpOutcome> {
   const { dataDir, attached, restart, signal, report } = options;
   await endSurvivingComponents(plan);
+  const hasUserLookup = await testUserLookup(plan, options);
   if (signal?.aborted) return "interrupted";
   const onEvent = (event: SupervisorEvent): void => report({ kind: "supervisor", event });
-  const supervisor = new Supervisor({ dataDir, cluster: plan.spec, attached, restart, onEvent });
+  const supervisor = new Supervisor({ dataDir, cluster: plan.spec, attached, restart, hasUserLookup, onEvent });
   const ended = attached ? untilStopped(supervisor, options) : undefined;
-  await spawnMasters(supervisor, plan);
+  await spawnMasters(supervisor, plan, hasUserLookup);
   const isOver = (): boolean => ended?.stopping() === true;
   if (ended?.stopping()) return ended.done;
   const started = new StartedProcesses(dataDir);
@@ -103,13 +105,14 @@ async function endSurvivingComponents({ dataDir, spec }: UpPlan): Promise<void> 
 }
 
 /** The settings are stored while the masters load, and before the first of them can ask to be recorded. */
-async function spawnMasters(supervisor: Supervisor, plan: UpPlan): Promise<void> {
+async function spawnMasters(supervisor: Supervisor, plan: UpPlan, hasUserLookup: boolean): Promise<void> {
   const { dataDir, spec, origin } = plan;
   prepareCertificates(dataDir, spec, spec.masters);
   try {
     await supervisor.start(spec.masters.map((m) => m.name));
     const provenance = buildProvenance(spec, plan);
-    updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, spec, origin, startedBy: "up", provenance }));
+    const started = { spec, origin, startedBy: "up", provenance, hasUserLookup: hasUserLookup || undefined } as const;
+    updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, ...started }));
   } catch (error) {
     await supervisor.stop();
     throw error;

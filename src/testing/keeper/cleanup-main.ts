@@ -1,5 +1,14 @@
 import { join, sep } from "node:path";
-import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
+import {
+  descendantsOf,
+  isAlive,
+  listWindowsProcesses,
+  selectWindowsTree,
+  signal,
+  signalGroup,
+  signalPid,
+  startedWith,
+} from "../../lib/host/process/index.js";
 import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill } from "./messages.js";
 
@@ -80,9 +89,26 @@ const findUnregisteredChildren = (directory: string): readonly ProcessToKill[] =
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 
 function killAll(processes: readonly ProcessToKill[]): void {
+  if (process.platform === "win32") return killAllOnWindows(processes);
   for (const target of processes.filter((ref) => isAlive(ref))) {
     const descendants = descendantsOf(target.pid);
     if (target.isGroup) signalGroup(target.pid, "SIGKILL");
     for (const ref of [target, ...descendants]) signal(ref, "SIGKILL");
+  }
+}
+
+/** The parent has held a handle of each registered process until a moment ago, and Windows does not reuse such a pid. */
+function killAllOnWindows(processes: readonly ProcessToKill[]): void {
+  if (processes.length === 0) return;
+  const untilMs = Date.now();
+  const table = listWindowsProcesses();
+  for (const pid of processes.flatMap(({ pid, registeredMs = untilMs }) =>
+    selectWindowsTree(table, { pid, fromMs: registeredMs, untilMs }),
+  )) {
+    try {
+      signalPid(pid, "SIGKILL");
+    } catch {
+      // A process that is elevated, or is already exiting, must not keep the others and the directory from being removed.
+    }
   }
 }

@@ -59,7 +59,7 @@ export class CleanupProcess<Flags, Code> {
   killOnExit(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
     // The reference includes the start time, so that an unrelated process that reuses the PID is not killed.
-    const target = { ...getProcessRef(child.pid), isGroup };
+    const target = { ...getProcessRef(child.pid), isGroup, registeredMs: Date.now() };
     const sendProcessList = (): void => this.#send({ kind: "guard", processes: [...this.#processesToKill] });
     this.#processesToKill.add(target);
     sendProcessList();

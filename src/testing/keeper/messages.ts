@@ -6,6 +6,8 @@ import type { ProcessRef } from "../../lib/host/process/index.js";
 /** A process that must not outlive the command. If `isGroup` is set, it leads a process group, which is killed with it. */
 export interface ProcessToKill extends ProcessRef {
   readonly isGroup: boolean;
+  /** When it was registered, in milliseconds since 1970. On Windows this takes the place of its start time. */
+  readonly registeredMs?: number;
 }
 
 /** Describes why the cluster did not start. The cleanup process passes the code on without reading it. */

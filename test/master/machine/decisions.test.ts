@@ -203,7 +203,7 @@ describe("addresses", () => {
 // Windows has no systemd, and its paths have a different syntax.
 test.skipIf(IS_WINDOWS)("the unit runs serve without flags, and quotes a directory that needs it", () => {
   const facts = { nodeJsPath: "/usr/bin/node", program: "/usr/bin/trimast", noRestartExitCode: 78 };
-  expect(renderUnit({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);
+  expect(renderUnit({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node \/usr\/bin\/trimast serve$/m);
   expect(renderUnit({ ...facts, dataDir: '/srv/a b/100%$"' })).toContain('serve --data-dir "/srv/a b/100%%$$\\""\n');
   expect(renderUnit({ ...facts, dataDir: "/d" })).toContain("OOMScoreAdjust=-999\nOOMPolicy=continue\n");
 });

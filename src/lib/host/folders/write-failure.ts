@@ -24,6 +24,7 @@ export function classifyWriteFailure(error: unknown): WriteFailure | undefined {
   const { syscall = "", address = "" } = failure;
   const code = errnoName(failure);
   if (syscall === "listen" && address.startsWith("/") && NO_SOCKETS.has(code)) return "unfit";
+  if (syscall === "chmod" && code === "EINVAL") return "unfit";
   if (code === "ENOENT" && isMkdirOnReadOnlyDisk(failure)) return "notWritable";
   return OTHER_CALLS.has(syscall.split(" ")[0] ?? "") ? undefined : OF_CODE[code];
 }

@@ -7,9 +7,10 @@ export { createNodeLog, type NodeLogOptions, withSourceStacks } from "./log.js";
 export { openAtEachAddress } from "./name-addresses.js";
 export type { NetLimits, PeerPortCalls } from "./net.js";
 export { grpcNet } from "./net-lazily.js";
+export { testOwnConnection } from "./own-connection.js";
 export { createNodeRandom } from "./random.js";
 export { compareAddresses } from "./same-address.js";
-export { type AdmitSocket, type AllowedUsers, createLocalUserFilter } from "./socket-owner.js";
+export { type AdmitSocket, type AllowedUsers, createLocalUserFilter, createProgramOwners } from "./socket-owner.js";
 export { canAddIpv6, IPV4_WILDCARD } from "./wildcard.js";
 export {
   callPeerPort,

@@ -28,3 +28,6 @@ export const TABLE_READ_BYTES = 512 * 1_024;
 export const TABLE_SLICE_BYTES = 2_048;
 /** A failing lookup of connections' users is logged at most once in this time. */
 export const OWNER_WARNING_MS = 60_000;
+/** Limits of one run of lsof, netstat or tasklist. The connections that wait for it are refused if it exceeds them. */
+export const OWNER_PROGRAM_MS_MAX = 20_000;
+export const OWNER_OUTPUT_BYTES_MAX = 32 * 1_024 * 1_024;

@@ -2,6 +2,7 @@ import type { Socket } from "node:net";
 import type { Log } from "../index.js";
 import { socketsOfContainers } from "./containers.js";
 import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE, OWNER_WARNING_MS } from "./limits.js";
+import { type ListClientUsers, listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "./socket-programs.js";
 import { type AddressPairs, findClients, type ReadTable, readSocketTable, toAddressPairs } from "./socket-table.js";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
@@ -12,23 +13,23 @@ export type AllowedUsers = readonly (number | "*")[];
 
 /**
  * All users of a machine share its loopback addresses, and the store requires no credentials: connections of other users are refused.
- * So is a connection whose user cannot be found. Returns undefined when all users are allowed, or on a system that does not name the
- * owners of sockets.
+ * So is a connection whose user cannot be found. Returns undefined when all users are allowed. It also does so outside Linux, unless the
+ * caller passes `owners` that it has tested.
  */
 export function createLocalUserFilter(
   allowed: AllowedUsers,
   log: Log,
-  owners: SocketOwners = new SocketOwners(),
+  owners: Owners | undefined = process.platform === "linux" ? new SocketOwners() : undefined,
   onRefusedUser?: (reason: string) => void,
 ): AdmitSocket | undefined {
-  const me = process.getuid?.();
-  if (process.platform !== "linux" || me === undefined || allowed.includes("*")) return undefined;
+  if (owners === undefined || allowed.includes("*")) return undefined;
+  const me = process.platform === "win32" ? OWN_WINDOWS_USER : process.getuid?.();
   const refuseUnknown = createUnknownUserRefusal(log);
   return async (socket) => {
     if (!isGuarded(socket)) return undefined;
     const owner = await owners.ownerOf(socket).catch((error: unknown) => ({ failure: String(error) }));
-    if (owner === undefined) return refuseUnknown("/proc/net/tcp lists no open client for it", "debug");
-    if ("failure" in owner) return refuseUnknown(`reading /proc failed: ${owner.failure}`, "warn");
+    if (owner === undefined) return refuseUnknown(owners.source.notFound, "debug");
+    if ("failure" in owner) return refuseUnknown(`${owners.source.name} failed: ${owner.failure}`, "warn");
     const { user, isContained } = owner;
     if (allowed.includes(user)) return undefined;
     const fix = "allow the user with spec.allowedUsers, or use certificates (spec.tls)";
@@ -71,35 +72,48 @@ interface SocketOwner {
   /** A process in a container has it. */
   readonly isContained: boolean;
 }
-interface Lookup {
-  readonly socket: AddressPairs;
+interface Lookup<Address> {
+  readonly address: Address;
   resolve(owner: SocketOwner | undefined): void;
   reject(error: unknown): void;
 }
 
+interface OwnerSource<Address> {
+  /** These two texts are for the reason of a refusal. */
+  readonly name: string;
+  readonly notFound: string;
+  /** This is called immediately, because a socket forgets its addresses when it closes. */
+  toAddress(socket: Socket): Address;
+  /** Resolves the lookups whose owners it finds. */
+  scan(lookups: readonly Lookup<Address>[]): Promise<void>;
+}
+
+interface Owners {
+  readonly source: { readonly name: string; readonly notFound: string };
+  ownerOf(socket: Socket): Promise<SocketOwner | undefined>;
+}
+
 /**
- * Finds the user at the other end of a loopback connection in the system's connection tables. A scan takes several milliseconds however
- * few connections there are, so one scan serves all pending lookups. Under constant load, there is a pause between scans.
+ * Finds the user at the other end of a loopback connection. A scan takes several milliseconds however few connections there are, so one
+ * scan serves all pending lookups. Under constant load, there is a pause between scans.
  */
-export class SocketOwners {
-  readonly #readTable: ReadTable;
-  readonly #readContained: typeof socketsOfContainers;
+class BatchedOwners<Address> implements Owners {
+  readonly source: OwnerSource<Address>;
   /** Lookups that wait for the next scan, because the running one may already have passed their rows. */
-  readonly #waiting: Lookup[] = [];
+  readonly #waiting: Lookup<Address>[] = [];
   #isScanning = false;
   /** Time that may be spent at once; it grows back slowly. */
   #budgetMs = OWNER_BURST_MS;
   #countedMs = performance.now();
 
-  constructor(readTable: ReadTable = readSocketTable, readContained = socketsOfContainers) {
-    this.#readTable = readTable;
-    this.#readContained = readContained;
+  constructor(source: OwnerSource<Address>) {
+    this.source = source;
   }
 
-  /** Resolves to undefined if the tables do not list the client, and rejects if they cannot be read. */
+  /** Resolves to undefined if the source does not list the client, and rejects if it cannot be read. */
   ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ socket: toAddressPairs(socket), resolve, reject });
+      this.#waiting.push({ address: this.source.toAddress(socket), resolve, reject });
       if (!this.#isScanning) void this.#scanWhileAnyWait();
     });
   }
@@ -109,7 +123,7 @@ export class SocketOwners {
     while (this.#waiting.length > 0) {
       const lookups = this.#waiting.splice(0);
       const startedMs = performance.now();
-      await this.#scan(lookups).catch((error: unknown) => {
+      await this.source.scan(lookups).catch((error: unknown) => {
         for (const { reject } of lookups) reject(error);
       });
       // The remaining lookups have an unknown owner.
@@ -118,14 +132,6 @@ export class SocketOwners {
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     this.#isScanning = false;
-  }
-  async #scan(lookups: readonly Lookup[]): Promise<void> {
-    // Read the processes before the connection table: a socket that the table still lists was open during that read. In the other order, a
-    // client that closes in between would have no owner.
-    const contained = await this.#readContained();
-    const sockets = lookups.map(({ socket }) => socket);
-    for await (const { index, uid: user, inode } of findClients(sockets, this.#readTable))
-      lookups[index]?.resolve({ user, isContained: contained.has(inode) });
   }
   /** Accounts for the time of a scan, and returns how long the next one has to wait. */
   #spend(startedMs: number): number {
@@ -137,3 +143,37 @@ export class SocketOwners {
     return Math.max(0, -this.#budgetMs / OWNER_SHARE);
   }
 }
+
+/** Finds owners in Linux's connection tables. */
+export class SocketOwners extends BatchedOwners<AddressPairs> {
+  constructor(readTable: ReadTable = readSocketTable, readContained = socketsOfContainers) {
+    super({
+      name: "reading /proc",
+      notFound: "/proc/net/tcp lists no open client for it",
+      toAddress: toAddressPairs,
+      async scan(lookups) {
+        // Read the processes before the connection table: a socket that the table still lists was open during that read. In the other
+        // order, a client that closes in between would have no owner.
+        const contained = await readContained();
+        const addresses = lookups.map(({ address }) => address);
+        for await (const { index, uid: user, inode } of findClients(addresses, readTable))
+          lookups[index]?.resolve({ user, isContained: contained.has(inode) });
+      },
+    });
+  }
+}
+
+/** Finds owners with the programs of macOS or Windows. They run beside this thread, which goes on serving. */
+export const createProgramOwners = (listUsers: ListClientUsers = process.platform === "win32" ? listWithNetstat : listWithLsof): Owners =>
+  new BatchedOwners({
+    name: "listing the connections",
+    notFound: 'this port answers only the user who runs it: use certificates (spec.tls), or open it to all with spec.allowedUsers: ["*"]',
+    toAddress: toConnection,
+    async scan(lookups) {
+      const users = await listUsers(lookups.map(({ address }) => address));
+      for (const { address, resolve } of lookups) {
+        const user = users.get(address.key);
+        if (user !== undefined) resolve({ user, isContained: false });
+      }
+    },
+  });

@@ -19,4 +19,6 @@ export {
   signalPid,
   startedWith,
   stateOf,
+  withPrefetchedStates,
 } from "./process-ref.js";
+export { listWindowsProcesses, selectWindowsTree } from "./windows-tree.js";

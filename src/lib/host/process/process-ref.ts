@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 
 /**
@@ -90,12 +90,14 @@ function killTree(pid: number): boolean {
   }
 }
 
-/** Returns all descendants of a process, or none on a system without /proc. */
-export function descendantsOf(pid: number): readonly ProcessRef[] {
-  const parents = allPids().map((one) => [one, Number(statFields(one)?.[PARENT_FIELD])] as const);
+/** Returns all descendants of a process, or none on Windows. */
+export function descendantsOf(pid: number, platform: string = process.platform): readonly ProcessRef[] {
+  if (platform === "win32") return [];
+  const parents =
+    platform === "linux" ? allPids().map((one) => [one, Number(statFields(one)?.[PARENT_FIELD])] as const) : listParentsWithPs();
   const tree = new Set([pid]);
   for (const parent of tree) for (const [child, of] of parents) if (of === parent) tree.add(child);
-  return [...tree].slice(1).flatMap((one) => identify(one) ?? []);
+  return [...tree].slice(1).flatMap((one) => identify(one, platform) ?? []);
 }
 
 /** Returns the processes whose initial environment has a `NAME=value` that starts with `prefix`, or none on a system without /proc. */
@@ -192,19 +194,49 @@ function thisBoot(): string | undefined {
 const PS_MS_MAX = 5_000;
 /** `ps` writes the start in the user's language and time zone, if it is not told otherwise. */
 const PS_ENVIRONMENT = { LC_ALL: "C", TZ: "UTC" };
+const PS_OPTIONS = { env: PS_ENVIRONMENT, encoding: "latin1", timeout: PS_MS_MAX } as const;
+const runPs = (...args: readonly string[]): string => execFileSync("/bin/ps", args, { ...PS_OPTIONS, stdio: ["ignore", "pipe", "ignore"] });
+
+/** Parses the columns `stat` and `lstart`. */
+function parsePsColumns(text: string): Seen {
+  const startMs = Date.parse(`${text.slice(text.indexOf(" ")).trim()} UTC`);
+  return { state: text.charAt(0), startedAt: Number.isNaN(startMs) ? "" : `${startMs / 1_000}` };
+}
+
 function lookWithPs(pid: number): Seen | "gone" | "unknown" {
+  const prefetched = [...prefetchedTables].findLast((table) => table.has(pid))?.get(pid);
+  if (prefetched !== undefined) return prefetched;
   try {
-    const text = execFileSync("/bin/ps", ["-o", "stat=", "-o", "lstart=", "-p", `${pid}`], {
-      env: PS_ENVIRONMENT,
-      encoding: "latin1",
-      stdio: ["ignore", "pipe", "ignore"],
-      timeout: PS_MS_MAX,
-    }).trim();
-    const startMs = Date.parse(`${text.slice(text.indexOf(" ")).trim()} UTC`);
-    return { state: text.charAt(0), startedAt: Number.isNaN(startMs) ? "" : `${startMs / 1_000}` };
+    return parsePsColumns(runPs("-o", "stat=", "-o", "lstart=", "-p", `${pid}`).trim());
   } catch (error) {
     // It ends with 1 if there is no such process.
     return (error as { status?: unknown }).status === 1 ? "gone" : "unknown";
+  }
+}
+
+const prefetchedTables = new Set<ReadonlyMap<number, Seen>>();
+
+/**
+ * Where a process's state costs a run of `ps`, this reads the states of all these processes in one run, without blocking the thread.
+ * Until `work` has finished, this thread gets those states, so `work` must be short. A process that ends meanwhile is still noticed.
+ */
+export async function withPrefetchedStates<T>(refs: readonly ProcessRef[], work: () => Promise<T>): Promise<T> {
+  const pids = lookOn(process.platform) === lookWithPs ? refs.map(({ pid }) => pid).filter(isTaken) : [];
+  if (pids.length === 0) return work();
+  // A process that is missing from the output is looked up by itself later, so a failure needs no handling.
+  const text = await new Promise<string>((resolve) => {
+    execFile("/bin/ps", ["-o", "pid=", "-o", "stat=", "-o", "lstart=", "-p", pids.join()], PS_OPTIONS, (_, stdout) => resolve(stdout));
+  });
+  const table = new Map([...text.matchAll(/^ *(\d+) +(.+)\n/gm)].map(([, pid, columns = ""]) => [Number(pid), parsePsColumns(columns)]));
+  prefetchedTables.add(table);
+  return work().finally(() => prefetchedTables.delete(table));
+}
+
+function listParentsWithPs(): readonly (readonly [pid: number, parent: number])[] {
+  try {
+    return [...runPs("-A", "-o", "pid=", "-o", "ppid=").matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => [Number(pid), Number(parent)]);
+  } catch {
+    return [];
   }
 }
 
@@ -223,9 +255,7 @@ const readGroupsFromProc = (): readonly (string | undefined)[] => [GROUP_FIELD, 
 
 function readGroupsWithPs(): readonly string[] {
   try {
-    const options = { env: PS_ENVIRONMENT, encoding: "latin1", timeout: PS_MS_MAX } as const;
-    const text = execFileSync("/bin/ps", ["-o", "pgid=", "-o", "tpgid=", "-p", `${process.pid}`], options);
-    return text.trim().split(/\s+/);
+    return runPs("-o", "pgid=", "-o", "tpgid=", "-p", `${process.pid}`).trim().split(/\s+/);
   } catch {
     return [];
   }
