@@ -1250,7 +1250,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
-  "cluster/lock": { may: ["cluster/directory", "lib/host", "lib/host/node", "lib/host/process", "store/backend"], node: true },
+  "cluster/lock": {
+    may: ["cluster/directory", "cluster/limits", "lib/host", "lib/host/folders", "lib/host/node", "lib/host/process", "store/backend"],
+    node: true,
+  },
   "cluster/pki": { may: ["cluster/directory", "cluster/limits", "cluster/settings", "lib/base", "lib/host", "lib/pki"], node: true },
   "cluster/processes": {
     may: [
@@ -1606,6 +1609,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/up": {
     may: [
+      "lib/host",
+      "lib/host/node",
       "cluster/lock",
       "cluster/control",
       "cluster/context",
