@@ -23,7 +23,7 @@ export const ENGINE_FLAGS = [
 ] as const;
 
 /** All releases of Node.js up to this one know the flags. V8 may remove one at any time, and Node.js then refuses to start. */
-const TESTED_NODE_MAJOR = 24;
+const TESTED_NODE_MAJOR = 26;
 const BAD_OPTION_EXIT_CODE = 9;
 const PROBE_MS_MAX = 30_000;
 const probedFlags = new Map<string, readonly string[]>();

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { OperationError } from "../../operations/base/index.js";
 import { type Env, type EtcdSettings, flagKind } from "./flags.js";
 import type { StartContext } from "./initial-cluster.js";
@@ -40,7 +41,7 @@ function readPasswordFile(file: string): string {
     // The path is left out, because the variable may hold the password by mistake.
     throw refuse(`cannot be read: ${(error as NodeJS.ErrnoException).code}`);
   }
-  const password = text.replace(/^\uFEFF/, "").replace(/[\r\n]+$/, "");
+  const password = text.replace(/^\uFEFF/, "").replace(/(?<![\r\n])[\r\n]+$/, "");
   if (password === "") throw refuse("names an empty file");
   return password;
 }
@@ -65,7 +66,7 @@ export function checkBitnamiSetup(settings: EtcdSettings, { env, hasConfigFile, 
   const variable = VARIABLES.find((name) => env[name]);
   if (!hasVolume && variable === undefined) return;
   const missing = [
-    ...(settings.get("data-dir") ? [] : [`ETCD_DATA_DIR=${hasVolume ? DATA_DIR : dataDirOf(settings)}`]),
+    ...(settings.get("data-dir") ? [] : [`ETCD_DATA_DIR=${hasVolume || exists(dirname(VOLUME)) ? DATA_DIR : dataDirOf(settings)}`]),
     ...(settings.get("listen-client-urls") ? [] : ["ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379"]),
   ];
   if (missing.length === 0) return;

@@ -33,6 +33,7 @@ test.each<[Env, readonly string[], boolean, string]>([
   [OPEN, [], false, "ETCD_DATA_DIR=default.etcd"],
   [{ ...OPEN, ETCD_DATA_DIR: "/data" }, [], false, "for example: ETCD_LISTEN_CLIENT_URLS"],
   [{ ETCD_ROOT_PASSWORD: "p" }, [], false, "ETCD_ROOT_PASSWORD suggests"],
+  [OPEN, ["/bitnami"], false, "ETCD_DATA_DIR=/bitnami/etcd/data"],
   [OPEN, VOLUME, true, "warns"],
   [{ ...OPEN, ...EXPLICIT }, VOLUME, false, "starts"],
   [{ ...EXPLICIT, ALLOW_NONE_AUTHENTICATION: "no" }, [], true, "requires authentication"],

@@ -52,7 +52,7 @@ export async function listWithLsof(connections: readonly Connection[], run = run
   for (const line of (await run(LSOF_PATHS.find((path) => existsSync(path)) ?? LSOF_PATHS[0], args)).split("\n")) {
     if (line.startsWith("p")) user = undefined;
     if (/^u\d+$/.test(line)) user = Number(line.slice(1));
-    const [, from, to] = /^n(\S+)->(\S+)$/.exec(line) ?? [];
+    const [from, to] = line.startsWith("n") ? line.slice(1).split("->") : [];
     if (user !== undefined && from !== undefined && to !== undefined) users.set(toKey(from, to), user);
   }
   return users;

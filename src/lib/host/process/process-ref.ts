@@ -227,14 +227,17 @@ export async function withPrefetchedStates<T>(refs: readonly ProcessRef[], work:
   const text = await new Promise<string>((resolve) => {
     execFile("/bin/ps", ["-o", "pid=", "-o", "stat=", "-o", "lstart=", "-p", pids.join()], PS_OPTIONS, (_, stdout) => resolve(stdout));
   });
-  const table = new Map([...text.matchAll(/^ *(\d+) +(.+)\n/gm)].map(([, pid, columns = ""]) => [Number(pid), parsePsColumns(columns)]));
+  const table = new Map([...text.matchAll(/^ *(\d+) +(\S.*)$/gm)].map(([, pid, columns = ""]) => [Number(pid), parsePsColumns(columns)]));
   prefetchedTables.add(table);
   return work().finally(() => prefetchedTables.delete(table));
 }
 
 function listParentsWithPs(): readonly (readonly [pid: number, parent: number])[] {
   try {
-    return [...runPs("-A", "-o", "pid=", "-o", "ppid=").matchAll(/(\d+) +(\d+)/g)].map(([, pid, parent]) => [Number(pid), Number(parent)]);
+    return [...runPs("-A", "-o", "pid=", "-o", "ppid=").matchAll(/^ *(\d+) +(\d+)/gm)].map(([, pid, parent]) => [
+      Number(pid),
+      Number(parent),
+    ]);
   } catch {
     return [];
   }
