@@ -1,5 +1,6 @@
 import type { PodExplanation } from "../../control-plane/scheduler/index.js";
-import { whyPod } from "../../master/loops/index.js";
+import { isNotFound } from "../../kube/client/index.js";
+import { ApiUnreachable, whyPod } from "../../master/loops/index.js";
 import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { shellQuote } from "../hints.js";
@@ -20,10 +21,10 @@ export async function why(what: string, flags: WhyFlags, out: Out): Promise<Exit
   const dataDir = dataDirOf(flags.dataDir, process.env);
   requireClusterFile(dataDir);
   const namespace = flags.namespace ?? "default";
-  const explanation = await whyPod(requireRunningKubeconfigPath(dataDir), namespace, name).catch((error: Error) => {
-    throw new CliError("TE0503", error.message, {
-      fix: `trimast kubectl get pods -n ${shellQuote(namespace)}, or another namespace: -n NAMESPACE`,
-    });
+  const explanation = await whyPod(dataDir, requireRunningKubeconfigPath(dataDir), namespace, name).catch((error: Error) => {
+    if (error instanceof ApiUnreachable) throw new CliError("TE0403", error.message);
+    const fix = `trimast kubectl get pods -n ${shellQuote(namespace)}, or another namespace: -n NAMESPACE`;
+    throw new CliError("TE0503", error.message, { fix: isNotFound(error) ? fix : "trimast status" });
   });
   if (flags.json) out.print(JSON.stringify({ namespace, name, ...explanation }));
   else for (const line of lines(out.style, `${namespace}/${name}`, explanation)) out.print(line);
@@ -36,7 +37,8 @@ function refusalText({ plugin, reasons, shortages }: PodExplanation["nodes"][num
 
 function lines(style: Style, pod: string, explanation: PodExplanation): readonly string[] {
   const head = explanation.node === "" ? bad(style, `${pod} has no node`) : ok(style, `${pod} is on ${explanation.node}`);
-  const first = explanation.message === "" ? [head] : [head, `    ${explanation.message}`];
+  const notes = [explanation.message, explanation.caveat].flatMap((note) => (note ? `    ${note}` : []));
+  const first = [head, ...notes];
   if (explanation.everywhere)
     return [...first, `    no node will do: ${explanation.everywhere.reasons.join(", ")} (${explanation.everywhere.plugin})`];
   const wide = Math.max(4, ...explanation.nodes.map((n) => textWidth(n.node)));

@@ -19,6 +19,8 @@ export interface ExplainOptions {
   readonly namespace: string;
   readonly name: string;
   readonly profiles?: Profiles;
+  /** When it aborts, the call rejects with its reason. */
+  readonly signal?: AbortSignal;
 }
 export interface PodExplanation extends Explanation {
   /** Where it is; "" while it waits. */
@@ -26,17 +28,30 @@ export interface PodExplanation extends Explanation {
   /** What its condition says of a pod that waits. */
   readonly message: string;
   readonly schedulerName: string;
+  /** Says what the verdicts leave out, or why there are none. It is absent if they are complete. */
+  readonly caveat?: string;
 }
 
 /** Reads the cluster like the scheduler, and returns each plugin's verdict on each node for this pod. Rejects if the pod does not exist. */
 export async function explainPod(options: ExplainOptions): Promise<PodExplanation> {
-  const { client, clock, random, log, namespace, name, profiles = DEFAULT_PROFILES } = options;
-  const object = await client.resource<ApiObject>(RESOURCES.pods, namespace).get(name);
+  const { client, clock, random, log, namespace, name, profiles = DEFAULT_PROFILES, signal } = options;
+  const object = await client.resource<ApiObject>(RESOURCES.pods, namespace).get(name, signal && { signal });
   const pod = podInfo(asKube(object));
+  const condition = pod.status.conditions?.find((c) => c.type === "PodScheduled");
+  const facts = {
+    node: pod.spec.nodeName ?? "",
+    message: condition?.status === "False" ? (condition.message ?? "") : "",
+    schedulerName: pod.spec.schedulerName ?? "",
+  };
+  const profile = profiles.of(pod.spec.schedulerName);
+  if (profile === undefined) {
+    const caveat = `its scheduler "${facts.schedulerName}" is not a profile of this cluster's scheduler, so another program must place it`;
+    return { everywhere: undefined, nodes: [], ...facts, caveat };
+  }
+
   const informers = new InformerFactory({ client, clock, random, log });
-  const profile = profiles.of(pod.spec.schedulerName) ?? profiles.of("default-scheduler");
-  const bindingMs = (): number => profile?.bindDevicesMs ?? BIND_DEVICES_MS;
-  const searchMs = (): number | undefined => profile?.searchDevicesMs;
+  const bindingMs = (): number => profile.bindDevicesMs ?? BIND_DEVICES_MS;
+  const searchMs = (): number | undefined => profile.searchDevicesMs;
   const { finder: devices } = new DeviceBinder({ client, informers, clock, random, bindingMs, searchMs, metrics: new DeviceMetrics() });
   const tracker = new Tracker({ informers, devices, volumes: new VolumeBinder(informers) }, () => false, {
     pending: () => {},
@@ -46,19 +61,22 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
   tracker.start();
   informers.start();
   try {
-    await informers.synced();
-    const node = pod.spec.nodeName ?? "";
+    await Promise.race([informers.synced(), rejectOnAbort(signal)]);
     // As if it were not there yet.
-    tracker.cluster.removePod(pod.uid, node);
+    tracker.cluster.removePod(pod.uid, facts.node);
     const { nodeName: _, ...spec } = pod.spec;
-    const condition = pod.status.conditions?.find((c) => c.type === "PodScheduled");
     return {
-      ...explain({ ...pod, spec }, tracker.cluster, profile?.plugins ?? []),
-      node,
-      message: condition?.status === "False" ? (condition.message ?? "") : "",
-      schedulerName: pod.spec.schedulerName ?? "",
+      ...explain({ ...pod, spec }, tracker.cluster, profile.plugins),
+      ...facts,
+      ...(profiles.extenders.length > 0 && { caveat: "the scheduler's extenders were not asked, and may refuse a node that fits" }),
     };
   } finally {
     await informers.stop();
   }
 }
+
+const rejectOnAbort = (signal: AbortSignal | undefined): Promise<never> =>
+  new Promise((_, reject) => {
+    if (signal?.aborted) reject(signal.reason);
+    signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
+  });

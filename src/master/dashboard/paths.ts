@@ -39,7 +39,7 @@ const READS: Readonly<Record<string, (at: PathParts, value: (name: string) => st
   "/trimast/key": ({ etcd }, value) => keyHistory(etcd, value("name")),
   "/trimast/leases": ({ etcd }) => leasesIn(etcd),
   "/trimast/recorded": ({ dataDir }, value) => recordedStates(dataDir, value("topic")),
-  "/trimast/why": ({ dataDir }, value) => whyPod(kubeconfigPath(dataDir), value("namespace") || "default", value("pod")),
+  "/trimast/why": ({ dataDir }, value) => whyPod(dataDir, kubeconfigPath(dataDir), value("namespace") || "default", value("pod")),
 };
 const MASTER = /^\/trimast\/masters\/([a-z0-9-]+)$/;
 const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;

@@ -165,5 +165,5 @@ const profilesOf = ({ schedulerConfig }: LoopsOptions): { readonly profiles?: Pr
 
 export type { PodExplanation } from "../../control-plane/scheduler/index.js";
 export { releaseLeases } from "./handover.js";
-export { whyPod } from "./why.js";
+export { ApiUnreachable, whyPod } from "./why.js";
 export { readSchedulerConfig };

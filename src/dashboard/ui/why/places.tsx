@@ -5,6 +5,7 @@ import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal }
 interface Explanation {
   readonly node: string;
   readonly message: string;
+  readonly caveat?: string;
   readonly everywhere?: PluginRefusal;
   readonly nodes: readonly NodeResult[];
 }
@@ -20,7 +21,8 @@ export function PodPlaces({ pod }: { readonly pod: string }) {
       <h3>
         {pod} {value.node === "" ? "has no node" : `is on ${value.node}`}
       </h3>
-      {value.node === "" && <Advice {...value} />}
+      {value.caveat !== undefined && <p class="notice">Note: {value.caveat}.</p>}
+      {value.node === "" && (value.caveat === undefined || value.nodes.length > 0) && <Advice {...value} />}
       {value.nodes.length > 0 && (
         <table>
           <thead>
