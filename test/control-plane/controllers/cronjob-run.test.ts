@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.js";
-import type { CronJob } from "../../../src/kube/api/index.js";
+import { ttlAfterFinishedRow } from "../../../src/control-plane/controllers/ttlafterfinished/reconcile.js";
+import type { CronJob, Job } from "../../../src/kube/api/index.js";
+import { timeText } from "../../../src/kube/client/index.js";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { OneLoop } from "./one-loop.js";
@@ -52,4 +54,39 @@ test("a time does not run again if its job is deleted while the cached status is
   loop.lookAgain("kube-public/once");
   await loop.turn();
   expect((await jobs.list()).items).toEqual([]);
+});
+
+test("a job with a TTL stays until its time is in the status, so that the time does not run again", async () => {
+  const jobs = cluster.client.resource<Job>(RESOURCES.jobs, "kube-system");
+  const crons = cluster.client.resource<CronJob>(RESOURCES.cronJobs, "kube-system");
+  const spec = { ttlSecondsAfterFinished: 0, template: { spec: { containers: [{ name: "c", image: "none" }], restartPolicy: "Never" } } };
+  // It is suspended, so no run is due that would write the status in passing.
+  const cron = await crons.create({
+    metadata: { name: "ttl" },
+    spec: { schedule: "* * * * *", suspend: true, jobTemplate: { spec } },
+  } as never);
+
+  // This is the state after the controller has created a job and has failed to write the status.
+  const minute = Math.floor(Date.now() / 60_000) - 1;
+  const time = timeText(minute * 60_000);
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name: "ttl", uid: cron.metadata.uid, controller: true }];
+  const metadata = { name: `ttl-${minute}`, annotations: { "batch.kubernetes.io/cronjob-scheduled-timestamp": time }, ownerReferences };
+  const job = await jobs.create({ metadata, spec } as never);
+  const conditions = ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True", lastTransitionTime: time }));
+  await jobs.updateStatus({ ...job, status: { startTime: time, completionTime: time, succeeded: 1, conditions } } as never);
+
+  const ttlLoop = await OneLoop.start(cluster.client, ttlAfterFinishedRow);
+  onTestFinished(() => ttlLoop.stop());
+  const isDeleted = async (): Promise<boolean> => {
+    ttlLoop.lookAgain(`kube-system/${metadata.name}`);
+    await ttlLoop.turn();
+    return (await jobs.get(metadata.name)).metadata.deletionTimestamp !== undefined;
+  };
+  expect(await isDeleted()).toBe(false);
+
+  const cronLoop = await OneLoop.start(cluster.client, cronJobRow);
+  onTestFinished(() => cronLoop.stop());
+  await cronLoop.turn();
+  expect((await crons.get("ttl")).status?.lastScheduleTime).toBe(time);
+  await until("the job is deleted", isDeleted);
 });

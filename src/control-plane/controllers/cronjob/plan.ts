@@ -4,6 +4,7 @@ import type { CronSchedule } from "../../../kube/meta/index.js";
 import type { PlannedEvent } from "../framework/types.js";
 import { finishedCondition } from "../job/tracking.js";
 import { ownerReference } from "../shared/claim.js";
+import { findUnrecordedRun, SCHEDULED_ANNOTATION, scheduledJobName } from "../shared/scheduled-jobs.js";
 import { isZone, nextTime, offsetAt, parseSchedule, zoneInSchedule } from "./schedule.js";
 
 interface Observed {
@@ -24,7 +25,6 @@ export interface Plan {
   readonly events: readonly PlannedEvent[];
   readonly requeueAfterMs: number | undefined;
 }
-const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 const MANUAL = "https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/";
 /** More missed starts than this are worth a warning. */
 const MISSED_MAX = 100;
@@ -37,7 +37,7 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
     ...beyond(jobs, "Complete", cron.spec.successfulJobsHistoryLimit ?? 3),
     ...beyond(jobs, "Failed", cron.spec.failedJobsHistoryLimit ?? 1),
   ];
-  const status = statusOf(cron, jobs, new Set(forget), events);
+  const status = { ...statusOf(cron, jobs, new Set(forget), events), ...recordFinishedRuns(cron, jobs, nowMs) };
   const rest: Plan = { create: undefined, replace: [], forget, status, events, requeueAfterMs: undefined };
   if (cron.metadata.deletionTimestamp !== undefined) return rest;
   const times = timesOf(cron, events);
@@ -57,7 +57,7 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
     const message = "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew";
     events.push({ type: "Warning", reason: "TooManyMissedTimes", message });
   }
-  const name = `${cron.metadata.name}-${Math.floor(due.ms / 60_000)}`;
+  const name = scheduledJobName(cron, due.ms);
   const active = status.active ?? [];
   if (active.some((a) => a.name === name) || msOf(cron.status?.lastScheduleTime) === due.ms) return waiting;
   if (cron.spec.concurrencyPolicy === "Forbid" && active.length > 0) {
@@ -157,6 +157,11 @@ function statusOf(cron: CronJob, jobs: readonly Job[], forgotten: ReadonlySet<Jo
     ...(lastSuccess === undefined ? {} : { lastSuccessfulTime: lastSuccess }),
   };
 }
+/** The TTL controller keeps a finished Job until its time is in the status, so that time is written even if no run is due any more. */
+function recordFinishedRuns(cron: CronJob, jobs: readonly Job[], nowMs: number): Pick<CronJobStatus, "lastScheduleTime"> {
+  const times = jobs.flatMap((job) => (finishedCondition(job) && findUnrecordedRun(cron, job, nowMs)) ?? []);
+  return times.length === 0 ? {} : { lastScheduleTime: timeText(Math.max(...times)) };
+}
 /** The status after its job was made. */
 export const started = (status: CronJobStatus, job: Job, scheduledMs: number): CronJobStatus => ({
   ...status,
@@ -178,7 +183,7 @@ function jobOf(cron: CronJob, name: string, scheduledMs: number): object {
       name,
       namespace: cron.metadata.namespace,
       ...(metadata?.labels === undefined ? {} : { labels: metadata.labels }),
-      annotations: { ...metadata?.annotations, [SCHEDULED]: localText(scheduledMs, cron.spec.timeZone ?? "") },
+      annotations: { ...metadata?.annotations, [SCHEDULED_ANNOTATION]: localText(scheduledMs, cron.spec.timeZone ?? "") },
       ownerReferences: [ownerReference(cron)],
     },
     spec,
