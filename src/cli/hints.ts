@@ -14,18 +14,34 @@ const END = /[,;·)]| {2,}| or /;
 
 /** What npm says of a package's program that it runs, and of the checkout's `npm start`: no shell finds `trimast` by itself there. */
 const NPM_SCRIPTS = /^['"]?trimast\b|^node dist\/trimast\.js\b/;
+/** Matches a word that `shellQuote` or `JSON.stringify` has quoted. An apostrophe inside a word does not start one. */
+const QUOTED_WORD = /(?<=^|[\s=(])(?:\$'(?:[^'\\]|\\.)*'|'[^']*'(?:\\''[^']*')*|"(?:[^"\\]|\\.)*")(?![\w'])/g;
+/** Matches the word "trimast" in a path that is not quoted, as in "/srv/trimast up" or "/srv/my trimast demo/data". */
+const IN_PATH = /(?<=[/\\.-])trimast |\btrimast [\w-]{1,100}[/\\]/g;
+const PLACEHOLDER = /\0(\d+)\0/g;
+
+/** Applies `rewrite` to the hint's own words. The user's paths and quoted words may look like commands, and must stay as they are. */
+function rewriteOwnWords(hint: string, dataDir: string | undefined, rewrite: (text: string) => string): string {
+  const userTexts: string[] = [];
+  const setAside = (text: string): string => `\0${userTexts.push(text) - 1}\0`;
+  const unquoted = hint.replaceAll("\0", "\\u0000").replace(QUOTED_WORD, setAside);
+  const withoutDataDir = dataDir?.includes("trimast ") ? unquoted.replaceAll(dataDir, setAside) : unquoted;
+  return rewrite(withoutDataDir.replace(IN_PATH, setAside)).replace(PLACEHOLDER, (_, index: string) => userTexts[Number(index)] ?? "");
+}
+
 /** Commands in a hint as the user can type them. */
-export function addNpxIfNeeded(hint: string, env = process.env): string {
-  const isByNpm = NPM_SCRIPTS.test(env["npm_lifecycle_script"] ?? "");
-  return isByNpm ? hint.replace(/(?<!npx )\btrimast (?=[a-z](?!\d))/g, "npx trimast ") : hint;
+export function addNpxIfNeeded(hint: string, env = process.env, dataDir?: string): string {
+  if (!NPM_SCRIPTS.test(env["npm_lifecycle_script"] ?? "")) return hint;
+  return rewriteOwnWords(hint, dataDir, (text) => text.replace(/(?<!npx )\btrimast (?=[a-z](?!\d))/g, "npx trimast "));
 }
 
 /** Hints are written for the usual directory. For a cluster elsewhere each command in them names it: pasted as they are, they would act on
  *  another cluster. */
-export const addDataDirToHint = (hint: string, dataDir: string | undefined, env = process.env): string =>
-  addNpxIfNeeded(withDirectory(hint, dataDir, env), env);
-function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.ProcessEnv): string {
-  if (dataDir === undefined || dataDir === usualDirectory(env)) return hint;
+export function addDataDirToHint(hint: string, dataDir: string | undefined, env = process.env): string {
+  const isUsual = dataDir === undefined || dataDir === usualDirectory(env);
+  return addNpxIfNeeded(isUsual ? hint : rewriteOwnWords(hint, dataDir, (text) => withDirectory(text, dataDir)), env, dataDir);
+}
+function withDirectory(hint: string, dataDir: string): string {
   const name = getClusterNameOfDirectory(dataDir);
   return hint.replace(COMMAND, (command, at: number) => {
     const rest = hint.slice(at + command.length).split(END)[0] ?? "";

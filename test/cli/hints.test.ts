@@ -5,6 +5,8 @@ import { ERRORS } from "../../src/cli/errors.js";
 import { addDataDirToHint, addNpxIfNeeded, shellQuote, typedDataDir } from "../../src/cli/hints.js";
 import { clustersFolder } from "../../src/cluster/directory/index.js";
 import { resolveFix } from "../../src/cluster/settings/advice.js";
+import { missingProgram } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 
 /** Where `--name blue` leads. */
@@ -18,6 +20,32 @@ describe.skipIf(IS_WINDOWS)("words for a shell", () => {
       expect(execFileSync("/bin/sh", ["-c", `printf %s ${shellQuote(word)}`], { encoding: "utf8" })).toBe(word);
     },
   );
+
+  test.skipIf(lacks(missingProgram("bash"))).each(["e\u001b[31m", "a\r\n::error::b", "it's\\n\n", "\u0085é\u007f1"])(
+    "%j is printed without control characters, and is the same word when pasted",
+    (word) => {
+      expect(shellQuote(word)).not.toMatch(/\p{Cc}/u);
+      expect(execFileSync("bash", ["--norc", "-c", `printf %s ${shellQuote(word)}`], { encoding: "utf8" })).toBe(word);
+    },
+  );
+});
+
+describe("the user's words in hints", () => {
+  const underNpx = { npm_lifecycle_script: "trimast" };
+  test.each(["/my trimast demo/data", "/it's trimast up", "/a, or trimast status; b", "/$& trimast down\n"])(
+    "stay as they are: %j",
+    (path) => {
+      const quoted = shellQuote(path);
+      expect(addDataDirToHint(`m1's gone: trimast snapshot save ${quoted}, then trimast down`, path, underNpx)).toBe(
+        `m1's gone: npx trimast snapshot save --data-dir ${quoted} ${quoted}, then npx trimast down --data-dir ${quoted}`,
+      );
+      expect(addDataDirToHint(`no master runs in ${path}`, path, underNpx)).toBe(`no master runs in ${path}`);
+    },
+  );
+  test("stay as they are in a path without quotes", () => {
+    const hint = "remove /srv/trimast up and /srv/my trimast status/file";
+    expect(addDataDirToHint(hint, "D", underNpx)).toBe(hint);
+  });
 });
 
 describe("commands in hints", () => {

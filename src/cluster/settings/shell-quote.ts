@@ -1,5 +1,14 @@
 /** Quotes a word for a shell, because users paste printed commands. */
-export const shellQuote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+export function shellQuote(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (!/[^\P{Cc}\t]/u.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
+  // A control character cannot be printed as it is, and only the form $'...' has escapes. Octal ones work in every locale.
+  const toOctal = (byte: number): string => `\\${byte.toString(8).padStart(3, "0")}`;
+  const escaped = word
+    .replace(/['\\]/g, "\\$&")
+    .replace(/\p{Cc}/gu, (control) => Array.from(new TextEncoder().encode(control), toOctal).join(""));
+  return `$'${escaped}'`;
+}
 
 /** Returns a shell command that makes `kubectl` use this file. On Windows it is for PowerShell. */
 export const kubeconfigExportCommand = (file: string, platform: string = process.platform): string =>

@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { VERSION } from "../../cluster/settings/index.js";
+import { shellQuote, VERSION } from "../../cluster/settings/index.js";
 import { HistoryRecorder, RecordingWriter } from "../../dashboard/recording/index.js";
 import type { Bytes } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
@@ -38,7 +38,7 @@ let count = 0;
 export async function recordFailure(record: (file: string) => Promise<void>, directory: string, error: unknown): Promise<void> {
   const file = join(directory, `failed-${process.pid}-${++count}.recording.gz`);
   const note = await record(file).then(
-    () => `what the cluster did: trimast replay ${file}`,
+    () => `what the cluster did: trimast replay ${shellQuote(file)}`,
     (why: Error) => `what the cluster did could not be recorded in ${file}: ${why.message}`,
   );
   if (error instanceof Error) error.message += `\n${note}`;

@@ -22,4 +22,13 @@ export function formatAge(ms: number): string {
 }
 
 /** For a POSIX shell, because it is pasted. */
-export const shellQuote = (text: string): string => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+export function shellQuote(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (!/[^\P{Cc}\t]/u.test(word)) return `'${word.replaceAll("'", "'\\''")}'`;
+  // A control character cannot be printed as it is, and only the form $'...' has escapes. Octal ones work in every locale.
+  const toOctal = (byte: number): string => `\\${byte.toString(8).padStart(3, "0")}`;
+  const escaped = word
+    .replace(/['\\]/g, "\\$&")
+    .replace(/\p{Cc}/gu, (control) => Array.from(new TextEncoder().encode(control), toOctal).join(""));
+  return `$'${escaped}'`;
+}
