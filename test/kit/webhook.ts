@@ -9,6 +9,8 @@ export interface Asked {
   readonly path: string;
   readonly headers: IncomingMessage["headers"];
   readonly body: JsonObject;
+  /** The body as it was sent. */
+  readonly text: string;
 }
 /** JSON is answered with 200; a function may also write the answer itself. */
 type Answer = (asked: Asked, response: ServerResponse) => Json | undefined | Promise<Json | undefined>;
@@ -30,8 +32,9 @@ export async function serveWebhook(answer: Answer, names: readonly string[] = ["
   const server = createServer({ key: keyPem, cert: certPem }, async (request, response) => {
     const pieces: Buffer[] = [];
     for await (const piece of request) pieces.push(piece as Buffer);
-    const body = JSON.parse(Buffer.concat(pieces).toString() || "{}") as JsonObject;
-    const asked = { path: request.url ?? "", headers: request.headers, body };
+    const text = Buffer.concat(pieces).toString();
+    const body = JSON.parse(text || "{}") as JsonObject;
+    const asked = { path: request.url ?? "", headers: request.headers, body, text };
     webhook.asked.push(asked);
     const said = await webhook.answer(asked, response);
     if (said === undefined) return;

@@ -1,6 +1,15 @@
 import { once } from "node:events";
 import { expect } from "vitest";
-import { type Change, type Kv, type KvApi, LeaseLost, LockLost, RevisionConflict, type Watch } from "../../../src/library/entries/kv.js";
+import {
+  type Change,
+  encodeJson,
+  type Kv,
+  type KvApi,
+  LeaseLost,
+  LockLost,
+  RevisionConflict,
+  type Watch,
+} from "../../../src/library/entries/kv.js";
 import { until } from "../../kit/until.js";
 
 export const aborted = async (signal: AbortSignal): Promise<unknown> => (signal.aborted || (await once(signal, "abort"))) && signal.reason;
@@ -28,6 +37,10 @@ export const DECISIONS: Readonly<Record<string, Row>> = {
     const revision = await kv.put(n, '{"é":1}');
     expect(await kv.get(n)).toMatchObject({ key: n, text: '{"é":1}', revision, createRevision: revision, lease: undefined });
     expect((await kv.get(n))?.json()).toEqual({ é: 1 });
+    const numbers = '{"fromGo":1799097000123456789,"fromJavaScript":1799097000123456800}';
+    await kv.put(n, numbers);
+    expect((await kv.get(n))?.json()).toEqual({ fromGo: 1799097000123456789n, fromJavaScript: 1799097000123456800 });
+    expect((await kv.update(n, (entry) => encodeJson(entry?.json()))).text).toBe(numbers);
     await kv.put(n, Uint8Array.of(255, 0));
     (await kv.get(n))?.bytes.fill(7);
     expect([...((await kv.get(n))?.bytes ?? [])]).toEqual([255, 0]);
