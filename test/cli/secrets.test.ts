@@ -1,11 +1,14 @@
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { readSecretFlag } from "../../src/cli/secrets.js";
-import { withoutSecrets } from "../../src/cli/terminal/process-title.js";
+import { hideSecrets, rerunInNamespaces } from "../../src/cli/terminal/index.js";
+import { ARGUMENTS_VARIABLE } from "../../src/cli/terminal/process-title.js";
+import { withoutSecrets } from "../../src/kube/secrets/index.js";
 import { Workshop } from "../kit/command-line.js";
+import { IS_WINDOWS } from "../kit/systems.js";
 
 let at: Workshop | undefined;
 afterEach(() => at?.close());
@@ -60,4 +63,25 @@ test("a secret comes from a file, once, and is something", () => {
   expect(() => readSecretFlag("--password", "typed", directory)).toThrow("--password and --password-file are both there");
   expect(() => readSecretFlag("--password", undefined, `${directory}/empty`)).toThrow("there is nothing in it");
   expect(() => readSecretFlag("--password", undefined, `${directory}/none`)).toThrow(/--password-file .*ENOENT/);
+});
+
+test.skipIf(IS_WINDOWS)("a command that runs itself again in a namespace passes its secrets outside of the arguments", async () => {
+  at = new Workshop();
+  at.write("bin/unshare", `#!/bin/sh\necho "$*" >${at.path("arguments")}\nprintf %s "$${ARGUMENTS_VARIABLE}" >${at.path("variable")}\n`);
+  chmodSync(at.path("bin/unshare"), 0o755);
+  const { argv } = process;
+  const typed = ["node", "trimast", "image", "pull", "--creds", "me:hunter2", "shop"];
+  try {
+    process.argv = [...typed];
+    expect(await rerunInNamespaces(["--mount"], { PATH: at.path("bin") })).toBe(0);
+    expect(at.read("arguments")).toMatch(/ trimast image pull --creds \.\.\. shop\n$/);
+
+    // The child restores what was typed.
+    process.argv = [...withoutSecrets(typed)];
+    process.env[ARGUMENTS_VARIABLE] = at.read("variable");
+    hideSecrets();
+    expect([process.argv, process.env[ARGUMENTS_VARIABLE]]).toEqual([typed, undefined]);
+  } finally {
+    process.argv = argv;
+  }
 });

@@ -154,6 +154,27 @@ test.each(["failure", "warning"] as const)("a finding fails --strict only as a f
   expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client })).toBe(level === "failure");
 });
 
+test("a line break in a client's names adds no line to the report", async () => {
+  const forged = "jobs/\n::error::forged\n";
+  const tally = newTally([CUT]);
+  const opened = {
+    ...SUBJECT,
+    user: forged,
+    resource: forged,
+    kind: "watch opened",
+    watch: 1,
+    selection: forged,
+    scope: { start: "a" },
+  } as const;
+  tally.add(response(900));
+  tally.add({ ...opened, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
+  const text = await reportOf(tally, [CUT]);
+  expect(text).toContain(`watch of ${JSON.stringify(forged)}`);
+  expect(text).not.toMatch(/^\s*::error/m);
+});
+
 test("a watch that never comes back is a broken rule", async () => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };
   const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));

@@ -1,4 +1,6 @@
+import { withoutSecrets } from "../../kube/secrets/index.js";
 import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { ARGUMENTS_VARIABLE } from "./process-title.js";
 
 // Runs another program in the foreground on behalf of a CLI command. The program inherits the terminal, and the command
 // returns its exit code.
@@ -21,5 +23,7 @@ export const runTrimastCommand = (args: readonly string[]): ExitCodePromise =>
   runInForeground(process.execPath, [process.argv[1] ?? "", ...args], {});
 
 /** Runs the current command again, in the namespaces that these options of `unshare` create. */
-export const rerunInNamespaces = (options: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise =>
-  runInForeground("unshare", [...options, process.execPath, ...process.argv.slice(1)], variables);
+export function rerunInNamespaces(options: readonly string[], variables: NodeJS.ProcessEnv): ExitCodePromise {
+  const env = { ...variables, [ARGUMENTS_VARIABLE]: JSON.stringify(process.argv.slice(2)) };
+  return runInForeground("unshare", [...options, process.execPath, ...withoutSecrets(process.argv.slice(1))], env);
+}

@@ -2,6 +2,7 @@ import { isReplicaUser, toInstance, toReplicaName } from "../../faults/table/ind
 import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, warn } from "../style.js";
 import { pluralize } from "./chaos-report.js";
+import { toOneLine } from "./report.js";
 
 // Formats the part of a chaos report that is about replicas and the user's checks.
 
@@ -49,7 +50,7 @@ export function applicationLines(style: Style, report: ChaosReport, replayComman
   const { application, faults } = report;
   if (application === undefined) return [];
   return [
-    ...listIdentityProblems(report).map((text) => warn(style, text)),
+    ...listIdentityProblems(report).map((text) => warn(style, toOneLine(text))),
     ...restartLines(style, application),
     ...alwaysLines(style, application),
     ...verdictLines(style, application, faults.length),

@@ -3,6 +3,7 @@ import { adviceFor, type ClientId, FINDING_KINDS } from "../../faults/findings/i
 import type { ChaosReport } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import { CONDUCT_ADVICE, formatFinding, WATCH_ADVICE } from "./chaos-report.js";
+import { toOneLine } from "./report.js";
 
 // Gives all findings of a chaos run one form, and decides by the user's flags which of them fail the run.
 
@@ -76,7 +77,7 @@ export function listFindings(report: ChaosReport, { isStrict, failOn, allow }: F
   return collectFindings(report).map(({ kind, level, client, text, count, fix, atMs }) => {
     const index = report.faults.findLastIndex(({ startMs }) => atMs !== undefined && startMs <= atMs);
     const fails = failOn.includes(toKindFlag(kind)) || (isStrict && level === "failure" && !allow.includes(toKindFlag(kind)));
-    return { kind, level, client, text, count, fix, atMs, fault: index < 0 ? undefined : index, fails };
+    return { kind, level, client, text: toOneLine(text), count, fix, atMs, fault: index < 0 ? undefined : index, fails };
   });
 }
 

@@ -4,6 +4,7 @@ import { findWatchGapMs } from "../../faults/resumption/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
+import { toOneLine } from "./report.js";
 
 // Formats the report of `trimast run --chaos`, which injects faults into the masters (control-plane processes) while the user's command
 // runs. The report is based on the masters' journals of the command's requests. It lists, in this order:
@@ -33,7 +34,11 @@ export const CONDUCT_ADVICE: Record<ChaosReport["client"]["misconduct"][number][
   "retried without waiting": "wait between retries, with exponential backoff",
 };
 
-export const formatClient = ({ user, agent }: ClientId): string => (agent ? `${user} (${agent.split(" ")[0]})` : user);
+/** Clients choose the names of keys, prefixes and users. A line break in one would let it add lines of its own to the report. */
+const quoteIfNeeded = (name: string): string => (/\p{Cc}/u.test(name) ? JSON.stringify(name) : name);
+
+export const formatClient = ({ user, agent }: ClientId): string =>
+  agent ? `${quoteIfNeeded(user)} (${quoteIfNeeded(agent.split(" ")[0] ?? "")})` : quoteIfNeeded(user);
 const formatTimes = (count: number): string => (count > 1 ? ` (${count} times)` : "");
 export const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const formatSpan = (fromMs: number, toMs: number): string =>
@@ -154,7 +159,7 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
       : []),
     ...watchLines(style, report),
     ...misconduct.map(({ client, rule, text, count }) =>
-      bad(style, `conduct: ${formatClient(client)} ${text}${formatTimes(count)}; fix: ${CONDUCT_ADVICE[rule]}`),
+      bad(style, `conduct: ${formatClient(client)} ${toOneLine(text)}${formatTimes(count)}; fix: ${CONDUCT_ADVICE[rule]}`),
     ),
     ...findings.toSorted((a, b) => a.level.localeCompare(b.level)).map((finding) => findingLine(style, finding)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
@@ -165,7 +170,7 @@ function findingLine(style: Style, finding: ChaosReport["client"]["findings"][nu
   const { kind, level, client, text, count } = finding;
   return (level === "failure" ? bad : warn)(
     style,
-    `${kind}: ${formatClient(client)} ${text}${formatTimes(count)}; fix: ${adviceFor(finding)}`,
+    `${kind}: ${formatClient(client)} ${toOneLine(text)}${formatTimes(count)}; fix: ${adviceFor(finding)}`,
   );
 }
 
@@ -239,7 +244,7 @@ function formatTerminationCause(resumption: WatchFinding["example"], { faults, s
 /** Describes a group of similar watch resumptions by one example. */
 export function formatFinding({ example, resumptionCount, eventCount }: WatchFinding, report: ChaosReport): string {
   const { watch, verdict } = example;
-  const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
+  const subject = `${quoteIfNeeded(watch.user)}, watch of ${quoteIfNeeded(watch.resource)}${watch.selection && ` (${quoteIfNeeded(watch.selection)})`}`;
   const cause = formatTerminationCause(example, report);
   const resumptions = pluralize(resumptionCount, "resumption");
   const eventsText = pluralize(eventCount, "event");
@@ -255,7 +260,7 @@ export function formatFinding({ example, resumptionCount, eventCount }: WatchFin
     case "repeated":
       return `${subject}: was sent ${eventsText} again in ${resumptions}`;
     case "not judged":
-      return `${subject}: ${resumptionCount} not judged: ${verdict.why}`;
+      return `${subject}: ${resumptionCount} not judged: ${toOneLine(verdict.why)}`;
     default:
       // The verdict is "would skip". A Kubernetes watch without a revision starts with the current objects, so it only misses deletions.
       return `${subject}: would have skipped ${watch.side === "api" ? "deletions" : "events"} in ${resumptions} without a start revision, but none occurred while it was disconnected`;
@@ -267,7 +272,7 @@ function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport)
   if (audit.lost > 0) {
     const examples = audit.examples.map(({ side, resource, name, isGone, revision, master }) => {
       const isKubernetesObject = side === "api";
-      const target = isKubernetesObject ? `${resource}/${name}` : `key ${JSON.stringify(name)}`;
+      const target = isKubernetesObject ? quoteIfNeeded(`${resource}/${name}`) : `key ${JSON.stringify(name)}`;
       return `      the ${isGone ? "deletion" : "write"} of ${target} at revision ${revision} is not in the history of ${master}`;
     });
     return [bad(style, `at least ${pluralize(audit.lost, "acknowledged write")} lost`), ...examples];
@@ -280,6 +285,6 @@ function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport)
   if (uncertainties.length === 0) return [ok(style, `0 of ${pluralize(client.writes, "acknowledged write")} lost`)];
   return [
     warn(style, "no lost write was found, but not all acknowledged writes could be checked"),
-    ...uncertainties.map((why) => `      ${why}`),
+    ...uncertainties.map((why) => `      ${toOneLine(why)}`),
   ];
 }

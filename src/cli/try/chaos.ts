@@ -36,6 +36,7 @@ import { toChaosJson } from "./chaos-json.js";
 import { JUNIT_TITLE, toChaosJunit } from "./chaos-junit.js";
 import { formatChaosReport, hasVerdict } from "./chaos-report.js";
 import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
+import { redactChaosReport, redactCommand } from "./redact.js";
 import { junitErrorText } from "./report-junit.js";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -128,7 +129,7 @@ export class ChaosRun {
       const options = { ...commandOptions, env: instances.replicaEnvs[0] ?? cluster.env, stdout };
       const application = await this.#startApplication(instances, options);
       const ended = application?.ended.then(toRunResult) ?? (await startCommand(options)).ended;
-      const report = await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application);
+      const report = redactChaosReport(await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application));
       const findings = listFindings(report, this.#policy);
       return this.#print(report, findings, options.command, await ended);
     } finally {
@@ -137,15 +138,16 @@ export class ChaosRun {
   }
 
   #print(report: ChaosReport, findings: readonly ReportedFinding[], command: readonly string[], ended: RunResult): RunResult {
-    const replayCommand = (index: number | undefined): string => {
+    const formatReplay = (args: readonly string[], index: number | undefined): string => {
       const fault = report.faults[index ?? -1];
       return formatReplayCommand(
-        process.argv.slice(2),
-        command,
+        args,
+        args.slice(-command.length),
         this.#seed,
         fault ? toReplayFault(fault) : (this.#flags.faults ?? "short"),
       );
     };
+    const replayCommand = (index: number | undefined): string => formatReplay(process.argv.slice(2), index);
     const { note, ...judged } = this.#judge(report, findings, ended);
     const result: ChaosResult = { report, findings, command, exitCode: judged.code, replayCommand };
     const style = this.#out.errorStyle;
@@ -158,9 +160,12 @@ export class ChaosRun {
       ...(note === undefined ? [] : [bad(style, note)]),
     ];
     this.#printToStderr(lines.join("\n"));
-    if (this.#flags.output === "json") this.#out.printData(JSON.stringify(toChaosJson(result), undefined, 2));
-    saveReportFile("--junit", this.#flags.junit, () => toChaosJunit(result));
-    saveReportFile("--report", this.#flags.report, () => toChaosHtml(result));
+    // The commands on the terminal are for pasting. Files are published, so their commands have no secrets.
+    const redactedArgs = redactCommand(process.argv.slice(2));
+    const shared: ChaosResult = { ...result, command: redactCommand(command), replayCommand: (index) => formatReplay(redactedArgs, index) };
+    if (this.#flags.output === "json") this.#out.printData(JSON.stringify(toChaosJson(shared), undefined, 2));
+    saveReportFile("--junit", this.#flags.junit, () => toChaosJunit(shared));
+    saveReportFile("--report", this.#flags.report, () => toChaosHtml(shared));
     return judged;
   }
 

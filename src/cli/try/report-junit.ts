@@ -1,5 +1,6 @@
 import type { PlanResult } from "../../testing/try/types.js";
 import { shellQuote } from "../hints.js";
+import { redactCommand } from "./redact.js";
 import { countVerdict, findingLines, hasRecovered, isPartial, partialRunText, type TryReport } from "./report.js";
 
 // Formats the results of `trimast try` as JUnit XML. That command tests a controller once for each plan of faults, and each plan that
@@ -64,7 +65,7 @@ export const junitSuite = (command: readonly string[], counts: string, cases: re
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
-    `  <testsuite name="${escapeXml(`${title}: ${command.join(" ")}`)}" ${counts}>`,
+    `  <testsuite name="${escapeXml(`${title}: ${redactCommand(command).join(" ")}`)}" ${counts}>`,
     ...cases,
     "  </testsuite>",
     "</testsuites>\n",

@@ -15,6 +15,7 @@ import {
   pluralize,
   summarizeBaseline,
   type TryReport,
+  toOneLine,
   truncate,
   withVerdict,
 } from "./report.js";
@@ -36,7 +37,7 @@ export function baselineLine(style: Style, baseline: Baseline): string {
   const activity = `${pluralize(writes, "write")}, ${pluralize(watches, "watch", "watches")}`;
   const head = ok(style, `${runs} runs without faults agree: ${activity}${maskedNote}`);
   const names = [...baseline.masked.slice(0, FIELDS_SHOWN), ...(maskedFields > FIELDS_SHOWN ? ["... use -o json to see all"] : [])];
-  return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
+  return [head, ...names.map((name) => `    ${paint(style, "dim", toOneLine(name))}`)].join("\n");
 }
 
 /** Shows what the controller created without faults, so that the user notices steps that do not make it work. */
@@ -72,10 +73,10 @@ export function resultText(
   const isDuplicate = result.sameAs !== undefined;
   if (suffix === undefined || isDuplicate) return undefined;
 
-  const head = `plan ${number} of ${selectedPlanCount}: ${plan.text}${suffix}`;
+  const head = `plan ${number} of ${selectedPlanCount}: ${toOneLine(plan.text)}${suffix}`;
   const nextSteps = files && [
     `rerun: ${addNpxIfNeeded("trimast try")} --plan ${shellQuote(files.plan)} -- ${command.map(shellQuote).join(" ")}`,
-    `look:  ${addNpxIfNeeded("trimast replay")} ${shellQuote(files.recording)}      output: ${files.log}`,
+    `look:  ${addNpxIfNeeded("trimast replay")} ${shellQuote(files.recording)}      output: ${shellQuote(files.log)}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(nextSteps ?? []).map((line) => paint(style, "dim", line))];
   return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
@@ -159,7 +160,9 @@ function listOtherCounts(report: TryReport): readonly string[] {
 }
 
 function partialLines(style: Style, report: TryReport): readonly string[] {
-  const stopped = report.stoppedPlans.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
+  const stopped = report.stoppedPlans.map(
+    ({ number, plan, log }) => `      plan ${number} was stopped: ${toOneLine(plan.text)}      output: ${log}`,
+  );
   const allMs = report.allPlansMs;
   const estimate = allMs === undefined ? "" : `; all would take about ${formatAge(allMs)} with ${pluralize(report.jobs, "job")}`;
   return isPartial(report) ? [warn(style, `${partialRunText(report)}${estimate}`), ...stopped] : [];
@@ -168,7 +171,10 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
 function raceLines(style: Style, report: TryReport): readonly string[] {
   const races = collectRaces(report);
   const formatRace = ({ object, path, values }: Race): string =>
-    warn(style, `a race in the program: ${object} ${path} ends as ${values.map(truncate).join(" or ")}, even without faults`);
+    warn(
+      style,
+      `a race in the program: ${toOneLine(`${object} ${path}`)} ends as ${values.map(truncate).join(" or ")}, even without faults`,
+    );
   const more = races.length > FIELDS_SHOWN ? [`      and ${races.length - FIELDS_SHOWN} more; use -o json to see all`] : [];
   return [...races.slice(0, FIELDS_SHOWN).map(formatRace), ...more];
 }

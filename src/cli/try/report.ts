@@ -38,8 +38,11 @@ const VALUE_CHARS_MAX = 100;
 
 export const pluralize = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 
+/** A program chooses the names of its keys and fields. A line break in one would let it add lines of its own to a report. */
+export const toOneLine = (text: string): string => text.replaceAll("\n", "\\n").replaceAll("\r", "\\r");
+
 export const truncate = (value: string): string =>
-  (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
+  toOneLine(value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value);
 
 export const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResult["verdict"]) =>
   results.filter((result) => result.verdict === verdict);
@@ -62,7 +65,7 @@ export function summarizeBaseline(baseline: Baseline) {
 }
 
 function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {
-  const location = `${object}  ${path === "" ? "" : `${path}: `}`;
+  const location = toOneLine(`${object}  ${path === "" ? "" : `${path}: `}`);
   return [`without faults  ${location}${truncate(expected)}`, `with the fault  ${location}${truncate(actual)}`];
 }
 

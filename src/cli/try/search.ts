@@ -1,8 +1,11 @@
 import { generatePlans, listCreations, type Plan } from "../../faults/search/index.js";
+import type { SecretValues } from "../../kube/secrets/index.js";
 import {
   BASELINE_RUNS,
   EXTENDED_WAIT_MS,
   prepareSearch,
+  redactRace,
+  redactResult,
   runPlans,
   runWithCachedBaseline,
   type SearchOptions,
@@ -76,10 +79,13 @@ export async function search(context: SearchContext): Promise<TryReport> {
     plansStartMs: performance.now(),
     waitEndsMs: new Map(),
   };
-  const options = createSearchOptions(context, limit, progress);
+  const { secrets } = prepared.config;
+  const options = createSearchOptions(context, limit, progress, secrets);
   const buildReport = (outcome: Pick<TryReport, "baseline" | "results" | "isBaselineCached">): TryReport => ({
     ...progress,
     ...outcome,
+    baseline: { ...outcome.baseline, races: outcome.baseline.races.map((race) => redactRace(race, secrets)) },
+    results: outcome.results.map((result) => redactResult(result, secrets)),
     scenario,
     deniedRequests: [...deniedRequests],
     findingsFile,
@@ -137,7 +143,12 @@ function setUpSearch({ command, settings, cleanup, printer, signal }: SearchCont
   );
 }
 
-function createSearchOptions({ settings, flags, printer }: SearchContext, limit: TimeLimit, progress: Progress): SearchOptions {
+function createSearchOptions(
+  { settings, flags, printer }: SearchContext,
+  limit: TimeLimit,
+  progress: Progress,
+  secrets: SecretValues,
+): SearchOptions {
   const { jobs, hasDeadline, basePathFor, acceptedFindings } = settings;
   const showProgress = (): void => printer.progress(progressText(progress, measurePace(progress), limit.leftMs));
   return {
@@ -150,7 +161,7 @@ function createSearchOptions({ settings, flags, printer }: SearchContext, limit:
     onFinished: (result) => {
       progress.results.push(result);
       progress.waitEndsMs.delete(result.number);
-      const text = resultText(printer.style, result, progress);
+      const text = resultText(printer.style, redactResult(result, secrets), progress);
       if (text !== undefined) printer.print(text);
       showProgress();
     },

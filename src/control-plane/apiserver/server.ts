@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { internalError, StatusError } from "../../kube/meta/index.js";
+import { carriesSecrets, HIDDEN, withheldMessage } from "../../kube/secrets/index.js";
 import type { Log } from "../../lib/host/index.js";
 import {
   type ApiRequest,
@@ -102,7 +103,7 @@ export class ApiServer {
       tookMs: clock.monotonicMs() - began,
       auditId: passage.auditId,
     });
-    const ended = passage.trail === undefined ? answered : passage.trail.ends(answered);
+    const ended = passage.trail === undefined ? answered : passage.trail.ends(answered, passage.isWhyWithheld ? passage.why : undefined);
     const response = ended instanceof Promise ? await ended : ended;
     for (const [name, value] of response.headers) headers.set(name, value);
     const warned = warningHeaders(new Set(passage.notes?.warnings));
@@ -149,19 +150,26 @@ export class ApiServer {
   }
 
   #failed(passage: Passage, error: unknown, headers?: Headers): ApiResponse {
-    const status = this.#statusOf(asExpired(error));
+    const status = this.#statusOf(asExpired(error), passage);
     // Parts of the request, such as other webhooks, may still be running. They must not store anything after this response.
     passage.work.end(status);
     const known = passage.work.mayHaveStored ? withUnknownOutcome(status) : status;
-    passage.why = known.message;
+    // A read has no body that the message could quote.
+    passage.isWhyWithheld = carriesSecrets(passage.info) && passage.request.method !== "GET";
+    passage.why = passage.isWhyWithheld ? withheldMessage(known.status.reason || "Failure") : known.message;
     return buildErrorResponse(passage.request, passage.info, known, headers);
   }
-  #statusOf(error: unknown): StatusError {
+  #statusOf(error: unknown, { info }: Passage): StatusError {
     const known = error instanceof StatusError ? error : translateStoreError(error);
     if (known !== undefined) return known;
-    this.#options.log.error("internal error", {
-      why: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    });
+    this.#options.log.error("internal error", { why: describeForLog(error, carriesSecrets(info)) });
     return internalError("the server could not answer; its log says why", error);
   }
+}
+
+/** The message of an unexpected error can quote the data that caused it. Its name and stack frames cannot. */
+function describeForLog(error: unknown, mayQuoteSecrets: boolean): string {
+  if (!(error instanceof Error)) return mayQuoteSecrets ? HIDDEN : String(error);
+  const text = error.stack ?? error.message;
+  return mayQuoteSecrets && error.message !== "" ? text.replace(error.message, HIDDEN) : text;
 }

@@ -69,6 +69,8 @@ export class Passage {
   leave: (() => void) | undefined;
   /** Message of its refusal. */
   why = "";
+  /** True if `why` is a substitute, because the response's message can quote secrets. */
+  isWhyWithheld = false;
 
   constructor(request: ApiRequest, info: RequestInfo, auditId: string) {
     this.request = request;

@@ -1,3 +1,4 @@
+import { isStoredSecret } from "../../kube/secrets/index.js";
 import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
 import {
   type CallContext,
@@ -9,7 +10,7 @@ import {
 } from "../../store/etcd/api/index.js";
 import { AGAIN_MS, BEGINNINGS_MAX, PAGE_KEYS, VALUE_BYTES_MAX } from "./limits.js";
 import type { Recorded } from "./records.js";
-import { isSecret, withoutValues } from "./secrets.js";
+import { withoutValues, withRedactedMessages } from "./secrets.js";
 
 export interface HistoryParts {
   readonly etcd: EtcdApi;
@@ -156,7 +157,7 @@ export class HistoryRecorder {
   #written({ key, value, modRevision, createRevision, version }: KeyValue) {
     const of = { revision: modRevision, key, created: createRevision, version };
     if (value.length > VALUE_BYTES_MAX) return { ...of, value: NO_BYTES, omitted: "size" } as const;
-    if (!this.#x.withSecrets && isSecret(key)) return { ...of, value: withoutValues(key, value), omitted: "secret" } as const;
-    return { ...of, value };
+    if (!this.#x.withSecrets && isStoredSecret(key, value)) return { ...of, value: withoutValues(key, value), omitted: "secret" } as const;
+    return { ...of, value: this.#x.withSecrets ? value : withRedactedMessages(key, value) };
   }
 }

@@ -1,6 +1,6 @@
-import { type Bytes, encodeJson, isRecord, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
+import { SecretValues } from "../../kube/secrets/index.js";
+import { asBuffer, type Bytes, encodeJson, isRecord, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 
-const SECRETS = "/registry/secrets/";
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Annotations are none of them: kubectl keeps a copy of the whole object there, values included. */
@@ -8,8 +8,6 @@ const META = [
   ...["name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"],
   ...["finalizers", "labels", "ownerReferences", "generation"],
 ];
-
-export const isSecret = (key: Bytes): boolean => utf8Text(key.subarray(0, SECRETS.length)) === SECRETS;
 
 /** The object with the names of its values, and nothing in them. Of what is no JSON, the key tells the name. */
 export function withoutValues(key: Bytes, value: Bytes): Bytes {
@@ -19,7 +17,7 @@ export function withoutValues(key: Bytes, value: Bytes): Bytes {
   return utf8(encodeJson({ kind, apiVersion, metadata: kept, type, data: Object.fromEntries(names.map((name) => [name, ""])) }));
 }
 function namedBy(key: Bytes): Fields {
-  const [namespace, name] = utf8Text(key).slice(SECRETS.length).split("/");
+  const [namespace, name] = utf8Text(key).split("/").slice(-2);
   return { name, namespace };
 }
 function parsed(value: Bytes): Fields | undefined {
@@ -29,4 +27,21 @@ function parsed(value: Bytes): Fields | undefined {
   } catch {
     return undefined;
   }
+}
+
+const MESSAGE_FIELDS: ReadonlySet<string> = new Set(["message", "note"]);
+const NO_KNOWN_VALUES = new SecretValues();
+
+/** Programs copy the API's errors into Events and conditions, and such an error can quote a Secret. Other objects keep their bytes. */
+export function withRedactedMessages(key: Bytes, value: Bytes): Bytes {
+  const mayHaveMessage = [...MESSAGE_FIELDS].some((field) => asBuffer(value).includes(`"${field}":"`));
+  const object = mayHaveMessage && utf8Text(key).startsWith("/registry/") ? parsed(value) : undefined;
+  if (object === undefined) return value;
+  let hasChanged = false;
+  const text = encodeJson(object, (field, inner) => {
+    const redacted = MESSAGE_FIELDS.has(field) && typeof inner === "string" ? NO_KNOWN_VALUES.redact(inner) : inner;
+    hasChanged ||= redacted !== inner;
+    return redacted;
+  });
+  return hasChanged ? utf8(text) : value;
 }

@@ -14,7 +14,7 @@ export { listCreations } from "./creations.js";
 export { findExtraDeletions } from "./deletions.js";
 export { createOmissionCheck, requiredWatches } from "./expectations.js";
 export { findExpectedFailures, UnresolvedFailures } from "./failures.js";
-export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
+export { isBookkeeping, LEADER_ANNOTATION, parseItem } from "./fields.js";
 export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
 export * from "./kinds.js";
 export { expiresDuringDowntime, findGrantedLeases, type GrantedLease } from "./leases.js";

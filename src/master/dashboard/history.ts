@@ -1,5 +1,6 @@
 import { encryptedBy } from "../../control-plane/apiserver/index.js";
-import { type Change, changeOf, type HistoryPage, type Value } from "../../dashboard/server/history/index.js";
+import { type Change, changeOf, type Difference, type HistoryPage, type Value } from "../../dashboard/server/history/index.js";
+import { hideSecretValues } from "../../kube/secrets/index.js";
 import { asBuffer, type Bytes, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 import { type EtcdApi, prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../store/etcd/api/index.js";
 
@@ -56,8 +57,14 @@ function changeIn({ type, kv, prevKv }: WatchEvent): Change | undefined {
   if (NOISE.test(utf8Text(kv.key))) return undefined;
   // If a change encrypts or decrypts an object, only one side is readable: it would look like a new or a deleted object.
   if (encryptedBy(kv.value) !== undefined || (prevKv !== undefined && encryptedBy(prevKv.value) !== undefined)) return undefined;
-  return changeOf(kv.modRevision, objectIn(prevKv?.value), type === "put" ? objectIn(kv.value) : undefined);
+  const change = changeOf(kv.modRevision, objectIn(prevKv?.value), type === "put" ? objectIn(kv.value) : undefined);
+  return change?.kind === "Secret" ? { ...change, what: change.what.map(withoutValues) } : change;
 }
+const withoutValues = ({ path, before, after }: Difference): Difference => ({
+  path,
+  ...(before !== undefined && { before: hideSecretValues(before, path) }),
+  ...(after !== undefined && { after: hideSecretValues(after, path) }),
+});
 function objectIn(bytes: Bytes | undefined): Value | undefined {
   if (bytes === undefined || bytes.length === 0) return undefined;
   try {

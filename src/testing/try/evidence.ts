@@ -17,7 +17,7 @@ export function saveLog(testbed: Testbed, basePath: string, verdict: string): vo
   testbed.log.add("verdict", verdict);
   mkdirSync(dirname(basePath), { recursive: true });
   // `FILE_MODE` is 0600, so that only the owner can read the log.
-  writeFileSync(evidenceFilePaths(basePath).log, testbed.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
+  writeFileSync(evidenceFilePaths(basePath).log, testbed.redact(testbed.log.text), { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 
 /** Saves the log of the setup or of a run without faults if it was aborted, for example by Ctrl-C. */

@@ -6,6 +6,7 @@ export { AcceptedFindings } from "./ci/symptoms.js";
 export { BASELINE_RUNS, EXTENDED_WAIT_MS } from "./limits.js";
 export { type PlanFile, parsePlanFile } from "./plan-file.js";
 export { type PreparedSearch, prepareSearch } from "./prepare.js";
+export { redactRace, redactResult } from "./redact.js";
 export { runPlans } from "./search.js";
 export type { SearchOptions } from "./search-config.js";
 export { findUnsupportedInterpreter, formatStepTitle, parseSteps, shellFor } from "./steps.js";

@@ -1,4 +1,5 @@
 import { temporaryPki } from "../../cluster/pki/index.js";
+import { shellQuote } from "../../cluster/settings/index.js";
 import {
   type Baseline,
   buildBaseline,
@@ -11,11 +12,13 @@ import {
   type Snapshot,
   type StepRecord,
 } from "../../faults/search/index.js";
+import { SecretValues } from "../../kube/secrets/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import type { SetupState } from "./ci/cached-baseline.js";
 import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.js";
 import { evidenceFilePaths, saveEvidence, saveLog, saveLogIfAborted } from "./evidence.js";
 import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.js";
+import { redactDifference } from "./redact.js";
 import { Run } from "./run.js";
 import type { SearchConfig } from "./search-config.js";
 import { setUpCluster } from "./setup.js";
@@ -32,7 +35,14 @@ import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.
 
 /** Runs the setup commands in a cluster with newly generated certificates and private keys. Throws SearchAbortedError. */
 export async function prepareSearch(scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> {
-  const { config, initialState } = await setUpCluster({ ...environment, scenario, keys: temporaryPki(), setupSnapshot: undefined });
+  const secrets = new SecretValues().addEnvironment(process.env).addArguments(environment.command);
+  const { config, initialState } = await setUpCluster({
+    ...environment,
+    scenario,
+    secrets,
+    keys: temporaryPki(),
+    setupSnapshot: undefined,
+  });
   return new PreparedSearch(config, initialState);
 }
 
@@ -80,7 +90,9 @@ export class PreparedSearch {
         "baseline failed",
         message,
         isParallel ? `${hint}. ${PARALLEL_HINT}` : hint,
-        result.differences.slice(0, DIFFERENCES_MAX).map(formatDifference),
+        result.differences
+          .slice(0, DIFFERENCES_MAX)
+          .map((difference) => formatDifference(redactDifference(difference, this.config.secrets))),
       );
     }
     this.#baseline = result.baseline;
@@ -206,7 +218,7 @@ async function failWithoutFaults(testbed: Testbed, text: string, hint: string): 
   if (baselineBasePath !== undefined) {
     await saveEvidence(testbed, baselineBasePath, text);
     const { recording, log } = evidenceFilePaths(baselineBasePath);
-    details.push(`look: trimast replay ${recording}      output: ${log}`);
+    details.push(`look: trimast replay ${shellQuote(recording)}      output: ${shellQuote(log)}`);
   }
   throw new SearchAbortedError("baseline failed", `without any fault: ${text}`, hint, details);
 }
@@ -223,6 +235,6 @@ async function compileAndCheckInvariants(testbed: Testbed): Promise<Invariants |
       "each resource is a list variable with its plural name, for example pods.size() <= 3",
     );
   const violation = new InvariantChecker(invariants, initialState).check(history.changes);
-  if (violation !== undefined) return failWithoutFaults(testbed, violation.text, HINTS.invariant ?? "");
+  if (violation !== undefined) return failWithoutFaults(testbed, testbed.redact(violation.text), HINTS.invariant ?? "");
   return invariants;
 }

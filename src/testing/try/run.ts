@@ -44,6 +44,15 @@ export class Run {
   }
 
   async execute(): Promise<Outcome> {
+    const outcome = await this.#runToEnd();
+    const { testbed } = this.#state;
+    // Every run adds its Secrets, because its values can appear in the report of a later run, as the expected ones.
+    testbed.collectSecrets();
+    if (outcome.kind === "inconclusive") return { ...outcome, why: testbed.redact(outcome.why) };
+    return "finding" in outcome ? { ...outcome, finding: { ...outcome.finding, text: testbed.redact(outcome.finding.text) } } : outcome;
+  }
+
+  async #runToEnd(): Promise<Outcome> {
     const state = this.#state;
     const { testbed, executor, plan } = state;
     try {

@@ -1,3 +1,4 @@
+import type { SecretValues } from "../../kube/secrets/index.js";
 import type { ClusterSnapshot, Keys } from "../cluster/inside/index.js";
 import type { AcceptedFindings } from "./ci/symptoms.js";
 import type { Account, Workload } from "./project/installed.js";
@@ -8,6 +9,8 @@ export interface SearchConfig extends RunEnvironment {
   readonly scenario: Scenario;
   /** The cluster's certificates and private keys. */
   readonly keys: Keys;
+  /** Holds the secret values that any run has seen. They are removed from reports and logs. */
+  readonly secrets: SecretValues;
   /** The store's content after the setup. It is undefined while the setup itself runs. */
   readonly setupSnapshot: ClusterSnapshot | undefined;
   /** The workload named by `--for`, whose pod the local controller process replaces, and that pod's service account. */

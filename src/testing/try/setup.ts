@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Snapshot } from "../../faults/search/index.js";
+import { withoutSecrets } from "../../kube/secrets/index.js";
 import { encodeJson } from "../../lib/base/index.js";
 import { saveLogIfAborted } from "./evidence.js";
 import { createMissingCertificates, withAccount } from "./project/credentials.js";
@@ -62,9 +63,9 @@ async function runSetupStep(testbed: Testbed, step: string, number: number): Pro
   const message = `step ${number} of the setup ${command.hasEnded ? command.exitDescription : "does not end"}: ${formatStepTitle(step)}`;
   throw new SearchAbortedError(
     "invalid input",
-    message,
+    testbed.redact(message),
     `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". Raise --step-limit for a step that runs long without changing the cluster"}`,
-    command.lastLines.map((line) => `| ${line}`),
+    command.lastLines.map((line) => `| ${testbed.redact(line)}`),
   );
 }
 
@@ -79,7 +80,9 @@ async function waitUntilClusterIdle(testbed: Testbed): Promise<void> {
 function warnAboutReplacedArguments({ scenario, warn }: SearchConfig, { container }: Workload): void {
   const [, ...commandArgs] = container.command ?? [];
   if (scenario.asPod && commandArgs.length > 0)
-    warn?.(`--as-pod: the command after -- replaces the container's command, including these arguments: ${commandArgs.join(" ")}`);
+    warn?.(
+      `--as-pod: the command after -- replaces the container's command, including these arguments: ${withoutSecrets(commandArgs).join(" ")}`,
+    );
 }
 
 /** Returns whether the pod's volumes can be mounted for the local process, at the same paths as in the pod. */

@@ -7,6 +7,7 @@ import {
   type Invariants,
   isBookkeeping,
   isSameWatch,
+  parseItem,
   type Snapshot,
   UnresolvedFailures,
   type WatchTarget,
@@ -20,6 +21,7 @@ import {
   type ObjectVersion,
   type RequestAttributes,
 } from "../../faults/table/index.js";
+import type { Secret } from "../../kube/api/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import {
   type ClusterSnapshot,
@@ -167,6 +169,20 @@ export class Testbed {
       if (isActivity) this.recordActivity();
     });
     this.#subscriptions = [storeWatch, this.injector.listen((event) => this.#onEvent(event))];
+  }
+
+  /** Removes the secrets that this run or an earlier one has seen. */
+  redact(text: string): string {
+    this.collectSecrets();
+    return this.config.secrets.redact(text);
+  }
+
+  /** Remembers the values of this run's Secrets, and the credentials in the controller's environment. */
+  collectSecrets(): void {
+    const { secrets } = this.config;
+    const items = [...this.initialState.values(), ...this.history.changes.map(({ item }) => item)];
+    for (const item of items) if (item.resource === "secrets") secrets.addSecretData((parseItem(item) as Pick<Secret, "data">).data);
+    secrets.addEnvironment(this.processes.containerEnv);
   }
 
   /**

@@ -1,9 +1,11 @@
 // Tier all: it drives a browser against a real cluster.
+
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { barriersIn } from "../../kit/accessibility.js";
 import { TestApi } from "../../kit/api.js";
+import { findMarkers, MARKERS } from "../../kit/markers.js";
 import { missingUnless } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
@@ -27,6 +29,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     page = await browser.newPage();
     page.setDefaultTimeout(60_000);
     complaints = complaintsOf(page);
+    await make("secrets", { metadata: { name: "db" }, stringData: { password: MARKERS.password } });
+    await api.kubectl("patch", "secret", "db", "--patch", JSON.stringify({ stringData: { password: MARKERS.value } }));
+    for (const kind of ["secret/db", "configmap/held"])
+      await expect(api.kubectl("patch", kind, "--patch", JSON.stringify({ data: { a: MARKERS.value, port: 1 } }))).rejects.toThrow();
     await page.goto(dashboardLink(api.directory) as string);
     await page.getByText("1 of 1 masters").waitFor();
   });
@@ -67,6 +73,13 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     expect(states).toMatch(/version 2.*version 1/);
   });
 
+  test("a value of the store that is cut says so", async () => {
+    const data = { text: "x".repeat(300_000) };
+    await api.request("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name: "long" }, data });
+    await page.evaluate('location.hash = "#/store?key=/registry/configmaps/default/long"');
+    await page.getByText(/Only the beginning is shown. The value has 300\d+ bytes/).waitFor();
+  });
+
   test("requests, the refused one as a command to repeat it", async () => {
     await page.getByRole("link", { name: "Requests" }).click();
     const refused = page.getByRole("region", { name: "Refused" }).getByRole("listitem").filter({ hasText: "Not A Name" });
@@ -75,7 +88,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     await refused.getByText(/kubectl copied|kubectl create -f FILE --raw \/api\/v1\/namespaces\/default\/configmaps/).waitFor();
   });
 
-  test("a report of a fault holds no values of config maps", async () => {
+  test("a report of a fault holds no values of config maps and secrets, not even in refusals", async () => {
     await page.getByRole("link", { name: "Doctor" }).click();
     const saved = page.waitForEvent("download");
     await page.getByRole("button", { name: "Save the report" }).click();
@@ -86,6 +99,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     expect(Object.keys(report)).toEqual(["at", "about", "quorum", "store", "requests", "nodes", "events", "history"]);
     expect(JSON.stringify(report)).not.toContain("unreadable");
     expect(text).not.toContain("users' text");
+    expect(findMarkers(text)).toEqual([]);
   });
 
   test("nobody is kept out of any page, and a phone shows all of them", async () => {
@@ -118,6 +132,34 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
       await page.getByRole("searchbox").fill("settings");
       await changes().getByText("data.colour: green → red").waitFor();
       expect(await changes().getByRole("listitem").first().textContent()).toContain("changed ConfigMap settings by a-colleague");
+    });
+
+    test("it hides the values of a Secret", async () => {
+      await page.getByRole("searchbox").fill("db");
+      await changes().getByText("data.password: (hidden) → (hidden)").waitFor();
+      await changes()
+        .getByRole("button", { name: /created Secret db/ })
+        .click();
+      await page.getByRole("rowheader", { name: "data.password" }).waitFor();
+      expect(findMarkers((await page.getByRole("dialog").textContent()) ?? "")).toEqual([]);
+      await page.getByRole("button", { name: "Close" }).click();
+    });
+
+    test("it shows a large integer with all its digits", async () => {
+      const toleration = '{"key":"k","operator":"Exists","effect":"NoExecute","tolerationSeconds":9223372036854775807}';
+      await api.kubectl(
+        "patch",
+        "pod",
+        "picky",
+        "--type=json",
+        `--patch=[{"op":"add","path":"/spec/tolerations/-","value":${toleration}}]`,
+      );
+      await page.getByRole("searchbox").fill("picky");
+      await changes()
+        .getByRole("button", { name: /spec.tolerations\[k\]/ })
+        .click();
+      await expect.poll(() => page.getByRole("dialog").textContent()).toContain('"tolerationSeconds": 9223372036854775807');
+      await page.getByRole("button", { name: "Close" }).click();
     });
 
     test("it shows a namespace as it was before something was deleted", async () => {

@@ -1,10 +1,12 @@
 // Tests verdicts that could depend on the order of events. Scripts replace the processes, and time advances only when the run polls.
+
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/cluster/pki/index.js";
 import { type Baseline, buildBaseline, generatePlans, type Plan } from "../../../src/faults/search/index.js";
 import { type EventDetails, LEASES, type Outcome, type RequestAttributes } from "../../../src/faults/table/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
+import { SecretValues } from "../../../src/kube/secrets/index.js";
 import { measureDrift } from "../../../src/testing/try/drift.js";
 import { runFirstAttempt } from "../../../src/testing/try/first-attempt.js";
 import { EXTENDED_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
@@ -93,7 +95,13 @@ afterEach(() => void vi.restoreAllMocks());
 
 async function onStage<T>(script: Script, use: (stage: Testbed) => Promise<T>): Promise<T> {
   follow(script);
-  const stage = await Testbed.open({ ...surroundings, scenario: { ...SCENARIO, ...script.scenario }, keys, setupSnapshot: image });
+  const stage = await Testbed.open({
+    ...surroundings,
+    secrets: new SecretValues(),
+    scenario: { ...SCENARIO, ...script.scenario },
+    keys,
+    setupSnapshot: image,
+  });
   try {
     return await use(stage);
   } finally {
@@ -422,7 +430,7 @@ test("a member has no leader from the program's first call on, however late that
 });
 
 const inputsWith = (baseline: Baseline) => ({
-  config: { ...surroundings, scenario: SCENARIO, keys, setupSnapshot: image },
+  config: { ...surroundings, secrets: new SecretValues(), scenario: SCENARIO, keys, setupSnapshot: image },
   baseline,
   invariants: undefined,
 });

@@ -127,17 +127,20 @@ export class Trail {
     const told = Object.entries({ namespace, name, uid, resourceVersion }).filter(([, value]) => value);
     this.#event["objectRef"] = { ...Object.fromEntries(told), ...known } as JsonObject;
   }
-  /** Records the end of the request, which for a stream is that of the stream. The response may have to wait for that. */
-  ends(response: ApiResponse): Soon<ApiResponse> {
+  /**
+   * Records the end of the request, which for a stream is that of the stream. The response may have to wait for that.
+   * `safeMessage` replaces the message of a failure that can quote secrets, unless the policy asks for bodies.
+   */
+  ends(response: ApiResponse, safeMessage?: string): Soon<ApiResponse> {
     this.#event["responseStatus"] = { metadata: {}, ...(response.code >= FAILURE_MIN ? { status: "Failure" } : {}), code: response.code };
     if (response.kind === "stream") {
       const ending = whenEnded(response, () => void this.#write("ResponseComplete"));
       return whenAvailable(this.#write("ResponseStarted"), () => ending);
     }
-    this.#addBody(response);
+    this.#addBody(response, this.#keepsBodies ? undefined : safeMessage);
     return whenAvailable(this.#write("ResponseComplete"), () => response);
   }
-  #addBody(response: Extract<ApiResponse, { kind: "bytes" }>): void {
+  #addBody(response: Extract<ApiResponse, { kind: "bytes" }>, safeMessage: string | undefined): void {
     const isKept = this.#keepsBodies && this.#verdict.level === "RequestResponse";
     const isFailure = response.code >= FAILURE_MIN;
     // At level Metadata most bodies, large lists among them, are not needed: they are not parsed.
@@ -147,8 +150,8 @@ export class Trail {
     if (!isFailure || !isObject(body)) return;
     const { status = "Failure", message = "", reason = "", details } = body;
     this.#event["responseStatus"] = {
-      ...{ metadata: {}, status, message, reason, code: response.code },
-      ...(details === undefined ? {} : { details }),
+      ...{ metadata: {}, status, message: safeMessage ?? message, reason, code: response.code },
+      ...(details === undefined || safeMessage !== undefined ? {} : { details }),
     };
   }
   #write(stage: Stage): Soon<boolean> {

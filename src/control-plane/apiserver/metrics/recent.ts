@@ -1,3 +1,4 @@
+import { withoutSecretQuery } from "../../../kube/secrets/index.js";
 import type { ApiRequest, RequestInfo } from "../chain/index.js";
 import type { User } from "../resources/index.js";
 import { REFUSED_KEPT, SLOW_KEPT, SLOW_MS_MAX_AGE, TIMES_KEPT, VERBS_MAX } from "./limits.js";
@@ -24,6 +25,8 @@ export interface RecentRequest {
   readonly atMs: number;
   readonly method: string;
   readonly path: string;
+  /** For example "pods/log" or "deployments.apps". It is empty if the path names no resource. */
+  readonly resource: string;
   readonly code: number;
   readonly tookMs: number;
   readonly user: string;
@@ -61,7 +64,16 @@ export class RecentAnswers {
     const isSlow = !isOpenEnded(info) && (this.#slowest.length < SLOW_KEPT || tookMs > (this.#slowest.at(-1) as RecentRequest).tookMs);
     if (!isRefused && !isSlow) return;
     const atMs = this.#nowMs();
-    const seen = { atMs, method: request.method, path: request.url, code, tookMs, user: user.name, message };
+    const seen = {
+      atMs,
+      method: request.method,
+      path: withoutSecretQuery(request.url, info),
+      resource: nameOf(info),
+      code,
+      tookMs,
+      user: user.name,
+      message,
+    };
     if (isRefused && this.#refused.push(seen) > REFUSED_KEPT) this.#refused.shift();
     if (!isSlow) return;
     const young = this.#slowest.filter((s) => atMs - s.atMs < SLOW_MS_MAX_AGE);

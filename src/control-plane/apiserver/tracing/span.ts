@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { withoutSecretQuery } from "../../../kube/secrets/index.js";
 import type { KeyValueInit, SpanInit } from "../../../lib/wire/gen/otlp-trace.js";
 import type { Answered } from "../metrics/index.js";
 import { TEXT_LENGTH_MAX } from "./limits.js";
@@ -47,7 +48,7 @@ export function spanOf(
     endTimeUnixNano: nanoseconds(nowMs),
     attributes: [
       text("http.method", request.method),
-      text("http.target", request.url),
+      text("http.target", withoutSecretQuery(request.url, answered.info)),
       text("user_agent.original", request.header("user-agent") ?? ""),
       text("audit-id", auditId),
       { key: "http.status_code", value: { intValue: code } },

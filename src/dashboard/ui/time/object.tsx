@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { hideSecretValues } from "../../../kube/secrets/index.js";
 import { encodeJson } from "../../../lib/base/json/index.js";
-import { type Change, type Difference, differences, type Value } from "../../server/history/index.js";
+import { type Change, differences, type Value } from "../../server/history/index.js";
 import { fetchJson } from "../api.js";
 import { groupOf, knownKinds, pathOf } from "../parts/kinds.js";
 import { known, timeOf } from "./history.js";
@@ -51,12 +52,13 @@ export function ObjectThen({ change, close }: { readonly change: Change; readonl
         </select>
       </label>
       {why !== "" && <p role="alert">{why}</p>}
-      {found && <Sides {...found} />}
+      {found && <Sides {...found} isSecret={change.kind === "Secret"} />}
     </dialog>
   );
 }
 
-function Sides({ then, now }: Found) {
+function Sides({ then, now, isSecret }: Found & { readonly isSecret: boolean }) {
+  const show = (value: Value | undefined, path: string): Value | undefined => (isSecret ? hideSecretValues(value, path) : value);
   if (then === undefined) return <p>It was not there at that moment.</p>;
   const all = now === undefined ? [] : differences(then, now);
   return (
@@ -78,8 +80,8 @@ function Sides({ then, now }: Found) {
                   <th scope="row" class="mono">
                     {d.path}
                   </th>
-                  <Side of={d} side="before" />
-                  <Side of={d} side="after" />
+                  <Side value={show(d.before, d.path)} tone="bad" />
+                  <Side value={show(d.after, d.path)} tone="good" />
                 </tr>
               ))}
             </tbody>
@@ -88,13 +90,13 @@ function Sides({ then, now }: Found) {
       )}
       <details>
         <summary>The whole object then</summary>
-        <pre>{encodeJson(then, undefined, 2)}</pre>
+        <pre>{encodeJson(show(then, ""), undefined, 2)}</pre>
       </details>
     </>
   );
 }
-const Side = ({ of, side }: { readonly of: Difference; readonly side: "before" | "after" }) => (
-  <td class={`mono ${side === "before" ? "bad" : "good"}`}>{of[side] === undefined ? "" : encodeJson(of[side])}</td>
+const Side = ({ value, tone }: { readonly value: Value | undefined; readonly tone: "bad" | "good" }) => (
+  <td class={`mono ${tone}`}>{value === undefined ? "" : encodeJson(value)}</td>
 );
 
 /** A read names a revision only for lists, so it is a list of one. */

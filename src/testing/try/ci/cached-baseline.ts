@@ -24,6 +24,7 @@ import {
   type Snapshot,
   type StepRecord,
 } from "../../../faults/search/index.js";
+import { isCredentialName, SecretValues } from "../../../kube/secrets/index.js";
 import { encodeJson, parseJson } from "../../../lib/base/index.js";
 import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
 import type { Scenario } from "../types.js";
@@ -119,30 +120,22 @@ function listPlaceholders({ initialState, ca }: SetupState): readonly (readonly 
   return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
 }
 
-const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
-/** Shorter values would match by chance. */
-const CREDENTIAL_CHARS_MIN = 8;
-
 /**
  * Returns whether the JSON contains a password from the environment or from a Secret. The controller may have copied
  * one into any object, and no reviewer or secret scanner would notice it after compression.
  */
-function hasCredential(json: string, baseline: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
-  const credentials = [...envs.flatMap((env) => Object.entries(env)), ...listSecretEntries(baseline)]
-    .filter(([name]) => CREDENTIAL_NAME.test(name))
-    .map(([, value = ""]) => value.trim())
-    .filter((value) => value.length >= CREDENTIAL_CHARS_MIN);
-  const listEncodings = (value: string) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")];
-  return credentials.flatMap(listEncodings).some((encoded) => json.includes(encoded));
-}
+function hasCredential(json: string, { runs }: Baseline, envs: readonly NodeJS.ProcessEnv[]): boolean {
+  // A password that a person chose could be guessed from its digest.
+  const isDigested = ([name, value]: [string, string | undefined]): boolean =>
+    isCredentialName(name) && !!value && json.includes(computeDigest(Buffer.from(value).toString("base64")));
+  if (envs.some((env) => Object.entries(env).some(isDigested))) return true;
 
-/** Returns the keys and decoded values of all versions of all Secrets in the baseline. */
-function listSecretEntries({ runs }: Baseline): readonly (readonly [string, string])[] {
+  const credentials = new SecretValues();
+  for (const env of envs) credentials.addEnvironment(env);
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
-  const secrets = new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text));
-  return [...secrets]
-    .flatMap((text) => Object.entries((parseJson(text) as ObjectBody).data ?? {}))
-    .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
+  for (const text of new Set(items.filter(({ resource }) => resource === "secrets").map((item) => item.text)))
+    credentials.addSecretData((parseJson(text) as ObjectBody).data, isCredentialName);
+  return credentials.occursIn(json);
 }
 
 /** Reduces a step's snapshot to its differences from `initialState`. It also drops Kubernetes Events and redacts Secrets. */

@@ -1,0 +1,63 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery } from "../../src/kube/secrets/index.js";
+import { utf8 } from "../../src/lib/base/index.js";
+import { findMarkers, MARKERS } from "../kit/markers.js";
+
+test("a known value is removed from JSON, and from base64 at any alignment", () => {
+  fc.assert(
+    fc.property(fc.string({ unit: "grapheme" }), fc.string({ unit: "grapheme" }), fc.string(), (before, after, inside) => {
+      const value = `${MARKERS.value}${inside}"é`;
+      const secrets = new SecretValues().addSecretData({ dsn: Buffer.from(value).toString("base64") });
+      const text = `${before}${value}${after}`;
+      for (const spelling of [text, JSON.stringify(JSON.stringify(text)), Buffer.from(text).toString("base64")]) {
+        expect(secrets.occursIn(spelling)).toBe(true);
+        expect(findMarkers(secrets.redact(spelling))).toEqual([]);
+      }
+    }),
+  );
+});
+
+test.each([
+  ['patch: Invalid value: "map[stringData:map[pw:x]]": cannot unmarshal', 'patch: Invalid value: "(hidden)'],
+  ['bad: "{\\"data\\":{\\"pw\\":\\"x\\"},\\"kind\\":\\"Secret\\"}"\nnext line', 'bad: "(hidden)\nnext line'],
+  ["kubectl create secret generic db --from-literal=a='x y' -n shop", "kubectl create secret generic db --from-literal=a=(hidden) -n shop"],
+  ["dial postgres://shop:pw@db:5432/shop", "dial postgres://shop:(hidden)@db:5432/shop"],
+  ["Authorization: Bearer abc.def-ghi", "Authorization: Bearer (hidden)"],
+  ["host=db password=x user=shop", "host=db password=(hidden) user=shop"],
+])("a credential with an unknown value is recognized in %j", (text, redacted) => {
+  expect(new SecretValues().redact(text)).toBe(redacted);
+  expect(new SecretValues().redact(redacted)).toBe(redacted);
+});
+
+test("harmless text stays, and each line of a key is removed", () => {
+  const key = "-----BEGIN KEY-----\nAAAABBBBCCCC\nDDDDEEEEFFFF\n-----END KEY-----";
+  const secrets = new SecretValues()
+    .addSecretData({ namespace: btoa("kube-system"), short: btoa("default"), "tls.key": btoa(key) })
+    .addEnvironment({ TOKEN_FILE: "/var/run/token", HOME: "/home/somebody" });
+  const harmless = "secrets/kube-system/db default /var/run/token /home/somebody http://db:5432/a@b --from-literal=a=b {kind: ConfigMap}";
+  expect(secrets.redact(harmless)).toBe(harmless);
+  expect(secrets.redact("0.1 program DDDDEEEEFFFF")).toBe("0.1 program (hidden)");
+});
+
+test("a Secret keeps its keys and labels, and loses its values and annotations", () => {
+  const secret = { metadata: { labels: { a: "b" }, annotations: { copy: "x" } }, type: "Opaque", data: { "a.b": "x" } };
+  const hidden = { metadata: { labels: { a: "b" }, annotations: { copy: "(hidden)" } }, type: "Opaque", data: { "a.b": "(hidden)" } };
+  expect([hideSecretValues(secret), hideSecretValues("x", "data.a"), hideSecretValues("x", "type")]).toEqual([hidden, "(hidden)", "x"]);
+});
+
+test.each([
+  ["/registry/secrets/a/b", "k8s:enc:aescbc", true],
+  ["/kubernetes.io/secrets/a/b", "k8s\0\n\f\n\x02v1\x12\x06Secret\x12", true],
+  ["/other/secrets/a/b", '{"kind":"Secret","apiVersion":"v1","metadata":{}}', true],
+  ["/registry/configmaps/secrets/b", '{"kind":"ConfigMap","apiVersion":"v1"}', false],
+])("a Secret in the store is recognized under any prefix: %s", (key, value, isSecret) => {
+  expect(isStoredSecret(utf8(key), utf8(value))).toBe(isSecret);
+});
+
+test("a URL loses the command of an exec, and a token", () => {
+  expect(withoutSecretQuery("/pods/a/exec?command=mysql&command=-px", { subresource: "exec" })).toBe("/pods/a/exec");
+  expect(withoutSecretQuery("/pods?limit=1&access_token=x&watch=1", { subresource: "" })).toBe(
+    "/pods?limit=1&access_token=(hidden)&watch=1",
+  );
+});
