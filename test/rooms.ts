@@ -213,6 +213,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "kube/schema": { may: ["lib/base/yaml", "lib/base", "kube/meta"], pure: true },
   "kube/patch": { may: ["kube/meta", "kube/schema"], pure: true },
   "kube/volumes": { may: ["kube/api", "kube/meta"], pure: true },
+  // The dashboard's page loads it too.
+  "kube/secrets": { may: [], pure: true },
   "kube/quota": { may: ["kube/meta"], pure: true },
   "kube/cel": { may: ["lib/base", "kube/meta"], pure: true },
   "kube/client": {
@@ -344,7 +346,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "control-plane/apiserver/metrics": {
-    may: ["lib/base", "lib/host", "control-plane/apiserver/resources", "control-plane/apiserver/chain"],
+    may: ["kube/secrets", "lib/base", "lib/host", "control-plane/apiserver/resources", "control-plane/apiserver/chain"],
     node: true,
   },
   "control-plane/apiserver/printers": { may: ["lib/base", "kube/meta", "control-plane/apiserver/resources"] },
@@ -353,7 +355,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "control-plane/apiserver/tracing": {
-    may: ["lib/host", "lib/http", "lib/wire", "lib/wire/calls", "kube/meta", "kube/schema", "control-plane/apiserver/metrics"],
+    may: [
+      "kube/secrets",
+      "lib/host",
+      "lib/http",
+      "lib/wire",
+      "lib/wire/calls",
+      "kube/meta",
+      "kube/schema",
+      "control-plane/apiserver/metrics",
+    ],
     node: true,
   },
   // node: the file that events go to.
@@ -594,6 +605,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/apiserver": {
     may: [
+      "kube/secrets",
       "lib/base",
       "lib/host",
       "lib/host/process",
@@ -755,7 +767,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // The browser's side.
-  "dashboard/ui": { may: ["lib/base/json", "dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
+  "dashboard/ui": {
+    may: ["kube/secrets", "lib/base/json", "dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"],
+  },
   "master/machine": {
     may: [
       "kube/api",
@@ -797,6 +811,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/dashboard": {
     may: [
+      "kube/secrets",
       "master/routes",
       "lib/base",
       "lib/host",
@@ -928,6 +943,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/processes",
       "cluster/settings",
     ],
+    node: true,
   },
   // One node: its process, its traffic and names. Runs on machines without a master too.
   "node/process": {
@@ -967,7 +983,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // What a cluster did, in a file. node: gzip.
-  "dashboard/recording": { may: ["lib/base", "store/etcd/api"], node: true },
+  "dashboard/recording": { may: ["kube/secrets", "lib/base", "store/etcd/api"], node: true },
   // node: the limit of a signal's listeners.
   "library/kv": { may: ["lib/base", "lib/host", "store/etcd/api", "store/etcd/checked", "cluster/settings"], node: true },
   "master/memory": {
@@ -1129,6 +1145,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/journal": { may: ["faults/injector", "faults/table", "lib/host/process"], node: true },
   "testing/try": {
     may: [
+      "kube/secrets",
       "testing/cluster",
       "faults/conduct",
       "faults/injector",
@@ -1150,6 +1167,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "kube/secrets",
       "faults/calls",
       "faults/resumption",
       "faults/experience",
@@ -1507,7 +1525,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["cluster/directory", "cluster/processes", "lib/host/process", "lib/host/programs", "operations/base"],
     node: true,
   },
-  "cli/terminal": { may: ["lib/host/programs"], node: true },
+  "cli/terminal": { may: ["kube/secrets", "lib/host/programs"], node: true },
   "operations/doctor": {
     may: [
       "cluster/lock",

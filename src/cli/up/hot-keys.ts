@@ -70,7 +70,12 @@ function openDashboard({ out, plan }: KeyContext): void {
   const link = dashboardLink(plan.dataDir);
   if (link === undefined) return out.print(warn(out.style, "this cluster has no dashboard"));
   out.print(ok(out.style, link));
-  openInBrowser(link);
+  try {
+    openInBrowser(link, plan.dataDir);
+  } catch (error) {
+    // A full disk must not end the cluster that this process supervises.
+    out.print(warn(out.style, `cannot open the browser: ${(error as Error).message}`));
+  }
 }
 
 function killLeader({ out, supervisor }: KeyContext): void {

@@ -92,7 +92,7 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
       [/^recovering$/, { files: NOTHING, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }],
       [/^started$/, { files: /\.json(\.\d+\.tmp)?$/ }],
       [/^logs$/, { files: new RegExp(`^(${processes})\\.log(\\.1)?$`) }],
-      [/^run$/, { files: new RegExp(`^(control\\.sock|service\\.pids(\\.\\d+\\.tmp)?|(${processes})\\.json)$`) }],
+      [/^run$/, { files: new RegExp(`^(control\\.sock|dashboard\\.html|service\\.pids(\\.\\d+\\.tmp)?|(${processes})\\.json)$`) }],
       ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),
       [/^backups$/, BACKUPS],
     ],
