@@ -50,7 +50,12 @@ async function search(scripts: readonly Script[], stop = new AbortController().s
   const waits: number[] = [];
   vi.mocked(runPlanOnce).mockImplementation(async (_, plan, options = {}) => {
     const { call = "create pods", heals, lasts, beforeFault, during } = scripts[Number(plan.text)] ?? {};
-    const stage = { failedCall: call, log: { text: "", add: () => {} }, cluster: { record: async () => {} } } as unknown as Testbed;
+    const stage = {
+      failedCall: call,
+      log: { text: "", add: () => {} },
+      cluster: { record: async () => {} },
+      redact: (text: string) => text,
+    } as unknown as Testbed;
     const waitsFor = (finding: Finding): boolean => options.isWorthWaiting?.(stage, finding) === true && waits.push(Number(plan.text)) > 0;
     options.timeLimitSignal?.throwIfAborted();
     during?.();
