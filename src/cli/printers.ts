@@ -60,7 +60,7 @@ export function statusJson(view: StatusView) {
   };
 }
 
-/** Returns the versions that the most up-to-date master reports, or undefined if no responding master runs 0.4.0 or later. */
+/** Returns the versions that the most up-to-date master reports, or undefined if no responding master has a state. */
 function versionsOf({ members }: ClusterView) {
   const statuses = members.flatMap(({ status }) => (status?.versions === undefined ? [] : [status]));
   return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.versions;

@@ -12,7 +12,7 @@ import { logLine } from "../../src/cli/up/report.js";
 import { explain } from "../../src/cli/verbs/explain.js";
 import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
 import { addRemoteStatuses, type ClusterView, computeQuorum, type MemberView } from "../../src/cluster/members/index.js";
-import { ConfigError, defaultClusterSpec } from "../../src/cluster/settings/index.js";
+import { ConfigError, defaultClusterSpec, VERSION } from "../../src/cluster/settings/index.js";
 import { EtcdError } from "../../src/store/etcd/api/index.js";
 
 const STATUS: MasterStatus = {
@@ -34,6 +34,11 @@ const STATUS: MasterStatus = {
   faults: [],
   peers: [],
   alarms: [],
+  version: VERSION,
+  ownFaults: {},
+  clientFaults: [],
+  members: [],
+  isStarting: false,
 };
 const SPEC = defaultClusterSpec(3);
 
@@ -171,7 +176,7 @@ describe("status does not lie", () => {
       .map((l) => l.slice(4).split("   fix")[0] ?? "") ?? [];
   const CARRIES = "3 of 3 up, m2 leads in term 7: can lose 1 more";
   const NO_MARGIN = "3 of 3 up, m2 leads in term 7: losing one more stops writes";
-  const peer = (state: Partial<LinkState>) => ({ peers: [{ name: "m3", up: true, ...state }] });
+  const peer = (state: Partial<LinkState>) => ({ peers: [{ name: "m3", up: true, sent: {}, ...state }] });
 
   test.each<{ name: string; m1: Partial<MasterStatus>; m2?: Partial<MasterStatus>; m3?: Partial<MasterStatus>; says: string[] }>([
     { name: "one direction is silent", m1: peer({ isSilent: true }), says: [NO_MARGIN, "nothing that m3 sends reaches m1"] },
@@ -215,7 +220,7 @@ describe("status does not lie", () => {
     ["127.0.0.1", "m1 is still connecting to m2, m3   fix: wait"],
     ["10.0.0.1", "m1 cannot connect to m2, m3   fix: check the network and the firewalls"],
   ])("a master without links to %s has one line", (host, line) => {
-    const peers = ["m2", "m3"].map((name) => ({ name, up: false, cannotConnect: true }));
+    const peers = ["m2", "m3"].map((name) => ({ name, up: false, sent: {}, cannotConnect: true }));
     const all = [member(0, "running", { peers }), member(1, "running", LEADER), member(2, "running")];
     const text = statusText(PLAIN, view(...all.map((m, i) => ({ ...m, peerUrl: `http://${host}:238${i}` }))));
     expect(text.split("\n").filter((one) => one.includes("connect"))).toEqual([expect.stringContaining(line)]);

@@ -60,10 +60,10 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
     expect(acknowledged).toBeGreaterThan(0);
   });
 
-  const earlier = buildRelease("0.8.0", readFileSync("test/promises/releases/0.8.0/commit", "utf8").trim());
+  const earlier = buildRelease("0.9.0", readFileSync("test/promises/releases/0.9.0/commit", "utf8").trim());
   for (const [owner, command] of [
     ["a member", [process.execPath, PROGRAM, "etcd"]],
-    ["a member of 0.8.0", "program" in earlier ? [process.execPath, earlier.program, "etcd"] : undefined],
+    ["a member of 0.9.0", "program" in earlier ? [process.execPath, earlier.program, "etcd"] : undefined],
     ["a member that cannot run flock", [...WITHOUT_FLOCK, process.execPath, PROGRAM, "etcd"]],
   ] as const)
     test.skipIf(lacks(command === undefined && "missing" in earlier ? earlier.missing : undefined))(

@@ -67,8 +67,10 @@ async function restart(members: readonly number[], program: string, quotaMib: nu
     await serves(member);
   }
 }
-async function foundWithOld(quotaMib: number): Promise<void> {
-  for (const member of ALL) launch(member, OLD, quotaMib);
+/** Members of 0.3.0 and of this release do not work together, so all of them change at once. */
+async function startAll(program: string, quotaMib: number): Promise<void> {
+  await Promise.all(ALL.map((member) => stop(member)));
+  for (const member of ALL) launch(member, program, quotaMib);
   await Promise.all(ALL.map(serves));
 }
 const quotaIs = (mib: number) =>
@@ -88,10 +90,11 @@ const isSound = () =>
 
 describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.0" : undefined))("a cluster of 0.3.0", () => {
   test("can go back until finish-upgrade, and quotas never split it", async () => {
-    await foundWithOld(1);
+    await startAll(OLD, 1);
     await put(0, "a", 0.75 * MIB);
     expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 not running this release: http/);
-    await restart([0, 1], NEW, 1);
+    await startAll(NEW, 1);
+    await stop(2);
     expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 .*not reachable: .*e2/);
     await restart([2], NEW, 1);
     await until("the suggestion is logged", () => logOf(2).includes("trimast finish-upgrade"));
@@ -99,10 +102,10 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
     await restart([1], NEW, 2);
     await expect(put(1, "b", 0.75 * MIB)).rejects.toThrow("database space exceeded");
     await isSound();
-    await restart([2], OLD, 1);
+    await startAll(OLD, 1);
     await isSound();
 
-    await restart([0, 2], NEW, 2);
+    await startAll(NEW, 2);
     await quotaIs(2);
     await disarm();
     await put(1, "b", 0.75 * MIB);
@@ -124,7 +127,7 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
   }, 240_000);
 
   test("only root finishes the upgrade where authentication is on", async () => {
-    await foundWithOld(8);
+    await startAll(OLD, 8);
     await ask(0, async ({ auth }) => {
       for (const name of ["root", "guest"]) await auth.userAdd(soon(), { name, password: "secret", noPassword: false });
       await auth.userGrantRole(soon(), { user: "root", role: "root" });
@@ -144,10 +147,10 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
     await at.run(["status", ...D]);
     const up = [OLD, "up", "--detach", "--ports", "auto", "--roles", "store", ...D];
     expect(await once(spawn(process.execPath, up, { cwd: at.directory, stdio: "ignore" }), "exit")).toEqual([0, null]);
-    expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
+    await at.done("down", ...D);
     const file = at.clusterFile("d");
     at.write("d/cluster.json", JSON.stringify({ ...file, spec: { ...file.spec, backups: { ...DEFAULT_BACKUPS, folder: at.path("b") } } }));
-    await at.done("restart", "--rolling", ...D);
+    await at.done("up", "--detach", ...D);
     await until("status suggests it", async () => (await at.done("status", ...D)).includes("trimast finish-upgrade --data-dir d"));
     rmSync(at.path("b"), { recursive: true, force: true });
     at.write("b", "a file where the backups should go");

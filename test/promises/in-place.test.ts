@@ -31,7 +31,7 @@ async function expectEveryMasterServes(at: Installation, version: string): Promi
   expect(await until("it is read", () => at.run(["kv", "get", "a", "-o", "value"])), violation("a write is lost")).toBe("1\n");
 }
 
-/** This is the manual's step before a rollback. */
+/** A rollback must also work with a supervisor that a master has started. */
 async function loseAndReplaceSupervisor(at: Installation): Promise<void> {
   const supervisor = assertDefined(at.file.detachedSupervisor, "the supervisor");
   process.kill(supervisor.pid, "SIGKILL");
@@ -40,13 +40,10 @@ async function loseAndReplaceSupervisor(at: Installation): Promise<void> {
 }
 
 test.for([
-  { version: "0.7.0", mode: "detached", startsWith: "earlier" },
+  { version: "0.9.0", mode: "detached", startsWith: "earlier" },
   ...longCases([
-    { version: "0.8.0", mode: "detached", startsWith: "earlier" },
-    { version: "0.7.0", mode: "foreground", startsWith: "earlier" },
-    { version: "0.8.0", mode: "foreground", startsWith: "earlier" },
-    { version: "0.7.0", mode: "foreground", startsWith: "current" },
-    { version: "0.8.0", mode: "foreground", startsWith: "current" },
+    { version: "0.9.0", mode: "foreground", startsWith: "earlier" },
+    { version: "0.9.0", mode: "foreground", startsWith: "current" },
   ]),
 ])(
   "a $mode cluster of the $startsWith release changes between $version and this one in place, and back",

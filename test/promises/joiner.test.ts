@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { onTestFinished, test } from "vitest";
 import { Fleet } from "../kit/fleet.js";
 import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
@@ -38,8 +38,6 @@ test.skipIf(lacks(missingForMachines() ?? ("missing" in old ? old.missing : unde
     start(...earlier);
     await until("0.3.0 takes a write", () => fleet.run("m1", ["kubectl", "create", "configmap", "before"]));
     const line = await fleet.invite("m1");
-    expect(await fleet.refusal("b", ...line, ...fleet.setupFlags("b"))).toContain("upgrade the masters first");
-    expect(await fleet.refusal("m1", "restart", "--rolling")).toContain("systemctl restart trimast");
 
     await stop();
     start(...fleet.command());

@@ -9,6 +9,7 @@ import { examplesOf } from "../kit/examples.js";
 import { recordData } from "./data.js";
 import { observeOutputs } from "./outputs.js";
 import { readSurface } from "./surface.js";
+import { exportedNames, readTypes } from "./types.js";
 
 const [checkout] = process.argv.slice(2);
 if (checkout === undefined) throw new Error("record.ts CHECKOUT: the built sources of the release");
@@ -19,9 +20,11 @@ if (existsSync(into)) throw new Error(`${into} exists: a promise is not written 
 const work = mkdtempSync(join(tmpdir(), "trimast-promises-"));
 try {
   const surface = { ...(await readSurface(root)), ...(await observeOutputs(root, work)) };
+  const names = exportedNames(await readTypes(root, join(work, "types")));
   const data = await recordData(root, join(work, "data"));
   mkdirSync(into, { recursive: true });
   writeFileSync(join(into, "surface.json"), `${JSON.stringify(surface, null, 2)}\n`);
+  writeFileSync(join(into, "exported-names.json"), `${JSON.stringify(names, null, 2)}\n`);
   writeFileSync(join(into, "manual.json"), `${JSON.stringify(examplesOf(root, "overview.md"), null, 2)}\n`);
   writeFileSync(join(into, "commit"), execFileSync("git", ["rev-parse", "HEAD"], { cwd: root }));
   for (const [name, archive] of Object.entries(data)) writeFileSync(join(into, name), archive);

@@ -67,10 +67,10 @@ interface Told {
   readonly manager: TellServiceManager | undefined;
 }
 async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
-  const { runInspectedMaster, startFailureOf } = await import("../../master/process/index.js");
+  const { runMaster, startFailureOf } = await import("../../master/process/index.js");
   const { cluster, name, initialState, forceNewCluster, rootPassword } = master;
   try {
-    const running = await runInspectedMaster(
+    const running = await runMaster(
       {
         cluster,
         name,

@@ -113,9 +113,7 @@ function timerOf(text: string | undefined, what: string): number | undefined {
 async function inject<Path extends keyof FaultRequests>(member: MemberView, path: Path, request: FaultRequests[Path]): Promise<void> {
   if (member.state !== "running") throw new CliError("TE0203", `${member.name} is ${member.state}`, { fix: "trimast status" });
   await controlPost(requireLocalProcess(member).socket, path, request).catch((error: unknown) => {
-    if (!(error instanceof ControlRefused)) throw error;
-    if (!error.isUnknownRoute) throw new CliError("TE0203", error.message, { fix: "trimast status" });
-    throw new CliError("TE0203", `${member.name} runs an earlier release without this fault`, { fix: fixFor("needsRestart", member.name) });
+    throw error instanceof ControlRefused ? new CliError("TE0203", error.message, { fix: "trimast status" }) : error;
   });
 }
 

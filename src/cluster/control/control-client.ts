@@ -12,10 +12,6 @@ export class ControlUnreachable extends Error {
 /** It answered, and refused. */
 export class ControlRefused extends Error {
   override readonly name = "ControlRefused";
-  /** True if the process is of a release that does not know the request. */
-  get isUnknownRoute(): boolean {
-    return /^no (GET|POST) \//.test(this.message);
-  }
 }
 
 export interface ControlOptions {

@@ -5,8 +5,8 @@ import type { ClusterSpec, ServiceCommand } from "../settings/index.js";
 /** The control channel: HTTP with JSON bodies over a Unix socket. Access to the socket is full control of the master. */
 export interface MasterStatus {
   readonly name: string;
-  /** Of the package; missing from releases before 0.3.0. */
-  readonly version?: string;
+  /** The version of the package. */
+  readonly version: string;
   readonly pid: number;
   readonly id: string;
   readonly role: "leader" | "follower" | "candidate" | "preCandidate" | "learner";
@@ -14,11 +14,11 @@ export interface MasterStatus {
   /** Name of the leader; "" when none is known. */
   readonly leader: string;
   readonly raftIndex: number;
-  /** The term of the entry at `raftIndex`. Releases before 0.5.0 send neither this nor `rivals`. */
+  /** The term of the entry at `raftIndex`. */
   readonly lastTerm?: number;
   readonly rivals?: readonly RivalStatus[];
   readonly commitIndex: number;
-  /** The term of the entry at `commitIndex`. Releases before 0.7.0 do not report it. */
+  /** The term of the entry at `commitIndex`. */
   readonly commitTerm?: number;
   readonly appliedIndex: number;
   readonly revision: number;
@@ -27,47 +27,46 @@ export interface MasterStatus {
   readonly upMs: number;
   readonly walBytes: number;
   readonly faults: readonly PeerFaultView[];
-  /** Releases before 0.4.0 do not send this. */
-  readonly ownFaults?: OwnFaults;
-  readonly clientFaults?: readonly FaultView[];
+  readonly ownFaults: OwnFaults;
+  readonly clientFaults: readonly FaultView[];
   readonly peers: readonly (Partial<LinkState> & {
     readonly name: string;
     readonly up: boolean;
-    /** The URL that the link dials, which may be newer than the member list. It is absent without a link, and before 0.5.0. */
+    /** The URL that the link dials, which may be newer than the member list. It is absent without a link. */
     readonly url?: string | undefined;
-    /** Raft messages that were sent since the start, by kind; missing from older masters. */
-    readonly sent?: Readonly<Record<string, number>>;
+    /** Raft messages that were sent since the start, by kind. */
+    readonly sent: Readonly<Record<string, number>>;
   })[];
   readonly alarms: readonly string[];
-  /** The cluster's members, as far as this member has applied the log; missing from older masters. */
-  readonly members?: readonly ClusterMember[];
-  /** The part of its data that the member must fetch from its peers. Releases before 0.4.0 send neither this nor the next two fields. */
+  /** The cluster's members, as far as this member has applied the log. */
+  readonly members: readonly ClusterMember[];
+  /** The part of its data that the member must fetch from its peers. */
   readonly repairing?: "state" | "log";
   /** The reason why the member serves no client: "corrupt" if its data differs from the majority's. */
   readonly outOfService?: string;
   /** `blockers` are the members that run an earlier release, or are not connected to this one. */
   readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
-  /** The reason why the member is unhealthy while others may be healthy. Releases before 0.4.0 send neither this nor the following fields. */
+  /** The reason why the member is unhealthy while others may be healthy. */
   readonly sickness?: "noLeader" | "behind" | "diskStalled" | "repairing" | "dataDiffers";
   /** The duration of the log's latest syncs, including one in progress. It is absent if there was no recent sync. */
   readonly syncMs?: number;
   /** The member has just started, so its peers' reports about their links to it may be stale. */
-  readonly isStarting?: boolean;
+  readonly isStarting: boolean;
   /** The command with which a service manager restarts this master. Under `serve` the master also promotes and demotes itself. */
   readonly service?: ServiceCommand;
   /** This is absent if the master saves no automatic backups. */
   readonly backups?: BackupStatus;
   /** This is absent without `spec.holdFront`. */
   readonly front?: FrontStatus;
-  /** The reason why no leader can be elected, and the voters that do not respond. Releases before 0.5.0 do not send this. */
+  /** The reason why no leader can be elected, and the voters that do not respond. */
   readonly deadlock?: { readonly why: string; readonly waitsFor: readonly string[] };
-  /** An unfinished key rotation, as far as this member has applied the log. Releases before 0.5.0 do not send this. */
+  /** An unfinished key rotation, as far as this member has applied the log. */
   readonly rotation?: { readonly kind: string; readonly phase: string };
   /** The supervisor could not give this master the shared socket, because the address was in use. */
   readonly lacksSharedSocket?: boolean;
   /** The master has sent its clients away, because it is about to be stopped or removed. It serves none until it is started again. */
   readonly hasLeft?: boolean;
-  /** @internal The member started without a state, and has not opened its client ports yet. */
+  /** The member started without a state, and has not opened its client ports yet. */
   readonly isWaiting?: boolean;
 }
 
@@ -120,8 +119,7 @@ export interface ClusterMember {
   /** "" until it has started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
-  /** Releases before 0.4.0 do not send this. */
-  readonly clientUrls?: readonly string[];
+  readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
 }
 
@@ -140,7 +138,7 @@ export interface OwnFaults {
   readonly clockOffsetMs?: number;
 }
 
-/** These faults have paths of their own. A master before 0.4.0 refuses an unknown path, but would ignore an unknown field of `FaultRequest`. */
+/** The bodies of the requests that inject these faults, by their paths. */
 export interface FaultRequests {
   readonly "/faults/one-way": { readonly peer: string; readonly forMs?: number };
   readonly "/faults/disk": { readonly fault: DiskFault; readonly forMs?: number };
@@ -160,23 +158,18 @@ export interface StopRequest {
   readonly transfer: boolean;
 }
 
-/** POST /start, to a detached cluster's supervisor. Releases up to 0.7.0 send it to a master, which responds with a `StartOthersAnswer`. */
+/** POST /start, to a detached cluster's supervisor. */
 export interface StartRequest {
   readonly names: readonly string[];
   readonly spec: ClusterSpec;
   /** Those of the command, which may be of another release. */
   readonly program: MasterProgram;
 }
-export interface StartOthersAnswer {
-  readonly failed?: { readonly master: string; readonly failure: MasterFailure };
-}
 /** What a master's process runs. */
 export interface MasterProgram {
   readonly node: string;
   readonly file: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** A master of release 0.7.0 or earlier can only inherit the shared sockets, and does not report that it holds its lock. */
-  readonly inheritsSockets?: boolean;
 }
 
 /** POST /supervisor asks a master to start a supervisor with the given `MasterProgram`. It does so only if it has the shared socket. */
@@ -205,7 +198,7 @@ export interface ProbeRequest {
   readonly termOf?: number;
 }
 export interface ProbeAnswer {
-  /** It is 0 if the log ends before that entry, and absent if the entry is compacted or the master is older than 0.7.0. */
+  /** It is 0 if the log ends before that entry, and absent if the entry is compacted. */
   readonly termAt?: number;
   readonly ms: number;
   readonly leader: string;
@@ -241,7 +234,7 @@ export interface MasterFailure {
 
 export type { StartRefusal };
 
-/** GET /installation of a foreground `up`, which starts masters from its own package's folder. Releases up to 0.8.0 lack the route. */
+/** GET /installation of a foreground `up`, which starts masters from its own package's folder. */
 export interface InstallationStatus {
   /** The reason why no master could start from that folder. */
   readonly problem?: string | undefined;

@@ -20,7 +20,6 @@ export {
   type ProbeAnswer,
   type ProbeRequest,
   type RivalStatus,
-  type StartOthersAnswer,
   type StartRefusal,
   type StartRequest,
   type StopRequest,

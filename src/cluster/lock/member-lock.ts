@@ -63,7 +63,7 @@ export async function isMemberInUse(directory: string): Promise<boolean> {
   return isDirectoryLocked(storeFolder, process.platform, hasOtherOwner);
 }
 
-/** Releases up to 0.8.0, and 0.9.0 without `flock`, hold no lock that another container can see, except that of LevelDB. */
+/** Release 0.9.0 without `flock` holds no lock that another container can see, except that of LevelDB. */
 async function hasOpenBackend(storeFolder: string): Promise<boolean> {
   const { listLockFilesIfOpen } = await import("../../store/backend/index.js");
   for (const lockFile of listLockFilesIfOpen(join(storeFolder, "backend"))) if (await isRecordLocked(lockFile)) return true;

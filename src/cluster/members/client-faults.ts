@@ -66,8 +66,7 @@ export async function setClientFault(view: ClusterView, requested: ClientFault):
     throw new ClientFaultError(describeInjectorError(masters[failedIndex]?.name ?? "", reason));
   }
 
-  // A fault can use up its hits immediately, on watches that are already open. Masters of older versions do not share their hit
-  // counts, so another master would inject it again when the client reconnects.
+  // A fault can use up its hits immediately, on watches that are already open.
   if (isFinished(activeFault)) await endClientFault(view, id);
   return activeFault;
 }
@@ -116,9 +115,7 @@ async function sendFault(masters: readonly MemberView[], id: string, fault: Clie
 
 function describeInjectorError(master: string, error: unknown): string {
   const { message } = error as Error;
-  if (!(error instanceof ControlRefused)) return `${master} did not respond: ${message}`;
-  // The control socket responds with "no POST ..." if it does not know the path.
-  return message.startsWith("no POST") ? `${master} runs an older version that does not support this fault` : message;
+  return error instanceof ControlRefused ? message : `${master} did not respond: ${message}`;
 }
 
 export async function endClientFault(view: ClusterView, id: string): Promise<void> {

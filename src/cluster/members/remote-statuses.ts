@@ -30,7 +30,7 @@ export async function addRemoteStatuses(cluster: ClusterView, fetchStatus: Fetch
     return status?.name === view.name ? { ...view, state: "connected", status, rssBytes: status.rssBytes } : view;
   };
 
-  let views = alignWithMemberList(await completeLegacyMemberLists(cluster.members, fetchStatus));
+  let views = alignWithMemberList(cluster.members);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const viewsWithStatus = await Promise.all(views.map(withStatus));
     views = alignWithMemberList(viewsWithStatus);
@@ -53,23 +53,8 @@ function alignWithMemberList(views: readonly MemberView[]): readonly MemberView[
 
     // This remote member has not responded so far. It still counts as connected if another member reports a connection to it.
     const state = views.some((other) => hasLiveConnection(other, view.name)) ? "connected" : "unreachable";
-    return { ...view, clientUrl: listEntry.clientUrls?.[0] ?? view.clientUrl, state };
+    return { ...view, clientUrl: listEntry.clientUrls[0] ?? view.clientUrl, state };
   });
-}
-
-/**
- * Before version 0.4.0, the member list from a control socket has no client URLs, so members that are not in cluster.json could not be
- * queried. The list from a client port does have them. If necessary, this fetches that list, and puts it into every status.
- */
-async function completeLegacyMemberLists(views: readonly MemberView[], fetchStatus: FetchMemberStatus): Promise<readonly MemberView[]> {
-  const newEntries = findEntriesWithoutView(clusterMembers(views) ?? [], views);
-  if (newEntries.every((entry) => entry.clientUrls !== undefined)) return views;
-
-  const localMember = views.find((view) => view.state === "running");
-  if (localMember === undefined) return views;
-  const completeList = (await fetchStatus(localMember.clientUrl))?.members;
-  if (completeList === undefined) return views;
-  return views.map((view) => (view.status === undefined ? view : { ...view, status: { ...view.status, members: completeList } }));
 }
 
 const hasLiveConnection = ({ status }: MemberView, peerName: string): boolean =>

@@ -1,9 +1,7 @@
 import {
-  ControlRefused,
   ControlUnreachable,
   controlGet,
   controlPost,
-  type StartOthersAnswer,
   type StartRequest,
   type SuccessorResponse,
   type SupervisorStatus,
@@ -12,7 +10,6 @@ import {
   type ClusterFile,
   findLiveSupervisor,
   listLiveMasters,
-  MasterFailed,
   processState,
   readClusterFile,
   supervisorSocketPath,
@@ -34,7 +31,7 @@ export class SupervisorSilent extends Error {
 
 /** The supervisor that has started masters for this command. */
 export interface Supervision {
-  /** Resolves with undefined if the supervisor has ended, or is of an earlier release. */
+  /** Resolves with undefined if the supervisor has ended. */
   status(): Promise<SupervisorStatus | undefined>;
   release(): void;
 }
@@ -65,7 +62,7 @@ export async function requestStart(dataDir: string, file: ClusterFile, request: 
 }
 
 async function startDetached(dataDir: string, asked: StartRequest): Promise<Supervision> {
-  const { socket, earlierMasters } = await ensureDetachedSupervisor(dataDir);
+  const { socket } = await ensureDetachedSupervisor(dataDir);
   const file = updateClusterFile(dataDir, (now) => now && { ...now, spec: asked.spec });
   if (file === undefined) throw new Error(`the cluster in ${dataDir} was deleted`);
   const running = listLiveMasters(file).map(({ name }) => name);
@@ -74,7 +71,6 @@ async function startDetached(dataDir: string, asked: StartRequest): Promise<Supe
     await controlPost(socket, "/start", request, { timeoutMs: START_TIMEOUT_MS });
     return supervisionAt(socket);
   }
-  for (const master of earlierMasters) if (await startByEarlierMaster(master, request)) return supervisionAt(master);
   return superviseHere(dataDir, request);
 }
 
@@ -94,23 +90,20 @@ async function superviseHere(dataDir: string, request: StartRequest): Promise<Su
 interface Search {
   /** The supervisor's control socket. It is absent if no responding master has the shared socket to give to a new supervisor. */
   readonly socket?: string;
-  /** The control sockets of the masters of release 0.7.0 or earlier, which cannot start a supervisor. */
-  readonly earlierMasters: readonly string[];
   /** This is the error of the last request to a master to start a supervisor. */
   readonly failure?: string | undefined;
 }
 
 /** Replaces a detached cluster's supervisor if it has ended, is silent, or is of another release. */
 export async function ensureDetachedSupervisor(dataDir: string): Promise<Search> {
-  const earlierMasters: string[] = [];
   const file = readClusterFile(dataDir);
-  if (file?.spec.front === undefined || process.platform === "win32" || findLiveSupervisor(file) !== undefined) return { earlierMasters };
+  if (file?.spec.front === undefined || process.platform === "win32" || findLiveSupervisor(file) !== undefined) return {};
   const masters = listLiveMasters(file);
   const { detachedSupervisor: recorded } = file;
   // The record is missing if cluster.json was lost and rebuilt.
   const socket = recorded?.socket ?? supervisorSocketPath(dataDir);
   const mayRespond = masters.length > 0 && (recorded === undefined || processState(recorded) === "running");
-  if (mayRespond && (await fetchStatus(socket))?.version === VERSION) return { socket, earlierMasters };
+  if (mayRespond && (await fetchStatus(socket))?.version === VERSION) return { socket };
   await killDetachedSupervisor(file);
   let failure: string | undefined;
   for (const master of masters) {
@@ -119,21 +112,10 @@ export async function ensureDetachedSupervisor(dataDir: string): Promise<Search>
       const { hasSocket } = await controlPost<SuccessorResponse>(master.socket, "/supervisor", supervisorProgram(), {
         timeoutMs: SUPERVISOR_START_MS_MAX,
       });
-      if (hasSocket) return { socket: supervisorSocketPath(dataDir), earlierMasters };
+      if (hasSocket) return { socket: supervisorSocketPath(dataDir) };
     } catch (error) {
-      if (error instanceof ControlRefused && error.isUnknownRoute) earlierMasters.push(master.socket);
-      else failure = `${master.name}: ${(error as Error).message}`;
+      failure = `${master.name}: ${(error as Error).message}`;
     }
   }
-  return { earlierMasters, failure };
-}
-
-/** Such a master passes the shared socket only to masters that it starts itself. Returns false if it has no socket, or is older still. */
-async function startByEarlierMaster(socket: string, request: StartRequest): Promise<boolean> {
-  const response = await controlPost<StartOthersAnswer>(socket, "/start", request, { timeoutMs: START_TIMEOUT_MS }).catch(
-    // After a lost response the masters may have started, so the caller polls their state.
-    (error: unknown): StartOthersAnswer | undefined => (error instanceof ControlRefused ? undefined : {}),
-  );
-  if (response?.failed !== undefined) throw new MasterFailed(response.failed.master, response.failed.failure);
-  return response !== undefined;
+  return { failure };
 }

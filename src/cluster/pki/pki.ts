@@ -35,8 +35,7 @@ export interface Pki {
   readonly serviceAccountKey: string;
   /** The apiserver's client certificate for requests to nodes. */
   readonly kubeletClient: { readonly cert: string; readonly key: string };
-  /** Missing in what programs made for release 0.1.0: then one is made that no file remembers. */
-  readonly frontProxy?: FrontProxy;
+  readonly frontProxy: FrontProxy;
 }
 
 export interface PkiWants {

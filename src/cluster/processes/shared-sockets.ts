@@ -70,7 +70,7 @@ export function offerSockets(child: Child, sockets: SharedSockets): void {
   });
 }
 
-/** The child must request the sockets, because a master of an earlier release would hold a socket that it was sent, and never accept on it. */
+/** Requests the shared sockets from the parent, which `offerSockets` makes respond. */
 export function receiveSockets(): Promise<SharedSockets> {
   const sockets: SharedSockets = {};
   return new Promise((resolve) => {

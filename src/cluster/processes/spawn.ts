@@ -1,5 +1,5 @@
-import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
@@ -19,7 +19,7 @@ import { confirmRecord } from "./child-start.js";
 import { MASTER_ENVIRONMENT, selectEngineFlags } from "./engine-settings.js";
 import { turnOver } from "./own-log.js";
 import { bundledScriptPath } from "./release.js";
-import { offerSockets, type SharedSockets } from "./shared-sockets.js";
+import { offerSockets } from "./shared-sockets.js";
 
 export interface SpawnOptions {
   readonly dataDir: string;
@@ -34,7 +34,7 @@ export interface SpawnOptions {
   readonly hasUserLookup?: boolean | undefined;
 }
 
-/** The arguments of a master that a supervisor starts. Those of earlier releases set neither field. */
+/** The arguments of a master that a supervisor starts. */
 export interface SpawnArguments extends MasterArguments {
   /** The master requests the shared sockets from its parent, and must not outlive it before it is recorded. */
   readonly isSupervised?: boolean;
@@ -59,10 +59,7 @@ export interface SpawnedMaster {
 
 /** Returns what this process starts masters with. That is the installed release, which may have been rolled back since its own start. */
 export function ownProgram(): MasterProgram {
-  const file = bundledScriptPath("master-process.js");
-  // Releases up to 0.7.0 have no supervisor's program, and their masters do not request the shared sockets.
-  const inheritsSockets = existsSync(file) && !existsSync(join(dirname(file), "supervisor-process.js"));
-  return { node: process.execPath, file, environment: process.env, ...(inheritsSockets && { inheritsSockets }) };
+  return { node: process.execPath, file: bundledScriptPath("master-process.js"), environment: process.env };
 }
 
 /**
@@ -81,8 +78,6 @@ export function spawnMaster(name: string, options: SpawnOptions, handlers: Spawn
     windowsHide: true,
     env: { ...MASTER_ENVIRONMENT, ...program.environment },
   });
-  // On macOS, inheritance has made the sockets blocking for all masters.
-  for (const inherited of Object.values(inheritedSockets(options))) inherited?.open(inherited.fd);
   offerSockets(child, addresses.sockets);
   child.on("message", (message) => handlers.message(message as MasterMessage));
   child.on("exit", (code, signal) => handlers.exit(code, signal));
@@ -101,12 +96,9 @@ export function spawnMaster(name: string, options: SpawnOptions, handlers: Spawn
   };
 }
 
-const inheritedSockets = ({ program, addresses }: SpawnOptions): SharedSockets => (program.inheritsSockets ? addresses.sockets : {});
-
 function writeArguments(name: string, controlSocket: string, options: SpawnOptions): string {
   const file = argumentsPath(options.dataDir, name);
   mkdirSync(dirname(file), { recursive: true, mode: DIRECTORY_MODE });
-  const inherited = inheritedSockets(options);
   const { dashboardUrl, isFrontInUse } = options.addresses;
   const hasUserLookup = process.platform !== "linux" && (options.hasUserLookup ?? readClusterFile(options.dataDir)?.hasUserLookup);
   const args: SpawnArguments = {
@@ -120,21 +112,15 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     startedIn: resolve(options.dataDir),
     // Machines are replaced while the others keep their data: the cluster's file then names other founders than the log.
     ...(options.cluster.masters.some((m) => m.name === name && hasRemoteMasters(options.cluster, m)) ? { dataDecides: true } : {}),
-    isSupervised: options.program.inheritsSockets !== true,
+    isSupervised: true,
     joinsFront: options.joinsFront,
     ...(hasUserLookup && { hasUserLookup }),
     ...(isFrontInUse && { lacksSharedSocket: true }),
     ...(dashboardUrl !== undefined && { dashboard: dashboardUrl }),
-    ...(inherited.front && { frontFd: FRONT_FD }),
-    ...(inherited.dashboard && { dashboardFd: DASHBOARD_FD }),
   };
   writeFileSync(file, JSON.stringify(args), { mode: FILE_MODE });
   return file;
 }
-
-/** Where the child finds the front socket: behind the three streams and the channel. */
-const FRONT_FD = 4;
-const DASHBOARD_FD = 5;
 
 /** For a process that outlives this one. Logs may quote keys and values. */
 export function openLog(dataDir: string, name: string): number {
@@ -144,13 +130,11 @@ export function openLog(dataDir: string, name: string): number {
 }
 
 function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc" | number)[] {
-  const { front, dashboard } = inheritedSockets(options);
-  const inherited = [front, dashboard].map((socket) => socket?.fd ?? ("ignore" as const));
-  if (options.attached) return ["ignore", "pipe", "pipe", "ipc", ...inherited];
+  if (options.attached) return ["ignore", "pipe", "pipe", "ipc"];
   const log = openLog(options.dataDir, name);
   // The child has its own copy by the time the loop turns.
   setImmediate(() => closeSync(log));
-  return ["ignore", log, log, "ipc", ...inherited];
+  return ["ignore", log, log, "ipc"];
 }
 
 export function releaseChild(child: Child): void {

@@ -1,4 +1,4 @@
-import { ControlRefused, controlPost } from "../control/index.js";
+import { controlPost } from "../control/index.js";
 import { findLiveSupervisor, listLiveMasters, listLiveProcesses, readClusterFile, withCommandLock } from "../directory/index.js";
 import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
 import { ProcessStartTimeoutError, startProcess } from "./own-processes.js";
@@ -28,12 +28,8 @@ async function startInForeground(dataDir: string, { name, readyTimeoutMs }: Proc
   const socket = file && findLiveSupervisor(file)?.socket;
   if (socket === undefined) return false;
   const options = { timeoutMs: readyTimeoutMs + CONTROL_TIMEOUT_MS };
-  const response = await controlPost<StartComponentResponse>(socket, "/start-component", { name }, options).catch((error: unknown) => {
-    // An `up` of release 0.7.0 or earlier does not start components on request.
-    if (error instanceof ControlRefused && error.isUnknownRoute) return undefined;
-    throw error;
-  });
-  if (response?.failure === undefined) return response !== undefined;
+  const response = await controlPost<StartComponentResponse>(socket, "/start-component", { name }, options);
+  if (response.failure === undefined) return true;
   const { message, isTimeout } = response.failure;
   throw isTimeout ? new ProcessStartTimeoutError(message) : new Error(message);
 }

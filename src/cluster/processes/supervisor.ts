@@ -339,12 +339,10 @@ export class Supervisor {
     this.#runs.set(name, run);
     this.#failures.delete(name);
     this.#options.onEvent({ kind: "spawned", name, pid: process.pid });
-    if (options.program.inheritsSockets) this.#record(run);
   }
 
   #message(name: string, run: Run, message: MasterMessage): void {
-    // Each later message proves the lock too. The installation of a foreground `up` may have been rolled back to masters without "locked".
-    if (message.kind !== "wantsSockets" && message.kind !== "failed" && !run.isRecorded) this.#record(run);
+    if (message.kind === "locked" && !run.isRecorded) this.#record(run);
     switch (message.kind) {
       case "listening":
         run.state = this.#options.cluster.front === undefined ? "serving" : "listening";

@@ -145,7 +145,7 @@ export const STORE = {
   }),
 };
 type AllOfStore = Settings<typeof STORE>;
-/** Programs that were written for release 0.1.0 make specifications without these. */
+/** A cluster.json that release 0.1.0 stored lacks these. */
 type Added = "corruptCheckMs" | "initialCorruptCheck";
 export type StoreSettings = Omit<AllOfStore, Added> & Partial<Pick<AllOfStore, Added>>;
 export const DEFAULT_STORE: AllOfStore = defaultsOf(STORE);

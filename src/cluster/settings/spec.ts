@@ -87,8 +87,6 @@ export interface MasterArguments {
   readonly joinsFront?: boolean;
   /** The inherited socket of the master's own API. Without it, the master binds the address itself. */
   readonly apiFd?: number;
-  /** @deprecated A second descriptor of that socket. The master does not need it, and closes it when it has started. */
-  readonly spareFd?: number;
   /** Where the dashboard is; absent: none, or an older parent process. */
   readonly dashboard?: string;
   /** Its open socket, inherited. */

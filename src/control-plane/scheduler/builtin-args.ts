@@ -7,7 +7,7 @@ import { BIND_VOLUMES_MS, SEARCH_DEVICES_MS_MAX } from "./limits.js";
 export interface BuiltinArgs {
   /** Undefined: Kubernetes' defaults. */
   readonly preemption?: PreemptionLimits;
-  /** A binding's volumes must be ready within this. Undefined: Kubernetes' default, as in profiles that programs made for earlier releases. */
+  /** A binding's volumes must be ready within this. Undefined: Kubernetes' default. */
   readonly bindVolumesMs?: number;
   /** Drivers must have prepared a pod's devices within this. Undefined: Kubernetes' default. */
   readonly bindDevicesMs?: number;

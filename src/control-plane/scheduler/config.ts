@@ -17,8 +17,8 @@ export interface Profiles {
   of(schedulerName: string | undefined): Profile | undefined;
   readonly backoff: { readonly backoffInitialMs?: number; readonly backoffMaxMs?: number };
   readonly extenders: readonly ExtenderSettings[];
-  /** One sentence for each setting that has no effect here, and why. Profiles that programs made for earlier releases have none. */
-  readonly notes?: readonly string[];
+  /** One sentence for each setting that has no effect here, and why. */
+  readonly notes: readonly string[];
 }
 
 export const DEFAULT_SCHEDULER = "default-scheduler";

@@ -9,8 +9,7 @@ export interface ExtenderSettings {
   readonly urlPrefix: string;
   /** Paths below the prefix; "" if the extender does not support the operation. */
   readonly filterVerb: string;
-  /** Undefined in settings that programs made for earlier releases: not supported. */
-  readonly preemptVerb?: string;
+  readonly preemptVerb: string;
   readonly prioritizeVerb: string;
   readonly bindVerb: string;
   readonly weight: number;

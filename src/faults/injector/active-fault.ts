@@ -32,16 +32,9 @@ export class ActiveFault {
   get hits(): number {
     return Math.min(this.counters.hits, maxHits(this.fault));
   }
-  /** The setters of `hits` and `skipped` exist for compatibility: the public API of version 0.4.0 let callers assign them. */
-  set hits(count: number) {
-    this.counters.hits = count;
-  }
   /** Returns how many matching writes the fault has let pass before its first hit. */
   get skipped(): number {
     return this.counters.skippedWrites;
-  }
-  set skipped(count: number) {
-    this.counters.skippedWrites = count;
   }
   /** Returns whether the fault is still letting its first `skip` matching writes pass. */
   get isSkipping(): boolean {

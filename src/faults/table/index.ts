@@ -1,7 +1,6 @@
 export * from "./events.js";
 export * from "./fault.js";
 export * from "./kinds.js";
-export type { Released } from "./released.js";
 
 // The public types reach this module, and must not reach the following.
 

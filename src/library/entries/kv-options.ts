@@ -49,7 +49,7 @@ const { requireObject, requireBoolean, requireString, optionsObject, withDefault
 
 /** Throws a TypeError if the options are invalid. */
 export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
-  const options = readOptions(input);
+  const options = readOptions(requireObject(input, OPTIONS_PATH), OPTIONS_PATH);
   const { history: retentionMs, peers, name = SINGLE_MEMBER_NAME, signal } = options;
   const store =
     retentionMs === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs } as const };
@@ -92,32 +92,19 @@ function readPeerAddress(value: unknown, path: string): string {
   return isWildcard ? throwTypeError(path, "an address at which the others reach that member", address) : address;
 }
 
-/** The first releases of `trimast/kv` had only these options. */
-const ORIGINAL_FIELDS = {
+const readOptions = optionsObject({
   dataDir: (value: unknown, path: string) => requireString(value, path) || throwTypeError(path, "the path of a directory", value),
   listen: optional((value, path) =>
     /:\d{1,5}\/?$/.test(requireString(value, path)) ? requireString(value, path) : throwTypeError(path, "host:port", value),
   ),
-};
-const NEWER_FIELDS = {
   name: optional(readName),
   peers: optional(readPeers),
   tls: optional(optionsObject({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
   join: withDefault(requireBoolean, false),
   history: optional((value, path) => parseDuration(requireString(value, path)) || throwTypeError(path, 'a duration such as "1h"', value)),
   signal: readSignal,
-};
-
-const readStrictly = optionsObject({ ...ORIGINAL_FIELDS, ...NEWER_FIELDS });
-const dropUnknownFieldsWithWarning = readers.objectOf(ORIGINAL_FIELDS);
-type Options = ReturnType<typeof readStrictly>;
-
-function readOptions(options: unknown): Options {
-  const usesNewerFields = Object.keys(requireObject(options, OPTIONS_PATH)).some((field) => Object.hasOwn(NEWER_FIELDS, field));
-  if (usesNewerFields) return readStrictly(options, OPTIONS_PATH);
-  // The program may have been written for one of the first releases, which did not reject unknown fields.
-  return readStrictly(dropUnknownFieldsWithWarning(options, OPTIONS_PATH), OPTIONS_PATH);
-}
+});
+type Options = ReturnType<typeof readOptions>;
 
 const insecureUrlMessage = (url: string): string =>
   `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;

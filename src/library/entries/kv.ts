@@ -140,9 +140,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
       timeout.detach();
       throw error;
     });
-  // The `...Soon` methods were fast paths in version 0.1.0. They remain for compatibility, and always return undefined.
-  const { rangeSoon, putSoon, leaseKeepAliveSoon } = master.api;
-  const api = Object.assign(checkedApi(master.api, lifetime), { rangeSoon, putSoon, leaseKeepAliveSoon });
+  const api = checkedApi(master.api, lifetime);
   return { ...createHandle({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
 }
 

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
-import type { ControlServer, MasterFailure, MasterMessage, StopRequest } from "../../cluster/control/index.js";
+import type { ControlServer, MasterFailure, MasterMessage } from "../../cluster/control/index.js";
 import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import {
-  borrowSocket,
   closeStrayDescriptors,
   exitUnlessRecorded,
   keepOwnLogShort,
@@ -21,7 +20,7 @@ import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js"
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
-import { endSupervisor, supervisorRoutes } from "./supervisor-routes.js";
+import { supervisorRoutes } from "./supervisor-routes.js";
 import { collectYoungGeneration } from "./young-collector.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
@@ -34,16 +33,13 @@ interface Hooks extends Pick<MasterOptions, "inspect" | "beforeServing"> {
 
 /** The body of a master process: a specification in, signals honoured, one exit. Resolves when it serves; rejects when it cannot start. */
 export async function runMaster(
-  args: ProcessArguments,
+  args: ProcessArguments & Hooks,
   log: Log = createNodeLog(logOptions(args)),
   /** Called when the control socket is listening, which may be long before the master serves. */
   controlled: () => void = () => {},
 ): Promise<RunningMaster> {
   return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
 }
-
-/** This is `runMaster` with hooks that its public type lacks. All arguments are passed on to `startMaster`. */
-export const runInspectedMaster: (args: ProcessArguments & Hooks, log: Log) => Promise<RunningMaster> = runMaster;
 
 async function startProcess(
   args: ProcessArguments & SpawnArguments & Hooks,
@@ -70,11 +66,7 @@ async function startProcess(
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
     // A socket that a master has bound itself is closed when it steps aside, so that suffices only for a single master.
     const lacksSharedSocket = () => args.lacksSharedSocket === true && (args.cluster.masters.length > 1 || frontFd() === undefined);
-    const stopOnRequest = (request: StopRequest): void => {
-      if (!request.transfer) endSupervisor(args).catch((error: unknown) => log.warn("cannot end the supervisor", { why: String(error) }));
-      stop(request);
-    };
-    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket, stop: stopOnRequest };
+    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket, stop };
     const isWaiting = (): boolean => running.master === undefined;
     running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, ...sharing });
     controlled();
@@ -167,19 +159,7 @@ export function startFailureOf(error: unknown): MasterFailure {
   return { code: classifyWriteFailure(error) ?? "other", message };
 }
 
-const FIRST_CODES = ["locked", "wrongDirectory", "portInUse", "tooNew", "corrupt"] as const;
-/** The same for programs that embed a master: those that were compiled against the first releases know these codes alone. */
-export function failureOf(error: unknown): { readonly code: (typeof FIRST_CODES)[number] | "other"; readonly message: string } {
-  const { code, message } = startFailureOf(error);
-  return { code: FIRST_CODES.find((one) => one === code) ?? "other", message };
-}
-
 async function withSharedSockets(args: SpawnArguments): Promise<SpawnArguments> {
-  if (!args.isSupervised) {
-    // A parent of an earlier release has passed the socket by inheritance. Opening it makes it non-blocking again on macOS.
-    borrowSocket(args.frontFd);
-    return args;
-  }
   exitUnlessRecorded();
   const { front, dashboard } = await receiveSockets();
   return { ...args, ...omitUndefined({ frontFd: front?.fd, dashboardFd: dashboard?.fd }) };

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { findStoreFolder, requireStoreFolder, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
@@ -25,7 +24,7 @@ import { openLevelBackend } from "../../store/backend/index.js";
 import { setAside } from "../../store/disposal/index.js";
 import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { MEMBER_LIST_PATH, PEER_STATUS_PATH, StartGuard } from "../../store/etcd/guard/index.js";
-import { deriveTimeouts, MEMBER_LIMITS, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
+import { deriveTimeouts, MEMBER_LIMITS, MemberApi, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
@@ -47,7 +46,6 @@ import { statusOf, type WatchedMember } from "./control.js";
 import { Departure, type DepartureParts } from "./departure.js";
 import { handleHttp, type Served } from "./http.js";
 import { startKeyMaintenance } from "./key-maintenance.js";
-import { MasterApi } from "./master-api.js";
 import { Metrics, sumTraffic } from "./metrics.js";
 import { PeerProber } from "./peer-prober.js";
 import { loadTlsConfig, type Security } from "./security.js";
@@ -75,7 +73,7 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly faults?: MasterFaults;
   /** If set, the API server starts only when this promise resolves, and `startMaster` does not wait for it. */
   readonly mayServe?: Promise<void>;
-  /** @internal Called when the master holds the lock of its directory. */
+  /** Called when the master holds the lock of its directory. */
   readonly locked?: () => void;
   /** Called when all threads have loaded their code. The argument is true if there is no API thread. */
   readonly loaded?: (isStoreOnly: boolean) => void;
@@ -85,9 +83,9 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly opened?: (statusSources: WatchedMember) => void;
   /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
-  /** @internal Called before the client ports open. A rejection aborts startup. */
-  readonly beforeServing?: (member: StoreMember, api: MasterApi) => Promise<void>;
-  /** @internal If true, old revisions are compacted before they fill the store's quota. */
+  /** Called before the client ports open. A rejection aborts startup. */
+  readonly beforeServing?: (member: StoreMember, api: MemberApi) => Promise<void>;
+  /** If true, old revisions are compacted before they fill the store's quota. */
   readonly compactsNearQuota?: boolean;
   /** Called when an operator has requested a restart. The process should stop the master and exit. */
   readonly restart?: () => void;
@@ -102,7 +100,7 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
 export interface RunningMaster {
   readonly member: StoreMember;
   /** The member's etcd API, for callers in this process. */
-  readonly api: MasterApi;
+  readonly api: MemberApi;
   readonly clientPorts: readonly ClientPort[];
   /** Resolves when the Kubernetes API server is ready. It is undefined for a master without one. */
   readonly serving: Promise<void> | undefined;
@@ -110,7 +108,7 @@ export interface RunningMaster {
   readonly backups?: Pick<BackupScheduler, "save"> | undefined;
   /** Returns the file descriptor of the front's socket, if this master has it. */
   frontFd(): number | undefined;
-  /** @internal Moves the clients to other masters, as a planned stop does, but keeps the member running, so that it can be removed. */
+  /** Moves the clients to other masters, as a planned stop does, but keeps the member running, so that it can be removed. */
   leave(): Promise<void>;
   /** By default, leadership is transferred and calls in progress finish first. Pass `transfer: false` when all members stop at once. */
   stop(options?: { readonly transfer: boolean }): Promise<void>;
@@ -151,12 +149,7 @@ export async function startMaster(masterOptions: MasterOptions): Promise<Running
     await waitForEphemeralPorts([spec]);
     const thread = disposers.use(startApiThreadIfNeeded(options, spec));
     faults.clients.api = thread?.injector;
-    const master = await runMaster(options, spec, { disk, disposers, thread, vip });
-    // The parent process may have passed a second descriptor of the API server's socket (`spareFd`). Close it, because it would
-    // keep the port open after the API server closes the socket. Do so only on success. Otherwise a retry would close the same
-    // descriptor number again, which might by then belong to another file.
-    if (masterOptions.spareFd !== undefined && masterOptions.spareFd !== masterOptions.apiFd) closeSync(masterOptions.spareFd);
-    return master;
+    return serveMaster(options, spec, { disk, disposers, thread, vip });
   });
 }
 
@@ -248,7 +241,7 @@ async function prepareMember(options: StartOptions, spec: MasterSpec, disk: Host
  * Opens the store member, and starts the client ports, the API server and the background tasks. Once startup has
  * succeeded, stopping transfers leadership by default.
  */
-async function runMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
+async function serveMaster(options: StartOptions, spec: MasterSpec, resources: StartResources): Promise<RunningMaster> {
   const { cluster, faults, start: launchMode } = options;
   const { disposers, thread } = resources;
   const { host, security, localUserFilter, startContext, guard, config } = await prepareMember(options, spec, resources.disk);
@@ -267,9 +260,9 @@ async function runMaster(options: StartOptions, spec: MasterSpec, resources: Sta
   await options.inspect?.(member);
   // As with etcd's initial corruption check, compare this member's data with that of its peers.
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
-  const storeApi = new MasterApi(member);
+  const storeApi = new MemberApi(member);
   // The master's own components and health checks use this instance. It also works on a learner, and ignores the configured limit on learners.
-  const internalStoreApi = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
+  const internalStoreApi = new MemberApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
   const vipManager = createVipManager(resources, oldMasterNotifier, { member, store: storeApi, host, electionMs: config.electionMs });
   const departure = createDeparture({ member, clientPorts, thread }, { vipManager, backups }, disposers);
@@ -361,7 +354,7 @@ async function serveClients(
 
 interface RpcDependencies {
   readonly member: StoreMember;
-  readonly storeApi: MasterApi;
+  readonly storeApi: MemberApi;
   readonly metrics: Metrics;
   readonly faults: MasterFaults;
   readonly admin: readonly RpcMethod[];

@@ -39,7 +39,7 @@ export function checkSecuritySettingsForJoin(
     const { unset = [] } = await readIntendedRemovals(nextFile);
     const findKeysWeakerThan = (previous: ClusterSpec): readonly string[] => findWeakened({ previous, next: nextSpec, file: { unset } });
 
-    // Masters of older versions do not send the spec that they run with.
+    // A master that cannot read its cluster.json does not send the spec that it runs with.
     const clusterSpec = response.specInForce ?? (await resolveSpec(receivedFile));
     const weakerThanCluster = findKeysWeakerThan(clusterSpec);
     const exemptKeys = hasOwnFile ? PER_MACHINE_KEYS : [];

@@ -56,7 +56,7 @@ function checkCommitKept(write: ProbeAnswer, newest: MasterStatus | undefined, w
   // By Raft's log matching, two logs with the same term at one index are equal up to it.
   if (newest.commitTerm !== undefined && write.termAt !== undefined)
     return { kept: write.termAt === newest.commitTerm, checkedRevision: newest.revision };
-  // Masters before 0.7.0 report no terms. A write at an index that was already committed has replaced an entry.
+  // A compacted entry has no known term. A write at an index that was already committed has replaced an entry.
   if (write.appliedIndex <= newest.commitIndex) return { kept: false, checkedRevision: newest.revision };
   // A running member never replaces an entry that it has committed. Its revision may be behind the newest, so less is checked.
   return witness === undefined ? { kept: undefined, checkedRevision: newest.revision } : { kept: true, checkedRevision: witness.revision };

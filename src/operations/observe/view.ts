@@ -1,5 +1,6 @@
 import {
   type ClusterFile,
+  detectClusterKind,
   findUnfinishedSetup,
   getClusterNameOfDirectory,
   isMachineDirectory,
@@ -12,7 +13,7 @@ import {
 import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { addRemoteStatuses, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { fixFor, shellQuote } from "../../cluster/settings/index.js";
+import { advise, fixFor, shellQuote } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { ProcessRef } from "../../lib/host/process/index.js";
 import type { Reason } from "../base/index.js";
@@ -83,7 +84,27 @@ const noMasterError = (dataDir: string): OperationError =>
 export async function observeLocalCluster(dataDir: string): Promise<ClusterView> {
   const file = requireClusterFile(dataDir);
   if (listLiveMasters(file).length === 0) await throwIfInOtherContainer(dataDir, file);
-  return observeMembers(dataDir, file);
+  return throwIfTooOld(await observeMembers(dataDir, file));
+}
+
+/** Commands and rolling upgrades work with running masters from this release on. Stored data of every release opens. */
+const OLDEST_RUNNING_RELEASE = "0.9.0";
+
+function throwIfTooOld(view: ClusterView): ClusterView {
+  for (const { name, status } of view.members) {
+    // The first releases do not report their version.
+    const version = status && (status.version || "0.2.0 or earlier");
+    if (version === undefined || version.localeCompare(OLDEST_RUNNING_RELEASE, "en", { numeric: true }) >= 0) continue;
+    const kind = detectClusterKind(view.dataDir);
+    throw new OperationError(
+      "versionMismatch",
+      `${name} runs release ${version}, and this command needs ${OLDEST_RUNNING_RELEASE} or later`,
+      {
+        fix: `stop all masters and upgrade them together: ${advise("needsStop", kind)}, then ${advise("needsStart", kind)}`,
+      },
+    );
+  }
+  return view;
 }
 
 /** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
@@ -95,7 +116,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
   const view = await addRemoteStatuses(localView, async (url) =>
     (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
-  return { ...view, urlsWithInvalidCertificate };
+  return throwIfTooOld({ ...view, urlsWithInvalidCertificate });
 }
 
 export const observeWholeCluster = async (dataDir: string): Promise<ClusterView> =>

@@ -75,10 +75,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
   }
 }
 
-/**
- * Promotes the new learner. A master normally promotes itself, but older versions of Trimast do not. The master may run
- * such a version if it was launched by a `trimast up` process that has been running in the foreground since before an upgrade.
- */
+/** The master also promotes itself, but only some time after it has caught up, and the command reports a voter. */
 async function promoteLearner(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
   await retryStoreRequest(async (context) => {
     const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);

@@ -108,7 +108,7 @@ const LEAVE_MS_MAX = 2 * HAND_OVER_MS_MAX;
 
 /**
  * Asks a running master to finish its calls, because it can complete none after its removal. A master that cannot do that is removed
- * nevertheless: it may be of release 0.8.0 or earlier, or have just crashed.
+ * nevertheless: it may have just crashed.
  */
 async function moveClientsAway(leaving: MemberView, clients: StoreClients): Promise<void> {
   if (leaving.status === undefined) return;

@@ -21,7 +21,7 @@ export function throwIfNotResizable(dataDir: string): void {
   if (socket !== undefined) throw refuse(`resize cannot choose addresses like the Unix socket ${socket}`, advise("needsResize", "master"));
 }
 
-/** Masters of earlier releases cannot move their clients away, and an earlier foreground `up` starts only the masters that it began with. */
+/** New masters run this release, and a foreground `up` starts them from its own. A resize must not be a partial upgrade. */
 export async function throwIfOtherRelease({ file, members }: ClusterView): Promise<void> {
   const foreground = findLiveSupervisor(file);
   if (foreground !== undefined) {

@@ -32,7 +32,7 @@ export async function throwIfCannotStartLocally(dataDir: string): Promise<void> 
   throwIfCannotStartAgain(dataDir);
   const foreground = findLiveSupervisor(requireClusterFile(dataDir));
   if (foreground === undefined) return;
-  // An earlier release lacks the route, and a silent `up` is reported by the request that announces the stop.
+  // A silent `up` is reported by the request that announces the stop.
   const status = await controlGet<InstallationStatus>(foreground.socket, "/installation").catch(() => undefined);
   if (status?.problem === undefined) return;
   throw new OperationError("startFailed", `trimast up (pid ${foreground.pid}) could not start a master again: ${status.problem}`, {
@@ -67,11 +67,9 @@ async function throwIfVersionDiffers(dataDir: string, names: readonly string[], 
   const { members } = await observeLocalCluster(dataDir);
   const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
   if (other === undefined) return;
-  const version = other.status?.version;
-  const versionText = version === undefined ? "an older release" : `release ${version}`;
   throw new OperationError(
     "versionMismatch",
-    `trimast up (pid ${supervisorPid}) restarted ${other.name} with ${versionText}, but this command is from release ${VERSION}`,
+    `trimast up (pid ${supervisorPid}) restarted ${other.name} with release ${other.status?.version}, but this command is from release ${VERSION}`,
   );
 }
 

@@ -88,10 +88,7 @@ async function restartLocalProcesses(
   if (!hasExplicitNames) await restartAllLocalNodes(dataDir, started, report);
 }
 
-/**
- * A master of release 0.7.0 or earlier cannot pass on the API's shared socket once its package has been replaced. It holds the address
- * until it stops, so the masters that were restarted before it have started without the socket, and need a second restart.
- */
+/** Masters that started while another process held the API's shared address lack its socket, and need a second restart. */
 async function restoreSharedSocket(context: ClusterRestart): Promise<void> {
   const { file, members } = await observeLocalCluster(context.dataDir);
   const lacking = members.filter(({ status }) => status?.lacksSharedSocket === true);

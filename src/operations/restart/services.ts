@@ -1,5 +1,4 @@
-import { existsSync } from "node:fs";
-import { argumentsPath, detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.js";
+import { detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.js";
 import { type ClusterView, type MemberView, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
 import { advise } from "../../cluster/settings/index.js";
 import { GRPC } from "../../store/etcd/api/index.js";
@@ -19,15 +18,7 @@ export function isRunByServices(dataDir: string, { file, members }: ClusterView)
   if (isSetUpByInitOrJoin) return true;
   const isLoopbackOnly = !isNetworkedCluster(file.spec);
   if (isLoopbackOnly) return false;
-  return members.some((member) => hasServiceManager(dataDir, member));
-}
-
-function hasServiceManager(dataDir: string, { name, state, status }: MemberView): boolean {
-  if (state !== "running") return false;
-  if (status?.service !== undefined) return true;
-  // Versions before 0.4.0 do not report their service. Assume one unless the CLI has launched the master, which leaves this file.
-  const wasLaunchedByCli = existsSync(argumentsPath(dataDir, name));
-  return !wasLaunchedByCli;
+  return members.some(({ state, status }) => state === "running" && status?.service !== undefined);
 }
 
 /**
@@ -40,7 +31,7 @@ export function prepareServiceRestart(dataDir: string, { name, status, clientUrl
       fix: `${advise("mastersDown", detectClusterKind(dataDir))}. If a master is permanently lost, trimast status shows what to do`,
     });
   if (status.service === undefined)
-    throw new OperationError("wrongMasterState", `${name} runs an earlier release, or is not run by a service: nothing was restarted`, {
+    throw new OperationError("wrongMasterState", `${name} is not run by a service: nothing was restarted`, {
       fix: adviseManualRestart(dataDir),
     });
 
@@ -56,9 +47,7 @@ export function prepareServiceRestart(dataDir: string, { name, status, clientUrl
 function adviseManualRestart(dataDir: string): string {
   // The advice depends on whether `trimast init` installed the service, or the operator wrote a unit that runs `trimast master`.
   const setupCommand = isMachineDirectory(dataDir) ? "init" : "master";
-  const advice = `${advise("needsRestart", setupCommand)}, on one machine at a time`;
-  if (setupCommand === "init") return advice;
-  return `${advice}. If you use the systemd unit from the 0.3.0 manual, run: systemctl restart trimast`;
+  return `${advise("needsRestart", setupCommand)}, on one machine at a time`;
 }
 
 /** A master responds with FAILED_PRECONDITION, and keeps running, if its settings would prevent it from starting again. */

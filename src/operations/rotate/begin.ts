@@ -7,11 +7,11 @@ import { hexId } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { publicKeyHash } from "../../lib/pki/index.js";
 import { KEYS_BY_ROTATION_KIND, type Phase, type Rotation, type RotationKind } from "../../master/rotation/index.js";
-import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
-import { RemoteAdmin, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import type { Member } from "../../store/etcd/api/index.js";
+import type { RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import type { Report } from "../base/index.js";
 import { readNewKeys } from "./keys.js";
-import { memberLabel, RotationRejectedError, requestContext, type StoreSession } from "./session.js";
+import { memberLabel, RotationRejectedError, type StoreSession } from "./session.js";
 
 // This is the first step of `trimast rotate`, which replaces the cluster's CAs or its service account signing key. It runs on one master
 // (control-plane process). Each key is kept in a key ring: a set of files that holds both the old and the new key during a rotation.
@@ -36,7 +36,6 @@ export async function beginOrResume(
   const { dataDir, kind } = options;
   const keyRings = KEYS_BY_ROTATION_KIND[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.exists);
   checkDirectory(options, keyRings, session.members);
-  await checkMasterVersions(options, session.members);
 
   const existing = session.state.rotation;
   if (existing === undefined) return beginRotation(session, kind, keyRings);
@@ -98,26 +97,5 @@ function checkDirectory({ dataDir, kind }: BeginOptions, keyRings: readonly KeyR
     throw new RotationRejectedError(
       `${ringWithoutKey.keyFile} is missing, and a rotation would write the new private key to that file`,
       "copy the missing file to every master first",
-    );
-}
-
-/**
- * Throws if a master runs a version without rotation support. An unresponsive master is not an error; it only delays
- * the first phase.
- */
-async function checkMasterVersions({ buildClientOptions, clock }: BeginOptions, members: readonly Member[]): Promise<void> {
-  const runsOlderVersion = async ({ clientUrls }: Member): Promise<boolean> => {
-    if (clientUrls.length === 0) return false;
-    const admin = new RemoteAdmin(buildClientOptions(clientUrls));
-    const failure: unknown = await admin.status(requestContext(clock)).catch((error: unknown) => error);
-    admin.close();
-    return failure instanceof RemoteError && failure.code === GRPC.unimplemented;
-  };
-  const isOutdated = await Promise.all(members.map(runsOlderVersion));
-  const outdatedMasters = members.filter((_, i) => isOutdated[i]).map(memberLabel);
-  if (outdatedMasters.length > 0)
-    throw new RotationRejectedError(
-      `an older version without key rotation is running on ${outdatedMasters.join(", ")}`,
-      "install this version there, then: trimast restart --rolling",
     );
 }

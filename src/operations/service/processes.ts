@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isAlive, readMachineFile, replaceFile, signal } from "../../cluster/directory/index.js";
+import { isAlive, replaceFile, signal } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { listMastersInOtherContainers, RunsInOtherContainer } from "../../cluster/lock/index.js";
+import { RunsInOtherContainer } from "../../cluster/lock/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import { flockDirectory, getProcessRef, isFlocked, type ProcessRef } from "../../lib/host/process/index.js";
 import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
@@ -43,10 +43,6 @@ export async function throwIfServiceInOtherContainer(dataDir: string): Promise<v
   const isInvisible = (): boolean => readServiceProcesses(dataDir).service === undefined && isFlocked(dirname(pidFilePath(dataDir)));
   // A service that is starting or exiting holds the lock for a moment without a record.
   if (isInvisible() && (await sleep(SETTLE_MS).then(isInvisible))) throw new RunsInOtherContainer(dataDir, ["the service"]);
-  // The service of an earlier release has no such lock, and is known only by its master.
-  const name = readMachineFile(dataDir)?.name;
-  const masters = await listMastersInOtherContainers(dataDir, name === undefined ? [] : [name]);
-  if (masters.length > 0) throw new RunsInOtherContainer(dataDir, masters);
 }
 
 /** Adds a process to the PID file. `getProcessRef` adds its start time, where available, to detect that a PID has been reused. */

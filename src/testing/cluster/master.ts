@@ -215,7 +215,7 @@ export class MasterInstance {
       admission: { settings: { enabled: [], disabled: [], assumesDefaultAccount: !loops.includes("controllers") } },
       tokenKey: keys.serviceAccountKey,
       kubeletClient: keys.kubeletClient,
-      ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
+      frontProxy: keys.frontProxy,
       caPem: keys.ca,
       advertise: ADVERTISED_ADDRESS,
       // An API server resets the built-in RBAC roles when it starts. In production all API servers are already running, so a failover

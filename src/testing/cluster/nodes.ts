@@ -13,7 +13,6 @@ import {
   startProvisioner,
 } from "../../node/kubelet/index.js";
 import type { AwaitedPods } from "./awaited-pods.js";
-import { normalizeNodeCount } from "./options.js";
 import type { World } from "./world.js";
 
 // Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
@@ -52,7 +51,7 @@ export async function startNodes(
   client: RestClient,
   disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
-  const count = normalizeNodeCount(requestedCount);
+  const count = requestedCount ?? 0;
   if (count === 0) return undefined;
 
   // The runtime looks up pods in the nodes, which are created further down. Until then, it finds no pods.

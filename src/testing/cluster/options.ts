@@ -13,32 +13,19 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
   if (addresses !== undefined && addresses !== "per-master")
     throw new RangeError(`addresses must be "per-master", or left out for a shared address, not ${JSON.stringify(addresses)}`);
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters must be 1, 3 or 5, not ${encodeJson(masters)}`);
-  if (nodes !== undefined) checkNodes(nodes);
+  if (nodes !== undefined && !(Number.isSafeInteger(nodes) && nodes >= 0))
+    throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
   const isListOfLoops = Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop));
   if (loops && loops !== true && !isListOfLoops)
     throw new RangeError(`loops must be true or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply))
     throw new TypeError('apply must be a list of files and folders, such as ["config/crd"]');
 
-  if (options.stages?.length && normalizeNodeCount(nodes) === 0)
-    process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
+  if (options.stages?.length && !nodes) process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !OPTIONS.some((option) => option === name))
       process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
 }
-
-/**
- * Programs written for Trimast 0.3.0 may pass `Number(process.env.N)` or `n / 2`. As in that version, NaN means no nodes and a
- * fraction is rounded down.
- */
-function checkNodes(nodes: number): void {
-  if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
-    throw new RangeError(`nodes must be a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
-  const count = normalizeNodeCount(nodes);
-  if (count !== nodes) process.emitWarning(`nodes must be a count: ${nodes} is treated as ${count}`, "TrimastWarning");
-}
-
-export const normalizeNodeCount = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
 
 function ignoredOptionWarning(name: string): string {
   if (VIRTUAL_TIME_OPTIONS.includes(name))

@@ -3,7 +3,7 @@ import type { ClusterMember, MasterStatus } from "../../../src/cluster/control/i
 import type { MemberView } from "../../../src/cluster/members/index.js";
 import { computeQuorum } from "../../../src/cluster/members/index.js";
 
-const member = (name: string, isLearner = false): ClusterMember => ({ name, peerUrls: [`http://${name}`], isLearner });
+const member = (name: string, isLearner = false): ClusterMember => ({ name, peerUrls: [`http://${name}`], clientUrls: [], isLearner });
 interface Row {
   readonly state?: MemberView["state"];
   readonly leads?: boolean;
@@ -80,7 +80,7 @@ const CASES: readonly { name: string; rows: Record<string, Row>; members?: reado
   {
     name: "one that was added and never started",
     rows: { m1: { leads: true }, m2: {}, m3: {} },
-    members: [...three, { name: "", peerUrls: ["http://m4"], isLearner: false }],
+    members: [...three, { name: "", peerUrls: ["http://m4"], clientUrls: [], isLearner: false }],
     expected: { members: 4, up: 3, canLose: 0, leader: "m1" },
   },
   {

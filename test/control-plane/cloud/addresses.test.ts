@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { balancerAddresses, findBalancerNodes, ingressAddresses } from "../../../src/control-plane/cloud/addresses/plan.js";
-import type { EndpointSlice, Ingress, Node, Service } from "../../../src/kube/api/index.js";
+import type { EndpointSlice, Node, Service } from "../../../src/kube/api/index.js";
 import { ADDONS, ADDONS_KEY, OPEN_PORTS_KEY } from "../../../src/kube/meta/index.js";
 
 interface Traits {
@@ -61,14 +61,12 @@ describe("a load balancer's addresses", () => {
 });
 
 describe("an Ingress's addresses", () => {
-  const ingress = { status: { loadBalancer: { ingress: [{ ip: SECOND }, { ip: "10.0.0.9" }] } } } as unknown as Ingress;
   const shifted = { ip: SECOND, ports: [8080, 8443].map((port) => ({ port, protocol: "TCP" })) };
   test.each([
     { name: "lack a dead node, and one that is gone", second: { ready: "False" }, others: [] },
     { name: "name the ports of a rootless node", second: { report: { ingress: [8080, 8443] } }, others: [shifted] },
-    { name: "keep what a live node of an earlier release wrote", second: { annotations: {} }, others: [{ ip: SECOND }] },
-    { name: "lose that when it dies", second: { annotations: {}, ready: "Unknown" }, others: [] },
+    { name: "lack a node that reports no ports", second: { annotations: {} }, others: [] },
   ])("$name", ({ second, others }) => {
-    expect(ingressAddresses(ingress, [node(1), node(2, second)])).toEqual([{ ip: FIRST }, ...others]);
+    expect(ingressAddresses([node(1), node(2, second)])).toEqual([{ ip: FIRST }, ...others]);
   });
 });

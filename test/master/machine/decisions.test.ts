@@ -144,7 +144,7 @@ describe("admission", () => {
 
 describe("a recovery on a", () => {
   const members = (voters: string, learners = "") =>
-    [...voters, ...learners].map((name) => ({ name, peerUrls: [], isLearner: learners.includes(name) }));
+    [...voters, ...learners].map((name) => ({ name, peerUrls: [], clientUrls: [], isLearner: learners.includes(name) }));
   const answer = (name: string, more = {}) =>
     ({ name, role: "follower", leader: "", raftIndex: 10, sickness: "noLeader", members: members("abc"), ...more }) as const;
   const five = { members: members("abcde") };

@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
 import { spawnSync } from "node:child_process";
-import { fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -25,13 +25,11 @@ test("a program that runs a master ends by itself once it has stopped it", () =>
   }
 });
 
-test("a master closes spareFd, and resolves the target of a fault that is set before mayServe", async () => {
+test("a master resolves the target of a fault that is set before mayServe", async () => {
   const clusterDir = mkdtempSync(join(tmpdir(), "trimast-embedded-"));
   onTestFinished(() => rmSync(clusterDir, { recursive: true, force: true }));
   const { spec: cluster } = await planUp(clusterDir, undefined, readUpSettings({ masters: "1", nodes: "0", ports: "auto" }));
   prepareCertificates(clusterDir, cluster, cluster.masters);
-  const spareFd = openSync(join(clusterDir, "spare"), "w");
-  const { ino } = fstatSync(spareFd);
   let serve = (): void => {};
   const mayServe = new Promise<void>((resolve) => (serve = resolve));
   const faults = new MasterFaults();
@@ -42,11 +40,8 @@ test("a master closes spareFd, and resolves the target of a fault that is set be
     fatal: (error) => expect.unreachable(String(error)),
     faults,
     mayServe,
-    spareFd,
   });
   onTestFinished(() => master.stop());
-  // Another file may have got the number since.
-  expect(await (async () => fstatSync(spareFd).ino)().catch(() => "closed")).not.toBe(ino);
   const answer = faults.clients.answer({ kind: "set", id: "f", fault: { side: "api", kind: "watch-end", user: "app", target: "cm" } });
   serve();
   expect(JSON.stringify((await answer).set)).toContain('"target":"configmaps"');

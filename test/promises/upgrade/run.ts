@@ -12,37 +12,31 @@ export interface Release {
   readonly runsContainers: boolean;
 }
 export interface UpgradeOptions {
-  /** Up to three, the newest last. It starts the cluster; the others take masters from it. */
-  readonly from: readonly Release[];
+  /** This release starts the cluster. */
+  readonly from: Release;
   /** Between two puts. */
   readonly everyMs: number;
   /** There and back once, and again until then. */
   readonly durationMs: number;
-  /** All masters go back, or one for each release. */
-  readonly allGoBack: boolean;
 }
 export interface UpgradeReport extends Seen {
   /** State of the pod that ran all the time: at the beginning, and after each step. All must be the same. */
   readonly pod: readonly string[];
 }
-const MASTERS = ["m1", "m2", "m3"];
 
-/** Three masters, a node and clients go from earlier releases to this one, and back. */
-export async function runUpgrade({ from, everyMs, durationMs, allGoBack }: UpgradeOptions): Promise<UpgradeReport> {
-  const newest = from.at(-1);
-  const place = new Place({ isMachine: newest?.runsContainers === true });
-  const shares = from.map(({ program }, i) => ({ program, masters: MASTERS.filter((_, m) => m % from.length === from.length - 1 - i) }));
+/** Three masters, a node and clients go from an earlier release to this one, and back. */
+export async function runUpgrade({ from, everyMs, durationMs }: UpgradeOptions): Promise<UpgradeReport> {
+  const place = new Place({ isMachine: from.runsContainers });
   const restart = (program: string, masters: readonly string[]) => place.trimast(program, "restart", "--rolling", ...masters);
   try {
-    await place.trimast(newest?.program ?? TODAY, "up", "--detach", "--ports", "auto", ...nodeFlags(place, newest));
-    for (const { program, masters } of shares) if (program !== newest?.program) await restart(program, masters);
+    await place.trimast(from.program, "up", "--detach", "--ports", "auto", ...nodeFlags(place, from));
     const clients = new ClientsProcess(place, everyMs);
     const pod = [await clients.atWork()];
     const end = performance.now() + durationMs;
     do {
       await restart(TODAY, []);
       pod.push(await clients.podState());
-      for (const { program, masters } of shares) await restart(program, allGoBack ? masters : masters.slice(0, 1));
+      await restart(from.program, ["m1", "m2", "m3"]);
       pod.push(await clients.podState());
     } while (performance.now() < end);
     return { ...(await clients.stop()), pod };
@@ -51,8 +45,8 @@ export async function runUpgrade({ from, everyMs, durationMs, allGoBack }: Upgra
   }
 }
 
-function nodeFlags({ directory }: Place, release: Release | undefined): readonly string[] {
-  if (release?.runsContainers !== true) return ["--nodes", "1"];
+function nodeFlags({ directory }: Place, release: Release): readonly string[] {
+  if (!release.runsContainers) return ["--nodes", "1"];
   const image = join(directory, "image.tar");
   writeFileSync(image, testImage());
   return ["--runtime", "containers", "--images", image];

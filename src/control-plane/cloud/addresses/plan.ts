@@ -1,5 +1,5 @@
 import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
-import { isNodeReady, type PortReport, portKey, readPortReport, reportsAddons } from "../../../kube/meta/index.js";
+import { type PortReport, portKey, readPortReport } from "../../../kube/meta/index.js";
 import { isLoadBalancerNode, relayedPorts } from "../balancing/index.js";
 
 // Computes the addresses for the status of LoadBalancer Services and Ingresses. There is no external load balancer:
@@ -91,8 +91,8 @@ const HTTP_PORT = 80;
 type IngressAddress = NonNullable<NonNullable<NonNullable<Ingress["status"]>["loadBalancer"]>["ingress"]>[number];
 
 /** Returns the addresses of the ready nodes that serve Ingresses. */
-export function ingressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
-  return uniqueSortedByAddress([...legacyIngressAddresses(ingress, nodes), ...nodes.flatMap(reportedIngressAddresses)]);
+export function ingressAddresses(nodes: readonly Node[]): readonly IngressAddress[] {
+  return uniqueSortedByAddress(nodes.flatMap(reportedIngressAddresses));
 }
 
 function reportedIngressAddresses(node: Node): readonly IngressAddress[] {
@@ -102,16 +102,6 @@ function reportedIngressAddresses(node: Node): readonly IngressAddress[] {
   if (ip === undefined || openPorts.length === 0) return [];
   const usesStandardPort = openPorts[0] === HTTP_PORT;
   return [usesStandardPort ? { ip } : { ip, ports: openPorts.map((port) => ({ port, protocol: "TCP" })) }];
-}
-
-/**
- * Nodes before version 0.4.0 report neither their ports nor their add-ons (such as the Ingress controller). They write their addresses
- * to the Ingress's status themselves. This returns those addresses, so that they stay in the status while their node is ready.
- */
-function legacyIngressAddresses(ingress: Ingress, nodes: readonly Node[]): readonly IngressAddress[] {
-  const readyLegacyNodes = nodes.filter((node) => !reportsAddons(node) && isNodeReady(node));
-  const addresses = new Set(readyLegacyNodes.flatMap(nodeAddresses));
-  return (ingress.status?.loadBalancer?.ingress ?? []).filter(({ ip = "" }) => addresses.has(ip));
 }
 
 const isIpv6 = (ip: string): boolean => ip.includes(":");

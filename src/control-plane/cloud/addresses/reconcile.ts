@@ -110,7 +110,7 @@ function createIngressController({ client, informers }: ControllerContext): Runn
       const ingress = ingresses.lister.get(key);
       const allNodes = nodes.lister.list();
       if (ingress === undefined || !hasTrimastIngressClass(ingress) || !allNodes.some(reportsAddons)) return undefined;
-      const addresses = ingressAddresses(ingress, allNodes);
+      const addresses = ingressAddresses(allNodes);
       if (equalJson((ingress.status?.loadBalancer?.ingress ?? []) as Json, addresses as Json)) return undefined;
       const { name, namespace, resourceVersion } = ingress.metadata;
       const patch = { metadata: { resourceVersion }, status: { loadBalancer: { ingress: addresses } } };

@@ -753,12 +753,6 @@ export class Http2Connection<App = unknown> {
     return stream;
   }
 
-  /** @deprecated This sends nothing and returns false. Use `adopt`. */
-  answer(streamId: number, blocks: AnswerBlocks, prefix: Bytes, bytes: Bytes): boolean;
-  answer(): boolean {
-    return false;
-  }
-
   sendHeaders(stream: Http2Stream<App>, block: HeaderBlock, endStream: boolean): void {
     if (stream.localClosed || this.#closed) return;
     if (stream.pending !== undefined) {

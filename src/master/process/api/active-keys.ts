@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import { type FrontProxy, type Pki, temporaryFrontProxy } from "../../../cluster/pki/index.js";
+import type { FrontProxy, Pki } from "../../../cluster/pki/index.js";
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { DelayedTask, type Host } from "../../../lib/host/index.js";
 
@@ -18,7 +18,7 @@ export class ActiveKeys {
 
   constructor(pki: Pki) {
     this.#pki = pki;
-    this.frontProxy = { ...(pki.frontProxy ?? temporaryFrontProxy()) };
+    this.frontProxy = { ...pki.frontProxy };
     this.kubeletClient = { ...pki.kubeletClient, ca: pki.ca };
     this.tls = { key: pki.serverKey, cert: pki.serverCert, ca: [pki.ca, this.frontProxy.ca] };
   }

@@ -15,13 +15,10 @@ export interface NodeVersions {
 
 const LIST_TIMEOUT_MS = 2_000;
 export const REAL_NODES_SELECTOR = "trimast.dev/hollow!=true";
-/** All versions before 0.5.0 report one of these fixed runtime versions, so the actual version cannot be derived from them. */
-const LEGACY_RUNTIME_VERSIONS = ["trimast://0.1.0", "hollow://1"];
 
 /** Derives the Trimast version from the container runtime version. With an external runtime, it uses the Node's annotation. */
 function parseTrimastVersion(runtime: string, annotatedVersion?: string): string | null {
   const [name, version] = runtime.split("://");
-  if (LEGACY_RUNTIME_VERSIONS.includes(runtime)) return null;
   const isBuiltInRuntime = name === "trimast" || name === "hollow";
   return (isBuiltInRuntime ? version : annotatedVersion) ?? null;
 }

@@ -1,9 +1,8 @@
 import type { MasterStatus } from "../../../cluster/control/index.js";
 import type { ClusterFile } from "../../../cluster/directory/index.js";
 import { type FetchMemberStatus, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.js";
-import { hexId } from "../../../lib/base/index.js";
-import { type CallContext, GRPC, RemoteError } from "../../../store/etcd/api/index.js";
-import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
+import type { CallContext } from "../../../store/etcd/api/index.js";
+import { RemoteAdmin, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 import { clusterClientOptions } from "../../store-tls/index.js";
 
 /** This matches OpenSSL's message, because grpc-js passes on no error code of a failed handshake. */
@@ -19,10 +18,7 @@ export function createStatusFetcher(dataDir: string, clusterFile: ClusterFile, o
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
       const options = clusterClientOptions({ dataDir, file: clusterFile }, [url]);
-      return await fetchAdminStatus(options, context).catch((error: unknown) => {
-        if (error instanceof RemoteError && error.code === GRPC.unimplemented) return fetchEtcdStatus(options, context);
-        throw error;
-      });
+      return await fetchAdminStatus(options, context);
     } catch (error) {
       if (CERT_VALIDITY_ERROR.test(String(error))) onCertTimeError?.(url);
       // On any failure, including missing local credentials, the member's state is unknown.
@@ -37,32 +33,5 @@ async function fetchAdminStatus(options: RemoteOptions, context: CallContext): P
     return JSON.parse((await admin.status(context)).json) as MasterStatus;
   } finally {
     admin.close();
-  }
-}
-
-/** Builds a status from the standard etcd RPCs, for versions before 0.4.0, which have no admin service. */
-async function fetchEtcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
-  const api = new RemoteEtcd(options);
-  try {
-    const [status, { members }] = await Promise.all([api.status(context), api.memberList(context, { linearizable: false })]);
-    const { memberId, revision } = status.header;
-    const nameOf = (id: bigint): string => members.find((m) => m.id === id)?.name ?? "";
-    const voterRole = status.leader === memberId ? "leader" : "follower";
-    return {
-      name: nameOf(memberId),
-      id: hexId(memberId),
-      role: status.isLearner ? "learner" : voterRole,
-      term: status.raftTerm,
-      leader: nameOf(status.leader),
-      raftIndex: status.raftIndex,
-      commitIndex: status.raftIndex,
-      appliedIndex: status.raftAppliedIndex,
-      revision,
-      members: members.map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
-      // etcd's status has no counterpart for these fields.
-      ...{ pid: 0, rssBytes: 0, cpuMicros: 0, upMs: 0, walBytes: 0, faults: [], peers: [], alarms: [] },
-    };
-  } finally {
-    api.close();
   }
 }

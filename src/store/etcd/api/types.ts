@@ -24,8 +24,6 @@ export interface CallContext {
   readonly requireLeader?: boolean;
   /** The client's own protobuf bytes of this very request: what goes into the log, so that nothing is encoded twice. */
   readonly encoded?: Bytes;
-  /** @deprecated Trimast admits reads by their size, and never sets this. A long read still calls it once, and starts when it resolves. */
-  readonly admitLongRead?: () => Promise<void>;
   /** @internal With this, a large result may have `records` or `encodedKvs` instead of key-values. */
   readonly largeRead?: LargeReadPort;
   /** @internal A wrapper that inspects the keys of a result sets this, so that it always gets `kvs`. */

@@ -447,13 +447,6 @@ export class StoreMember {
     this.#loop.wake();
     return reader;
   }
-  /** `propose` and `readable` as 0.1.0 had them too. */
-  submit(command: LogCommand, context: CallContext): Later<Applied> {
-    return this.propose(command, context);
-  }
-  tellReadable(context: CallContext, reader: Later<void>): void {
-    this.readable(context).tell({ done: () => reader.resolve(), failed: (error) => reader.reject(error) });
-  }
   /** Resolves when this member has applied the log up to there; rejects at the request's deadline. */
   appliedAt(at: Index, context: CallContext): Later<void> {
     if (this.stopped) return Later.failed(new EtcdError("stopped"));

@@ -66,7 +66,5 @@ export const RULES = {
 } as const;
 
 export type Rule = keyof typeof RULES;
-/** These names are no longer reported. They remain for compatibility with the published types of version 0.5.0. */
-type FormerRule = "absentLogRefused" | "absentLogReplaced" | "forceNotRepeated" | "oldCopyRefused";
 /** Called each time a rule is applied. A `StartRule` is one of the safety rules that decide whether a member may start. */
-export type OnRule = ((rule: Rule | StartRule | FormerRule) => void) | undefined;
+export type OnRule = ((rule: Rule | StartRule) => void) | undefined;

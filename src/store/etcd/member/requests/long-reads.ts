@@ -55,7 +55,6 @@ export class LongReads {
    * linearizability is preserved.
    */
   async run<T>(context: CallContext, startRead: StartRead<T>): Promise<WithHeader<T>> {
-    if (context.admitLongRead !== undefined) await context.admitLongRead();
     try {
       return await this.#enqueue(context, startRead);
     } catch (error) {

@@ -57,11 +57,6 @@ export class Reads {
     return reader;
   }
 
-  /** `wait` as 0.1.0 had it too. */
-  tell(deadlineMs: number, reader: Reader): void {
-    this.wait(deadlineMs).tell({ done: () => reader.resolve(), failed: (error) => reader.reject(error) });
-  }
-
   /** Resolves when `index` is applied here. */
   waitApplied(index: Index, deadlineMs: number): Reader {
     if (this.#behind.length >= TOKENS_WAITING_MAX) return Later.failed(new EtcdError("tooManyRequests"));

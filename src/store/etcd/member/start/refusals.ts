@@ -17,27 +17,14 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
-/**
- * Programs written for Trimast 0.4.0 handle only four values of `CannotRecover.refusal`, so each reason that was added later is mapped to
- * the closest of those four.
- */
-const PUBLIC_REASON_CODES = {
-  votesUnknown: "votesUnknown", // The member cannot tell how it has voted.
-  lineageUnknown: "votesUnknown", // The two lineage files, which record every use of --force-new-cluster, are damaged.
-  oldCopy: "oldCopy", // The directory was emptied, or replaced by an older copy.
-  onlyLogLost: "onlyLogLost", // The cluster's only copy of the Raft log is damaged.
-  logAbsent: "onlyLogLost", // The files of the Raft log are missing.
-  onlyStateLost: "onlyStateLost", // The cluster's only copy of the key-value state is damaged.
-} as const satisfies Record<Refusal, Refusal>;
-
 /** The data directory is damaged in a way that the member cannot repair by itself. Nothing in it was deleted. */
 export class CannotRecover extends Error {
   override readonly name = "CannotRecover";
-  readonly refusal: (typeof PUBLIC_REASON_CODES)[Refusal];
+  readonly refusal: Refusal;
 
   constructor(refusal: Refusal, why: string, config: AdviceContext) {
     super(`${why}. ${buildAdvice(refusal, config)}`);
-    this.refusal = PUBLIC_REASON_CODES[refusal];
+    this.refusal = refusal;
   }
 }
 

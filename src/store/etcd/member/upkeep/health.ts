@@ -82,7 +82,6 @@ export class Health implements MemberHealth {
   /** The oldest probe comes first. The set stays small, because a probe fails after the request timeout. */
   readonly #pendingProbes = new Set<Probe>();
   #lastProbeDurationMs = 0;
-  #hasEverCaughtUp = false;
   /** True from the first sign that the member's data may be stale until a probe completes in time. */
   #isOutOfSync = false;
 
@@ -103,13 +102,6 @@ export class Health implements MemberHealth {
   }
   get hasSlowDisk(): boolean {
     return this.#slowness.hasSlowDisk;
-  }
-  /**
-   * True if a probe has completed since startup, and the member is not out of sync. This can be wrong after a process pause, and is kept
-   * only for programs that were written for Trimast 0.5.0.
-   */
-  get isCurrent(): boolean {
-    return this.#hasEverCaughtUp && !this.#isOutOfSync;
   }
   /** True once the member has applied its own removal. A removed leader stays until it has handed over its leadership. */
   get hasLeftCluster(): boolean {
@@ -232,7 +224,6 @@ export class Health implements MemberHealth {
 
   #onProbeCompleted(probe: Probe): void {
     this.#pendingProbes.delete(probe);
-    this.#hasEverCaughtUp = true;
     this.#lastProbeDurationMs = this.#nowMs() - probe.startMs;
 
     const hasRecovered = this.#isOutOfSync && this.#lastProbeDurationMs <= this.#member.times.sickMs;

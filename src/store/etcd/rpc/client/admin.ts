@@ -11,7 +11,7 @@ import { Connection } from "./connection.js";
 const RETRYABLE = true;
 const NOT_RETRYABLE = false;
 
-/** A gRPC client for Trimast's admin service on a member's client port. etcd, and Trimast before 0.4.0, respond with UNIMPLEMENTED. */
+/** A gRPC client for Trimast's admin service on a member's client port. etcd responds with UNIMPLEMENTED. */
 export class RemoteAdmin {
   readonly #connection: Connection;
   constructor(options: RemoteOptions) {
@@ -34,7 +34,6 @@ export class RemoteAdmin {
     await this.#connection.unary(AdminService.restart, context, {}, NOT_RETRYABLE);
   }
 
-  /** @internal */
   async leave(context: CallContext): Promise<void> {
     await this.#connection.unary(AdminService.leave, context, {}, RETRYABLE);
   }

@@ -1,11 +1,9 @@
-// Release 0.5.0 ignored the upper-case HTTPS_PROXY for a store, and 0.6.0 follows it as etcdctl does. Programs of both cannot work,
-// because going around a proxy that refuses would defeat its policy. So 0.6.0 wins, and the error says how to connect as before.
-// Tier change: it is cheap for its folder.
+// A store is reached through the proxy of the environment, as with etcdctl. If that refuses, the error says how to connect directly.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { connect } from "../../src/library/entries/kv.js";
+import { connect } from "../../../src/library/entries/kv.js";
 
 test.each([
   ["HTTPS_PROXY", "NO_PROXY"],
