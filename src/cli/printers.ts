@@ -14,6 +14,7 @@ import {
 } from "../cluster/members/index.js";
 import { advise, stripHttpScheme } from "../cluster/settings/index.js";
 import { majority, omitUndefined } from "../lib/base/index.js";
+import { formatAge } from "../lib/base/words/index.js";
 import type { NodeVersions } from "../operations/observe/api/index.js";
 import type { Failover } from "../operations/observe/index.js";
 import { addDataDirToHint } from "./hints.js";
@@ -155,12 +156,8 @@ function narrow(style: Style, m: MemberView): string[] {
 export const megabytes = (bytes: number): string => (bytes === 0 ? "-" : `${Math.round(bytes / 1024 / 1024)} MB`);
 const cpuShare = (m: MemberView): string =>
   m.status?.upMs ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-";
-export function formatAge(ms: number): string {
-  const s = Math.floor(ms / 1_000);
-  if (s < 60) return `${s}s`;
-  if (s < 3_600) return `${Math.floor(s / 60)}m`;
-  return s < 86_400 ? `${Math.floor(s / 3_600)}h` : `${Math.floor(s / 86_400)}d`;
-}
+
+export { formatAge };
 
 /** In a stopped cluster, masters that are down are not listed as problems. */
 const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>

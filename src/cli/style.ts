@@ -59,7 +59,7 @@ export function memberColour(name: string): Colour {
 
 const ESCAPES = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, "g");
 const WIDE = /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|\p{Emoji_Presentation}/u;
-/** Columns that a terminal gives to the text. */
+/** Returns the columns that a terminal gives to the text. The package `string-width` would add tens of milliseconds to each start. */
 export function textWidth(text: string): number {
   let width = 0;
   for (const c of text.replace(ESCAPES, "")) width += /\p{Mark}|\u200d|\ufe0f/u.test(c) ? 0 : WIDE.test(c) ? 2 : 1;

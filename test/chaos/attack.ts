@@ -1,6 +1,6 @@
-import { pause } from "../../src/kube/client/index.js";
 import type { Random } from "../../src/lib/base/index.js";
 import type { Clock } from "../../src/lib/host/index.js";
+import { pause } from "../../src/lib/host/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import type { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { estimateMs } from "../../src/cli/try/estimate.js";
-import { junitErrorText } from "../../src/cli/try/report-junit.js";
+import { junitErrorText } from "../../src/cli/try/junit.js";
 
 test("a JUnit report has only characters that XML allows", () => {
   const text = junitErrorText([], "a\uFFFF\uFFFE\u0001<\u{1F600}");

@@ -1,13 +1,15 @@
+import { toHtml } from "hast-util-to-html";
+import { type Child, h } from "hastscript";
 import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
 import { shellQuote } from "../hints.js";
 import { EXPERIENCE_COLUMNS, listExperienceRows } from "./chaos-experience.js";
 import type { ReportedFinding } from "./chaos-findings.js";
 import { listProblems } from "./chaos-json.js";
-import { formatClient, pluralize } from "./chaos-report.js";
+import { formatClient } from "./chaos-report.js";
 import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
 import { drawTimeline } from "./chaos-timeline.js";
-import { escapeXml as escapeHtml } from "./report-junit.js";
 
 // Formats a chaos run as one page. It has no script and loads nothing, and its policy forbids both, because clients choose many of its texts.
 
@@ -42,11 +44,13 @@ const LEGEND = [
   ["leader", "leader"],
 ] as const;
 
-const element = (name: string, text: string, kind?: string): string =>
-  `<${name}${kind ? ` class="${kind}"` : ""}>${escapeHtml(text)}</${name}>`;
-const section = (title: string, parts: readonly string[]): string => (parts.length === 0 ? "" : `<h2>${title}</h2>${parts.join("\n")}`);
+type Markup = ReturnType<typeof h> | string | null;
 
-function formatHeader({ report, command, exitCode }: ChaosResult): string {
+const element = (name: string, content: Child, kind?: string): ReturnType<typeof h> => h(name, { class: kind }, content);
+const section = (title: string, parts: readonly Markup[]): readonly Markup[] =>
+  parts.length === 0 ? [] : [element("h2", title), ...parts];
+
+function formatHeader({ report, command, exitCode }: ChaosResult): readonly Markup[] {
   const { faults, relay, client, audit, seed, startMs, endMs } = report;
   const facts = `${pluralize(faults.length, "fault")} and ${pluralize(relay.callCount, "call")} in ${formatShortDuration(endMs - startMs)}, with seed ${seed}.`;
   const losses =
@@ -54,40 +58,52 @@ function formatHeader({ report, command, exitCode }: ChaosResult): string {
       ? `At least ${pluralize(audit.lost, "acknowledged write")} lost.`
       : `No loss was found among ${pluralize(client.writes, "acknowledged write")}.`;
   const verdict = element("span", exitCode === 0 ? "passed" : `exit code ${exitCode}`, exitCode === 0 ? "passed" : "failure");
-  return `<h1>trimast run --chaos: ${verdict}</h1><p>${element("code", command.map((word) => shellQuote(word)).join(" "))}</p>${element("p", `${facts} ${losses}`, "dim")}`;
+  return [
+    element("h1", ["trimast run --chaos: ", verdict]),
+    element("p", element("code", command.map((word) => shellQuote(word)).join(" "))),
+    element("p", `${facts} ${losses}`, "dim"),
+  ];
 }
 
 function formatFinding(
   result: ChaosResult,
   { kind, level, fails, client, text, count, fix, fault }: ReportedFinding,
   index: number,
-): string {
+): Markup {
   const times = count > 1 ? ` (${count} times)` : "";
   const title = element("strong", fails ? `${kind} (fails the run)` : kind, fails ? "failure" : level);
-  const advice = fix === undefined ? "" : element("p", `Fix: ${fix}.`);
-  return `<li id="finding-${index + 1}">${title}: ${escapeHtml(`${formatClient(client)} ${text}${times}`)}${advice}${element("pre", result.replayCommand(fault))}</li>`;
+  const advice = fix === undefined ? null : element("p", `Fix: ${fix}.`);
+  return h(
+    "li",
+    { id: `finding-${index + 1}` },
+    title,
+    `: ${formatClient(client)} ${text}${times}`,
+    advice,
+    element("pre", result.replayCommand(fault)),
+  );
 }
 
-function listFindings(result: ChaosResult): readonly string[] {
+function listFindings(result: ChaosResult): readonly Markup[] {
   const end = result.report.application?.end;
   const items = result.findings.map((finding, i) => formatFinding(result, finding, i));
-  const list = items.length === 0 ? [] : [`<ol>${items.join("\n")}</ol>`];
+  const list = items.length === 0 ? [] : [element("ol", items)];
   if (end === undefined || !("text" in end)) return list;
   const title = element("strong", end.kind === "failed" ? `${end.text} after ${end.fault}` : `no verdict: ${end.text}`, "failure");
   const blocks = [end.output, result.replayCommand(findFailedCheck(result.report))].filter(Boolean).map((block) => element("pre", block));
-  return [`<p>${title}</p>`, ...blocks, ...list];
+  return [element("p", title), ...blocks, ...list];
 }
 
-function formatTable({ report }: ChaosResult): readonly string[] {
-  const formatRow = (cells: readonly string[], name: "th" | "td"): string =>
-    `<tr>${cells.map((cell) => element(name, cell)).join("")}</tr>`;
+function formatTable({ report }: ChaosResult): readonly Markup[] {
+  const formatRow = (cells: readonly string[], name: "th" | "td"): Markup =>
+    element(
+      "tr",
+      cells.map((cell) => element(name, cell)),
+    );
   const rows = listExperienceRows(report).map((row) => formatRow(row, "td"));
-  return rows.length === 0 || report.relay.callCount === 0
-    ? []
-    : [`<table>${formatRow(EXPERIENCE_COLUMNS, "th")}${rows.join("\n")}</table>`];
+  return rows.length === 0 || report.relay.callCount === 0 ? [] : [element("table", [formatRow(EXPERIENCE_COLUMNS, "th"), ...rows])];
 }
 
-function listDetails(result: ChaosResult): readonly string[] {
+function listDetails(result: ChaosResult): readonly Markup[] {
   const { faults, relay, startMs, endMs } = result.report;
   const hasFinding = (index: number): boolean => result.findings.some(({ fault }) => fault === index);
   const shown = [...faults.keys()].sort((a, b) => Number(hasFinding(b)) - Number(hasFinding(a))).slice(0, DETAILED_FAULTS_MAX);
@@ -97,7 +113,7 @@ function listDetails(result: ChaosResult): readonly string[] {
     const lastMs = Math.max(fault.healedMs, Number.isFinite(servedMs) ? servedMs : 0);
     const period = { fromMs: Math.max(startMs, fault.startMs - DETAIL_MARGIN_MS), toMs: Math.min(endMs, lastMs + DETAIL_MARGIN_MS) };
     const title = element("summary", [`${i + 1}.`, toFlagName(fault.name), fault.victims.join(",")].join(" "));
-    return `<details>${title}${drawTimeline(result, period)}${element("pre", result.replayCommand(i))}</details>`;
+    return h("details", {}, title, drawTimeline(result, period), element("pre", result.replayCommand(i)));
   });
 }
 
@@ -105,21 +121,26 @@ export function toChaosHtml(result: ChaosResult): string {
   const { report } = result;
   const untried = listUntriedFaults(report).filter(({ name }) => report.faultNames.includes(name));
   const gaps = [...listProblems(report), ...untried.map(({ name, why }) => `not tried: ${name} (${why})`)];
-  const legend = LEGEND.map(([kind, meaning]) => `<span><b class="${kind}">■</b> ${meaning}</span>`).join(" ");
-  return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>trimast run --chaos ${report.seed}</title><style>${STYLE}</style></head><body><main>
-${formatHeader(result)}
-${drawTimeline(result, { fromMs: report.startMs, toMs: report.endMs })}
-<p class="legend dim">${legend}<br>A call lies higher the longer it waited. Quick calls share one mark for each second. Point at a mark for its details.</p>
-${section("Findings", listFindings(result))}
-${section("What the client went through", formatTable(result))}
-${section(
-  "Not judged",
-  gaps.map((text) => element("p", text)),
-)}
-${section("Each fault", listDetails(result))}
-</main></body></html>
-`;
+  const legend = LEGEND.flatMap(([kind, meaning]) => [element("span", [element("b", "■", kind), ` ${meaning}`]), " "]);
+  const howToRead = "A call lies higher the longer it waited. Quick calls share one mark for each second. Point at a mark for its details.";
+  const head = element("head", [
+    h("meta", { charset: "utf-8" }),
+    h("meta", { name: "viewport", content: "width=device-width" }),
+    h("meta", { "http-equiv": "Content-Security-Policy", content: "default-src 'none'; style-src 'unsafe-inline'" }),
+    element("title", `trimast run --chaos ${report.seed}`),
+    element("style", STYLE),
+  ]);
+  const main = element("main", [
+    ...formatHeader(result),
+    drawTimeline(result, { fromMs: report.startMs, toMs: report.endMs }),
+    element("p", [...legend, h("br"), howToRead], "legend dim"),
+    ...section("Findings", listFindings(result)),
+    ...section("What the client went through", formatTable(result)),
+    ...section(
+      "Not judged",
+      gaps.map((text) => element("p", text)),
+    ),
+    ...section("Each fault", listDetails(result)),
+  ]);
+  return `<!doctype html>\n${toHtml(h("html", { lang: "en" }, head, element("body", main)))}\n`;
 }

@@ -3,7 +3,7 @@ import { EXPERIENCE_COLUMNS, listExperienceRows } from "./chaos-experience.js";
 import { listProblems } from "./chaos-json.js";
 import { formatClient } from "./chaos-report.js";
 import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
-import { escapeXml, junitSuite, seconds } from "./report-junit.js";
+import { type JunitCase, toJunitXml } from "./junit.js";
 
 // Formats a chaos run as JUnit XML, with a case for each fault and one for the run as a whole.
 
@@ -67,16 +67,15 @@ function toRunCase(result: ChaosResult, isExplained: boolean): TestCase {
   };
 }
 
-function formatCase({ name, tookMs, failures, skipped, notes }: TestCase): string {
+function toJunitCase({ name, tookMs, failures, skipped, notes }: TestCase): JunitCase {
   const [first] = failures;
-  const message = escapeXml(first?.text.split("\n")[0] ?? skipped ?? "");
-  const texts = escapeXml(failures.map(({ text }) => text).join("\n\n"));
-  const verdict =
-    first === undefined
-      ? skipped && `<skipped message="${message}"/>`
-      : `<failure type="${escapeXml(first.type)}" message="${message}">${texts}</failure>`;
-  const output = notes.length === 0 ? "" : `<system-out>${escapeXml(notes.join("\n"))}</system-out>`;
-  return `    <testcase classname="chaos" name="${escapeXml(name)}" time="${seconds(tookMs)}">${verdict ?? ""}${output}</testcase>`;
+  const failure = first && {
+    type: first.type,
+    message: first.text.split("\n")[0] ?? "",
+    text: failures.map(({ text }) => text).join("\n\n"),
+  };
+  const output = notes.length === 0 ? undefined : notes.join("\n");
+  return { classname: "chaos", name, tookMs, failure, skipped: failure === undefined ? skipped : undefined, output };
 }
 
 export function toChaosJunit(result: ChaosResult): string {
@@ -88,9 +87,6 @@ export function toChaosJunit(result: ChaosResult): string {
       faultCases.some(({ failures }) => failures.length > 0),
     ),
   ];
-  const failed = cases.filter(({ failures }) => failures.length > 0);
-  const skipped = cases.filter((one) => one.skipped !== undefined && !failed.includes(one));
-  const time = seconds(result.report.endMs - result.report.startMs);
-  const counts = `tests="${cases.length}" failures="${failed.length}" errors="0" skipped="${skipped.length}" time="${time}"`;
-  return junitSuite(result.command, counts, cases.map(formatCase), JUNIT_TITLE);
+  const { command, report } = result;
+  return toJunitXml({ title: JUNIT_TITLE, command, tookMs: report.endMs - report.startMs, cases: cases.map(toJunitCase) });
 }

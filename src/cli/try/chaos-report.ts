@@ -2,6 +2,7 @@ import { effectOf, listUntriedFaults, SHORT_FAULT_NAMES } from "../../faults/cha
 import { adviceFor, type ClientId } from "../../faults/findings/index.js";
 import { findWatchGapMs } from "../../faults/resumption/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 import { toOneLine } from "./report.js";
@@ -40,7 +41,7 @@ const quoteIfNeeded = (name: string): string => (/\p{Cc}/u.test(name) ? JSON.str
 export const formatClient = ({ user, agent }: ClientId): string =>
   agent ? `${quoteIfNeeded(user)} (${quoteIfNeeded(agent.split(" ")[0] ?? "")})` : quoteIfNeeded(user);
 const formatTimes = (count: number): string => (count > 1 ? ` (${count} times)` : "");
-export const pluralize = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+
 const formatSpan = (fromMs: number, toMs: number): string =>
   Number.isFinite(toMs) ? formatShortDuration(Math.max(0, toMs - fromMs)) : "unknown";
 

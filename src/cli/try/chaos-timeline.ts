@@ -1,9 +1,9 @@
+import { type Result, s as svg } from "hastscript";
 import { type Party, toPartyKey } from "../../faults/calls/index.js";
 import { effectOf, toFlagName } from "../../faults/chaos/index.js";
 import { type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import type { ChaosResult } from "./chaos-result.js";
-import { escapeXml } from "./report-junit.js";
 
 // Draws a period of a chaos run as SVG: faults as bands, a lane for each replica with its calls, and the masters' roles below.
 
@@ -23,6 +23,9 @@ const TICK_STEPS_S = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1_800, 3_600, 21_600] 
 const TICKS_MAX = 12;
 const LABEL_CHAR_PIXELS = 6.5;
 
+/** Something that lies outside the period is null. */
+type Shape = Result | null;
+
 export interface Period {
   readonly fromMs: number;
   readonly toMs: number;
@@ -31,9 +34,8 @@ interface Scale extends Period {
   readonly x: (ms: number) => number;
 }
 
-const tip = (text: string): string => `<title>${escapeXml(text)}</title>`;
-const text = (kind: string, x: number, y: number, content: string): string =>
-  `<text class="${kind}" x="${x}" y="${y}">${escapeXml(content)}</text>`;
+const tip = (text: string): Shape => svg("title", {}, text);
+const text = (kind: string, x: number, y: number, content: string): Shape => svg("text", { class: kind, x, y }, content);
 const overlaps = ({ fromMs, toMs }: Period, startMs: number, endMs: number): boolean => startMs <= toMs && endMs >= fromMs;
 
 interface Bar {
@@ -45,10 +47,10 @@ interface Bar {
   readonly title: string;
 }
 
-function bar(scale: Scale, { kind, startMs, endMs, y, height, title }: Bar): string {
-  if (!overlaps(scale, startMs, endMs)) return "";
+function bar(scale: Scale, { kind, startMs, endMs, y, height, title }: Bar): Shape {
+  if (!overlaps(scale, startMs, endMs)) return null;
   const x = scale.x(startMs);
-  return `<rect class="${kind}" x="${x}" y="${y}" width="${Math.max(3, scale.x(endMs) - x)}" height="${height}">${tip(title)}</rect>`;
+  return svg("rect", { class: kind, x, y, width: Math.max(3, scale.x(endMs) - x), height }, tip(title));
 }
 
 const toLaneName = ({ side, instance }: Party): string => `${instance || "command"}, ${side === "api" ? "API" : "store"}`;
@@ -59,7 +61,7 @@ function describeMark({ count, outcome, method, master, waitMs }: Mark): string 
 }
 
 /** A call is a bar from its beginning to its end. The longer it waited, the higher it lies. */
-function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: number): readonly string[] {
+function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: number): Shape[] {
   const floor = top + LANE_HEIGHT - 16;
   const toY = (ms: number): number =>
     Math.round(floor - (Math.min(WAIT_DECADES, Math.log10(Math.max(1, ms))) * (LANE_HEIGHT - 26)) / WAIT_DECADES);
@@ -87,9 +89,9 @@ function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: numb
   });
   const gaps = new Map(report.relay.disconnections.filter(isOwn).map((gap) => [scale.x(gap.startMs), gap]));
   return [
-    `<path class="rule" d="M0 ${top + LANE_HEIGHT}H${WIDTH}"/>`,
+    svg("path", { class: "rule", d: `M0 ${top + LANE_HEIGHT}H${WIDTH}` }),
     text("name", 0, top + 16, toLaneName(party)),
-    ...WAIT_GRID_MS.map((ms) => `<path class="grid" d="M${LABEL_WIDTH} ${toY(ms)}H${WIDTH - RIGHT_MARGIN}"/>`),
+    ...WAIT_GRID_MS.map((ms) => svg("path", { class: "grid", d: `M${LABEL_WIDTH} ${toY(ms)}H${WIDTH - RIGHT_MARGIN}` })),
     ...WAIT_GRID_MS.map((ms) => text("tick end", LABEL_WIDTH - 6, toY(ms) + 4, ms < 1_000 ? `${ms} ms` : `${ms / 1_000} s`)),
     ...[...gaps.values()].map((gap) =>
       bar(scale, {
@@ -104,7 +106,7 @@ function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: numb
   ];
 }
 
-function drawRoles({ report }: ChaosResult, master: string, scale: Scale, top: number): readonly string[] {
+function drawRoles({ report }: ChaosResult, master: string, scale: Scale, top: number): Shape[] {
   const place = { y: top + 5, height: ROLE_HEIGHT - 8 };
   const terms = report.leaders.flatMap(({ leader, atMs }, i) =>
     leader === master
@@ -119,7 +121,7 @@ function drawRoles({ report }: ChaosResult, master: string, scale: Scale, top: n
   return [text("name", 0, top + 14, master), ...[follows, ...terms, ...harms].map((one) => bar(scale, one))];
 }
 
-function drawFaults({ report }: ChaosResult, scale: Scale, bottom: number): readonly string[] {
+function drawFaults({ report }: ChaosResult, scale: Scale, bottom: number): Shape[] {
   const labelEnds = [0, 0];
   return report.faults.flatMap(({ name, victims, startMs, healedMs }) => {
     if (!overlaps(scale, startMs, healedMs)) return [];
@@ -132,7 +134,7 @@ function drawFaults({ report }: ChaosResult, scale: Scale, bottom: number): read
   });
 }
 
-function drawFindings({ findings }: ChaosResult, scale: Scale): readonly string[] {
+function drawFindings({ findings }: ChaosResult, scale: Scale): Shape[] {
   let freeX = 0;
   return findings
     .map((finding, i) => ({ ...finding, number: i + 1 }))
@@ -141,20 +143,20 @@ function drawFindings({ findings }: ChaosResult, scale: Scale): readonly string[
       if (atMs === undefined || !overlaps(scale, atMs, atMs)) return [];
       const x = Math.max(scale.x(atMs), freeX);
       freeX = x + 19;
-      const circle = `<circle class="${fails ? "failure" : level}" cx="${x}" cy="46" r="9"/>`;
-      return `<a href="#finding-${number}">${tip(kind)}${circle}${text("number", x, 50, `${number}`)}</a>`;
+      const circle = svg("circle", { class: fails ? "failure" : level, cx: x, cy: 46, r: 9 });
+      return svg("a", { href: `#finding-${number}` }, tip(kind), circle, text("number", x, 50, `${number}`));
     });
 }
 
-function drawAxis({ report: { startMs } }: ChaosResult, scale: Scale, y: number): readonly string[] {
+function drawAxis({ report: { startMs } }: ChaosResult, scale: Scale, y: number): Shape[] {
   const stepMs = 1_000 * (TICK_STEPS_S.find((seconds) => (scale.toMs - scale.fromMs) / 1_000 / seconds <= TICKS_MAX) ?? 86_400);
-  const ticks: string[] = [];
+  const ticks: Shape[] = [];
   for (let ms = Math.ceil((scale.fromMs - startMs) / stepMs) * stepMs; startMs + ms <= scale.toMs; ms += stepMs)
     ticks.push(text("tick middle", scale.x(startMs + ms), y + 17, `${ms / 1_000} s`));
   return ticks;
 }
 
-export function drawTimeline(result: ChaosResult, period: Period): string {
+export function drawTimeline(result: ChaosResult, period: Period): Shape {
   const { fromMs, toMs } = period;
   const share = (ms: number): number => Math.min(1, Math.max(0, (ms - fromMs) / Math.max(1, toMs - fromMs)));
   const scale = { ...period, x: (ms: number) => Math.round(LABEL_WIDTH + share(ms) * (WIDTH - LABEL_WIDTH - RIGHT_MARGIN)) };
@@ -169,5 +171,5 @@ export function drawTimeline(result: ChaosResult, period: Period): string {
     ...drawAxis(result, scale, bottom),
     ...drawFindings(result, scale),
   ];
-  return `<svg viewBox="0 0 ${WIDTH} ${bottom + AXIS_HEIGHT}" aria-label="Timeline of faults and calls">${parts.join("")}</svg>`;
+  return svg("svg", { viewBox: `0 0 ${WIDTH} ${bottom + AXIS_HEIGHT}`, "aria-label": "Timeline of faults and calls" }, parts);
 }

@@ -36,8 +36,8 @@ import { toChaosJson } from "./chaos-json.js";
 import { JUNIT_TITLE, toChaosJunit } from "./chaos-junit.js";
 import { formatChaosReport, hasVerdict } from "./chaos-report.js";
 import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
+import { junitErrorText } from "./junit.js";
 import { redactChaosReport, redactCommand } from "./redact.js";
-import { junitErrorText } from "./report-junit.js";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MASTERS_MIN = 3;

@@ -1,5 +1,6 @@
 import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
 import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult } from "../../testing/try/types.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
@@ -12,7 +13,6 @@ import {
   findingLines,
   isPartial,
   partialRunText,
-  pluralize,
   summarizeBaseline,
   type TryReport,
   toOneLine,

@@ -1,4 +1,5 @@
 import { type Baseline, type Difference, listWatches, type Race, selectReconcileWrites } from "../../faults/search/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
 import { hasPassedInTime, type PlanResult, type Scenario, type StoppedPlan } from "../../testing/try/types.js";
 
 // Defines the report of `trimast try`, and the parts that its text, JSON and JUnit formats share. That command tests a controller. It
@@ -35,8 +36,6 @@ export interface TryReport {
 }
 
 const VALUE_CHARS_MAX = 100;
-
-export const pluralize = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
 
 /** A program chooses the names of its keys and fields. A line break in one would let it add lines of its own to a report. */
 export const toOneLine = (text: string): string => text.replaceAll("\n", "\\n").replaceAll("\r", "\\r");

@@ -5,9 +5,10 @@ import type { Out } from "../out.js";
 import { listenForInterrupt } from "../signals.js";
 import { startCleanup } from "./cleanup.js";
 import { parseTryFlags, type TryFlags } from "./flags.js";
+import { junitErrorText } from "./junit.js";
 import { ProgressPrinter } from "./progress-printer.js";
 import { reportJson } from "./report-json.js";
-import { junitErrorText, junitText } from "./report-junit.js";
+import { junitText } from "./report-junit.js";
 import { summaryText } from "./report-text.js";
 import { search } from "./search.js";
 

@@ -7,7 +7,6 @@ import {
   fsyncSync,
   mkdirSync,
   openSync,
-  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -19,6 +18,7 @@ import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { classifyWriteFailure, isSpecialFile } from "../../lib/host/folders/index.js";
+import { readText } from "../../lib/host/text/index.js";
 
 // The rules of client-go's ModifyConfig, so that kubectl, kind and this program can change the same files at once.
 
@@ -41,7 +41,7 @@ export const fileForNew = (files: readonly string[]): string => files.find((file
 /** "" where there is no file. */
 export function textOf(file: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readText(file);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
     throw error;

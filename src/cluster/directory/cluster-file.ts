@@ -73,7 +73,7 @@ export function updateClusterFile(
 ): ClusterFile | undefined {
   const path = clusterFilePath(dataDir);
   mkdirSync(dataDir, { recursive: true, mode: DIRECTORY_MODE });
-  const unlock = lock(`${path}.lock`);
+  const unlock = lockFile(`${path}.lock`);
   try {
     const next = change(readClusterFile(dataDir));
     if (next === undefined) return undefined;
@@ -100,7 +100,7 @@ export function updateClusterFileUnlessDiskFull(dataDir: string, change: (file: 
 
 /** Creating the file is the lock. It is held for two syncs of the disk, which take seconds on a busy one. So a lock is stale only if its
  *  owner has ended, or after a long time. */
-function lock(path: string): () => void {
+export function lockFile(path: string): () => void {
   mkdirSync(dirname(path), { recursive: true });
   for (;;) {
     const unlock = tryLockFile(path, FILE_LOCK_HELD_MS_MAX);

@@ -7,6 +7,7 @@ export {
   listLiveMasters,
   listLiveProcesses,
   livingNodes,
+  lockFile,
   readClusterFile,
   updateClusterFile,
   updateClusterFileUnlessDiskFull,

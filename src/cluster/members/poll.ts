@@ -1,6 +1,7 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { POLL_MS } from "./limits.js";
 
-export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+export { pause };
 
 /** The first answer that is not undefined; undefined when the time is over. */
 export async function pollUntil<T>(

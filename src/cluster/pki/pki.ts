@@ -1,4 +1,4 @@
-import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { assertDefined } from "../../lib/base/index.js";
@@ -14,7 +14,7 @@ import {
   readRequest,
   signRequest,
 } from "../../lib/pki/index.js";
-import { ANY, pkiDirectory } from "../directory/index.js";
+import { ANY, lockFile, pkiDirectory } from "../directory/index.js";
 import { DIRECTORY_MODE } from "../limits/index.js";
 import { type FrontProxy, makeFrontProxy, readFrontProxy, temporaryFrontProxy } from "./front-proxy.js";
 import { contextName, kubeconfigPath, kubeconfigText, writeKubeconfig } from "./kubeconfig.js";
@@ -58,26 +58,13 @@ export function ensurePki(dataDir: string, more: PkiWants): Pki {
 
 /** Two masters that start in one directory must not make two authorities. */
 export function withPkiLock<T>(directory: string, work: () => T): T {
-  const lock = join(directory, "making");
-  const deadline = performance.now() + MAKE_MS_MAX;
-  for (;;) {
-    try {
-      closeSync(openSync(lock, "wx"));
-      break;
-    } catch {
-      // The process that held the lock has died.
-      if (performance.now() > deadline) break;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, MAKE_POLL_MS);
-    }
-  }
+  const unlock = lockFile(join(directory, "making"));
   try {
     return work();
   } finally {
-    rmSync(lock, { force: true });
+    unlock();
   }
 }
-const MAKE_MS_MAX = 3_000;
-const MAKE_POLL_MS = 5;
 
 const KUBELET_CLIENT = "apiserver-kubelet-client";
 function newServer(ca: Issued, hosts: readonly string[], lifetime: Lifetime = {}): Issued {

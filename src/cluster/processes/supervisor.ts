@@ -1,4 +1,5 @@
 import { appendFileSync, mkdirSync } from "node:fs";
+import { nextBackoffMs } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { getProcessRef, stateOf } from "../../lib/host/process/index.js";
 import type {
@@ -412,7 +413,7 @@ export class Supervisor {
 
   #restartLater(name: string): void {
     const inMs = this.#restartMs.get(name) ?? RESTART_MS_MIN;
-    this.#restartMs.set(name, Math.min(RESTART_MS_MAX, inMs * 2));
+    this.#restartMs.set(name, nextBackoffMs(inMs, RESTART_MS_MIN, RESTART_MS_MAX));
     this.#options.onEvent({ kind: "restarting", name, inMs });
     setTimeout(() => this.#startAgain(name), inMs);
   }

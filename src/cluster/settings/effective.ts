@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { formatExactDuration } from "../../lib/base/words/index.js";
 import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
 import type { Keys as KeyDefinitions } from "./key.js";
 import { DEFAULT_STORE, MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.js";
@@ -27,13 +28,6 @@ export interface EffectiveKey {
 /** The values of one section (a YAML mapping) of the configuration, by property name. */
 type Values = Readonly<Record<string, unknown>>;
 
-const UNITS = Object.entries({ h: 3_600_000, m: 60_000, s: 1_000 });
-function formatDuration(ms: number): string {
-  if (ms === 0) return "0s";
-  const [unit, unitSizeMs] = UNITS.find(([, unitMs]) => ms % unitMs === 0) ?? ["ms", 1];
-  return `${ms / unitSizeMs}${unit}`;
-}
-
 /**
  * Returns an entry for each key in `definitions`, and descends into nested sections. A section that is not set gets a single
  * entry. `prefix` is the path of the enclosing section, such as "store.".
@@ -57,7 +51,7 @@ function listKeys(definitions: KeyDefinitions, values: Values, prefix: string): 
     const isDefault = definition.default !== undefined && type.read(definition.default, noConfigFilePath) === value;
     if (isDefault) return [{ key, value: definition.default, isDefault }];
     const isDuration = type.schema === duration.schema;
-    return [{ key, value: isDuration ? formatDuration(value as number) : value, isDefault }];
+    return [{ key, value: isDuration ? formatExactDuration(value as number) : value, isDefault }];
   });
 }
 
@@ -69,7 +63,7 @@ function describeUnsetKey(key: string, definition: KeyDefinitions[string]): Effe
 
 function compactionValues({ store: { autoCompaction: setting } }: ClusterSpec): Values | undefined {
   if (setting.kind === "off") return undefined;
-  return { mode: setting.kind, retention: setting.kind === "revision" ? setting.retention : formatDuration(setting.retentionMs) };
+  return { mode: setting.kind, retention: setting.kind === "revision" ? setting.retention : formatExactDuration(setting.retentionMs) };
 }
 
 /** Converts the TLS settings for either client or peer connections. "auto" means generated certificates, as with etcd's --auto-tls. */

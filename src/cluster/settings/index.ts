@@ -1,3 +1,4 @@
+export { shellQuote } from "../../lib/base/words/index.js";
 export { formatPeerAddresses, stripHttpScheme, throwIfPeerTlsAdded } from "./addresses.js";
 export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
@@ -33,6 +34,7 @@ export {
   TLS_CLIENT,
   TLS_PEER,
 } from "./keys.js";
+export { kubeconfigExportCommand } from "./kubeconfig-export.js";
 export { buildProvenance, type Provenance, type SettingsLayer, storedSpecToLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
 export {
@@ -44,7 +46,6 @@ export {
   type SettingsChange,
 } from "./protections.js";
 export { type Resolution, resolveSpec } from "./resolve.js";
-export { kubeconfigExportCommand, shellQuote } from "./shell-quote.js";
 export {
   CLUSTER_NAMES,
   defaultClusterSpec,

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { hexId, utf8, utf8Text } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -86,7 +87,7 @@ async function fromEtcd(settings: EtcdSettings, { token, endpoints }: Registry, 
         return new Map([...settings, ["initial-cluster", cluster], ["initial-cluster-token", token]]);
       }
       log.info("waiting for peers from discovery service", { found: members.length, needed: size });
-      await pause();
+      await sleep(ASK_AGAIN_MS);
     }
   } catch (error) {
     if (!(error instanceof Full)) throw error;
@@ -100,8 +101,6 @@ async function fromEtcd(settings: EtcdSettings, { token, endpoints }: Registry, 
 /** An answer that no repetition changes. */
 class Full extends Error {}
 
-const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
-
 /** As etcd, until the other one answers: it may be starting too. */
 async function again<T>(log: Log, ask: () => Promise<T>): Promise<T> {
   for (;;) {
@@ -110,7 +109,7 @@ async function again<T>(log: Log, ask: () => Promise<T>): Promise<T> {
     } catch (error) {
       if (error instanceof Full) throw error;
       log.warn("the discovery service did not answer; asking again", { why: error instanceof Error ? error.message : String(error) });
-      await pause();
+      await sleep(ASK_AGAIN_MS);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from "node:net";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { addressOf, endpointOf, type Log } from "../../lib/host/index.js";
-import { IPV4_WILDCARD } from "../../lib/host/node/index.js";
+import { IPV4_WILDCARD, joinSockets } from "../../lib/host/node/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
@@ -96,14 +96,6 @@ function open({ endpoint }: Member): Promise<Socket> {
 async function join(client: Socket, members: Members): Promise<void> {
   client.on("error", () => client.destroy());
   const member = await members.connect();
-  if (member === undefined || client.destroyed) {
-    member?.destroy();
-    client.destroy();
-    return;
-  }
-  member.on("error", () => client.destroy());
-  client.on("close", () => member.destroy());
-  member.on("close", () => client.destroy());
-  client.pipe(member);
-  member.pipe(client);
+  if (member === undefined) client.destroy();
+  else joinSockets(client, member);
 }

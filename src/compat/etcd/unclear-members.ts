@@ -1,4 +1,4 @@
-import { editDistance } from "../../lib/base/index.js";
+import { distance } from "fastest-levenshtein";
 import { OperationError } from "../../operations/base/index.js";
 import type { ParsedEtcd } from "./flags.js";
 
@@ -12,7 +12,7 @@ export function throwIfMembersUnclear({ settings, unknown }: ParsedEtcd): void {
   const missing = [...(hasSource ? [] : MEMBER_SOURCES), ...(settings.get("initial-cluster-state") ? [] : ["initial-cluster-state"])];
   const suspects = [...missing, "discovery-config"];
   const isSuspect = (name: string): boolean =>
-    suspects.some((suspect) => editDistance(name.replace(/^etcd-/, ""), suspect) <= TYPO_EDITS_MAX) ||
+    suspects.some((suspect) => distance(name.replace(/^etcd-/, ""), suspect) <= TYPO_EDITS_MAX) ||
     (!hasSource && /initial-cluster(?!-token|-state)/.test(name));
   const typo = unknown.find(({ name }) => isSuspect(name));
   if (typo !== undefined)

@@ -1,8 +1,7 @@
 import { DRAIN_MS_MAX } from "../../cluster/limits/index.js";
 import { type ApiServerOptions, prefixedStore, type RunningApiServer } from "../../control-plane/apiserver/index.js";
 import { RESOURCES, type ServiceCIDR } from "../../kube/api/index.js";
-import { pause } from "../../kube/client/index.js";
-import { DelayedTask, type Disposers, type Log, resolvesWithin, startOrUnwind } from "../../lib/host/index.js";
+import { DelayedTask, type Disposers, type Log, pause, resolvesWithin, startOrUnwind } from "../../lib/host/index.js";
 import { canAddIpv6, createNodeClock, createNodeLog, createNodeRandom, IPV4_WILDCARD } from "../../lib/host/node/index.js";
 import { type ApiHost, connectStore } from "../../master/process/api/index.js";
 import { assembleApi } from "../../master/process/api-assembly/index.js";

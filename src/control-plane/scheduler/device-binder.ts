@@ -1,8 +1,9 @@
 import { type DeviceClass, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.js";
-import { type InformerFactory, isConflict, isNotFound, pause, type RestClient, timeText } from "../../kube/client/index.js";
+import { type InformerFactory, isConflict, isNotFound, type RestClient, timeText } from "../../kube/client/index.js";
 import { CLAIM_IN_USE } from "../../kube/meta/index.js";
 import type { Random } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import { DEFAULT_SCHEDULER } from "./config.js";
 import type { PodInfo, Preparation, Release, Reservation } from "./cycle/index.js";
 import type { DeviceMetrics, WaitResult } from "./device-metrics.js";

@@ -1,4 +1,4 @@
-import { Heap } from "../../lib/base/index.js";
+import { backoffMs, Heap } from "../../lib/base/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
 import type { PodInfo } from "./cycle/index.js";
 import { type ClusterEvent, type HintContext, mayHelp } from "./hints/index.js";
@@ -242,7 +242,7 @@ export class SchedulingQueue {
   #backOff(pod: QueuedPod): void {
     const { backoffInitialMs = BACKOFF_INITIAL_MS, backoffMaxMs = BACKOFF_MAX_MS } = this.#o;
     const times = pod.errors || pod.rejections;
-    const delay = times === 0 ? 0 : Math.min(backoffInitialMs * 2 ** (times - 1), backoffMaxMs);
+    const delay = times === 0 ? 0 : backoffMs(times - 1, backoffInitialMs, backoffMaxMs);
     const atMs = pod.sinceMs + delay;
     this.#unschedulable.delete(pod);
     pod.state = "backoff";

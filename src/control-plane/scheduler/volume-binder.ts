@@ -1,7 +1,8 @@
 import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "../../kube/api/index.js";
-import { type InformerFactory, type Lister, pause, type RestClient } from "../../kube/client/index.js";
+import type { InformerFactory, Lister, RestClient } from "../../kube/client/index.js";
 import { boundVolume, SELECTED_NODE, unboundVolume } from "../../kube/volumes/index.js";
 import type { Clock } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import { Assumed } from "./assumed.js";
 import { type BeforeBinding, checkBinding, type NodeInfo, type Preparation, type ShownVolumes } from "./cycle/index.js";
 

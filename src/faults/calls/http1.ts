@@ -1,4 +1,5 @@
 import { latin1 } from "../../lib/base/index.js";
+import { BodyReader } from "../../lib/wire/http1/index.js";
 import { classifyRequest, isHttpFailure } from "./methods.js";
 import type { OpenCall, OpenCalls, ProtocolFollower } from "./open-calls.js";
 
@@ -12,9 +13,6 @@ interface Head {
 }
 /** A number is the length of the body. "rest" takes all further bytes, as after an upgrade. */
 type Body = number | "chunked" | "rest";
-type Position =
-  | { readonly kind: "head" | "chunk size" | "trailers" | "rest" }
-  | { readonly kind: "body" | "chunk"; readonly remainingBytes: number };
 
 interface MessageHandlers {
   /** Returns undefined if the head is not valid. */
@@ -25,7 +23,8 @@ interface MessageHandlers {
 /** Splits one direction of an HTTP/1.1 connection into messages (RFC 9112). */
 class MessageReader {
   readonly #handlers: MessageHandlers;
-  #position: Position = { kind: "head" };
+  /** This is undefined while a head is being read. */
+  #body: BodyReader | "rest" | undefined;
   #line = "";
   #lines: string[] = [];
   #headChars = 0;
@@ -35,21 +34,19 @@ class MessageReader {
   }
 
   get takesRest(): boolean {
-    return this.#position.kind === "rest";
+    return this.#body === "rest";
   }
   skipRest(): void {
-    this.#position = { kind: "rest" };
+    this.#body = "rest";
   }
 
   read(bytes: Uint8Array): boolean {
-    for (let at = 0; at < bytes.length && !this.takesRest; ) {
-      const position = this.#position;
-      if ("remainingBytes" in position) {
-        const count = Math.min(position.remainingBytes, bytes.length - at);
-        at += count;
-        if (count < position.remainingBytes) this.#position = { ...position, remainingBytes: position.remainingBytes - count };
-        else if (position.kind === "chunk") this.#position = { kind: "chunk size" };
-        else this.#endMessage();
+    for (let at = 0; at < bytes.length && this.#body !== "rest"; ) {
+      if (this.#body !== undefined) {
+        const bodyBytes = this.#body.read(bytes.subarray(at), () => {});
+        if (typeof bodyBytes === "string") return bodyBytes === "more";
+        at += bodyBytes;
+        this.#endMessage();
         continue;
       }
       const end = bytes.indexOf(LINE_FEED, at);
@@ -64,21 +61,11 @@ class MessageReader {
 
   #takeLine(): boolean {
     const line = this.#line.trim();
-    const { kind } = this.#position;
     this.#line = "";
-    if (kind === "trailers" && line === "") this.#endMessage();
-    // An empty line follows the data of each chunk.
-    if (kind === "chunk size" && line !== "") return this.#beginChunk(Number.parseInt(line, 16));
-    if (kind !== "head") return true;
     if (line === "") return this.#lines.length === 0 || this.#takeHead();
     this.#lines.push(line);
     this.#headChars += line.length;
     return true;
-  }
-
-  #beginChunk(size: number): boolean {
-    this.#position = size === 0 ? { kind: "trailers" } : { kind: "chunk", remainingBytes: size };
-    return size >= 0;
   }
 
   #takeHead(): boolean {
@@ -93,13 +80,13 @@ class MessageReader {
     const body = this.#handlers.head({ startLine: first.split(" "), header });
     if (body === undefined) return false;
     if (body === 0) this.#endMessage();
-    else if (typeof body === "number") this.#position = { kind: "body", remainingBytes: body };
-    else this.#position = { kind: body === "chunked" ? "chunk size" : "rest" };
+    else if (body === "rest") this.#body = body;
+    else this.#body = new BodyReader(body === "chunked" ? { kind: body } : { kind: "length", bytes: body });
     return true;
   }
 
   #endMessage(): void {
-    this.#position = { kind: "head" };
+    this.#body = undefined;
     this.#handlers.ended();
   }
 }

@@ -1,4 +1,5 @@
 import type { Random } from "../../lib/base/index.js";
+import { nextBackoffMs } from "../../lib/base/index.js";
 
 /** Pauses that double up to a bound, each longer by up to its own length at random so that clients do not return together. */
 export class Backoff {
@@ -14,7 +15,7 @@ export class Backoff {
   }
   next(): number {
     const base = this.#next;
-    this.#next = Math.min(base * 2, this.#max);
+    this.#next = nextBackoffMs(base, this.#min, this.#max);
     return Math.min(base + this.#random.below(Math.ceil(base) + 1), this.#max);
   }
   reset(): void {

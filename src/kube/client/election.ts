@@ -1,5 +1,6 @@
 import type { Random } from "../../lib/base/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import type { ApiObject } from "../api/index.js";
 import { RESOURCES } from "../api/index.js";
 import { isAlreadyExists, isConflict, isNotFound } from "./errors.js";
@@ -13,7 +14,7 @@ import {
   RETRY_PERIOD_MS,
 } from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
-import { type Fence, pause, type RestClient } from "./rest.js";
+import type { Fence, RestClient } from "./rest.js";
 import { microTimeText } from "./times.js";
 
 export interface Lease extends ApiObject {

@@ -1,10 +1,10 @@
 import { listKey, type Random } from "../../lib/base/index.js";
-import { type Clock, type Log, TimeSlicer } from "../../lib/host/index.js";
+import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.js";
 import type { ApiObject, Resource, TypedResource } from "../api/index.js";
 import { Informer } from "./informer.js";
 import { CATCH_UP_CHECK_MS, CATCH_UP_MS_MAX } from "./limits.js";
 import type { Selection } from "./resource-client.js";
-import { pause, type RestClient } from "./rest.js";
+import type { RestClient } from "./rest.js";
 import type { Declared } from "./typed.js";
 
 export interface InformerFactoryOptions {

@@ -57,7 +57,7 @@ export {
   type WatchOptions,
   type WriteOptions,
 } from "./resource-client.js";
-export { FENCE_HEADER, type Fence, pause, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.js";
+export { FENCE_HEADER, type Fence, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.js";
 export { ApiServers, serversOf } from "./servers.js";
 export { microTimeText, msOf, timeText } from "./times.js";
 export { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";

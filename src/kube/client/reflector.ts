@@ -1,5 +1,5 @@
 import type { Random } from "../../lib/base/index.js";
-import { type Clock, type Log, TimeSlicer } from "../../lib/host/index.js";
+import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.js";
 import type { ApiObject } from "../api/index.js";
 import { StatusError, type StatusReason, sharing } from "../meta/index.js";
 import { Backlog } from "./backlog.js";
@@ -8,7 +8,6 @@ import { isExpired } from "./errors.js";
 import { HEALTHY_WATCH_MS, RELIST_MS_MAX, RELIST_MS_MIN, WATCH_SECONDS_MIN } from "./limits.js";
 import { keyOf } from "./objects.js";
 import type { ResourceClient, Selection } from "./resource-client.js";
-import { pause } from "./rest.js";
 import { INITIAL_EVENTS_END, type WatchEvent } from "./watch.js";
 
 /** A server that refuses for another reason cannot send its state as events: over an old etcd, an apiserver says so with an internal error. */

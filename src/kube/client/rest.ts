@@ -1,5 +1,5 @@
 import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.js";
-import { type Clock, stage } from "../../lib/host/index.js";
+import { type Clock, pause, stage } from "../../lib/host/index.js";
 import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.js";
 import { asRead, encodeJson, equalJson, type Json } from "../meta/index.js";
 import { decodeStoredJson } from "../schema/index.js";
@@ -192,18 +192,4 @@ function queryText(query: Query | undefined): string {
   const pairs = Object.entries(query ?? {}).filter(([, value]) => value !== undefined && value !== "");
   if (pairs.length === 0) return "";
   return `?${pairs.map(([key, value]) => `${key}=${encodeURIComponent(String(value))}`).join("&")}`;
-}
-
-/** Resolves after the time, or at once when aborted. */
-export function pause(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
-  if (signal?.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const over = (): void => {
-      timer.cancel();
-      signal?.removeEventListener("abort", over);
-      resolve();
-    };
-    const timer = clock.after(ms, over);
-    signal?.addEventListener("abort", over, { once: true });
-  });
 }

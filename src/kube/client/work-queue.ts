@@ -1,3 +1,4 @@
+import { backoffMs } from "../../lib/base/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
 import { REQUEUE_MS_MAX, REQUEUE_MS_MIN, REQUEUES_BURST, REQUEUES_PER_SECOND } from "./limits.js";
 import type { QueueMeter } from "./loop-metrics.js";
@@ -74,7 +75,7 @@ export class WorkQueue {
     const failures = this.#failures.get(key) ?? 0;
     if (this.#meter !== undefined) this.#meter.retries++;
     this.#failures.set(key, failures + 1);
-    this.addAfter(key, Math.max(Math.min(this.#minMs * 2 ** Math.min(failures, 40), this.#maxMs), this.#bucketMs()));
+    this.addAfter(key, Math.max(backoffMs(failures, this.#minMs, this.#maxMs), this.#bucketMs()));
   }
   requeues(key: string): number {
     return this.#failures.get(key) ?? 0;

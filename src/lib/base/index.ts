@@ -1,4 +1,5 @@
 export { assertDefined, Bug, check, unreachable, verify } from "./assert.js";
+export { backoffMs, nextBackoffMs } from "./backoff.js";
 export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.js";
 export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.js";
 export {
@@ -36,7 +37,7 @@ export { listKey } from "./list-key.js";
 export { lookupTable } from "./lookup-table.js";
 export { majority } from "./majority.js";
 export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.js";
-export { editDistance, nearest } from "./nearest.js";
+export { nearest } from "./nearest.js";
 export { NumberMap } from "./number-map.js";
 export { omitUndefined } from "./omit-undefined.js";
 export type { Random } from "./random.js";

@@ -25,3 +25,17 @@ export function resolvesWithin(promise: Promise<unknown>, ms: number, clock: Clo
     promise.then(settle(true), settle(false));
   });
 }
+
+/** Resolves after the time, or as soon as the signal aborts. */
+export function pause(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
+  if (signal?.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const over = (): void => {
+      timer.cancel();
+      signal?.removeEventListener("abort", over);
+      resolve();
+    };
+    const timer = clock.after(ms, over);
+    signal?.addEventListener("abort", over, { once: true });
+  });
+}

@@ -1,5 +1,5 @@
 export { unlessAborted } from "./abort.js";
-export { type Clock, resolvesWithin, type Timer } from "./clock.js";
+export { type Clock, pause, resolvesWithin, type Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf, setAccepting } from "./descriptor.js";
 export type { Disk, DiskFile, DiskLock, DiskLockHeld } from "./disk.js";

@@ -5,6 +5,7 @@ export { answerText } from "./answer-text.js";
 export { type Answered, type ClientOptions, HttpClient, type OutgoingRequest } from "./client.js";
 export { type ClientTls, type Dial, dialTcp, dialThrough, type Target } from "./connect.js";
 export { dialText, hostPort } from "./dial-text.js";
+export { forwardStream } from "./forward-stream.js";
 export { hopByHop } from "./hops.js";
 export { type Listener, type ListenerOptions, type ListenerTls, listen } from "./listener.js";
 export { machineTrust } from "./machine-trust.js";

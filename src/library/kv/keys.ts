@@ -1,6 +1,7 @@
 import {
   assertDefined,
   type Bytes,
+  backoffMs,
   bigintIfAltered,
   type LeaseId,
   leaseId,
@@ -163,7 +164,7 @@ export async function update(
       if (!(error instanceof RevisionConflict) || attempt >= UPDATE_ATTEMPTS_MAX) throw error;
     }
 
-    const backoffMs = session.random.below(Math.min(2 ** attempt, UPDATE_PAUSE_MS_MAX));
-    await sleep(session.clock, backoffMs, session.closing);
+    const delayMs = session.random.below(backoffMs(attempt, 1, UPDATE_PAUSE_MS_MAX));
+    await sleep(session.clock, delayMs, session.closing);
   }
 }

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { type Clock, unlessAborted } from "../../lib/host/index.js";
+import { type Clock, pause } from "../../lib/host/index.js";
 
 /**
  * An AbortController that also aborts when one of its parent signals does, or after a timeout. AbortSignal.any is
@@ -43,10 +43,6 @@ export class AbortScope {
 
 /** Rejects with the signal's reason if that aborts first. */
 export async function sleep(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
-  let cancel = (): void => {};
-  const elapsed = new Promise<void>((resolve) => {
-    const timer = clock.after(ms, resolve);
-    cancel = () => timer.cancel();
-  });
-  await unlessAborted(elapsed, signal).finally(cancel);
+  await pause(clock, ms, signal);
+  signal.throwIfAborted();
 }

@@ -1,6 +1,6 @@
-import { pause } from "../../kube/client/index.js";
 import type { Bytes } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import { Forwarder, type ServerAddress, type Transport } from "./forwarder.js";
 import { type Answer, CODE, type Question, type ResourceRecord, read16, readAddresses, TYPE, writeQuery } from "./message/index.js";
 import { answerFromZone, nextNames, type ZoneData } from "./zone/index.js";

@@ -1,5 +1,6 @@
 import { RESOURCES, type Secret } from "../../kube/api/index.js";
-import { type Informer, InformerFactory, type InformerFactoryOptions, pause } from "../../kube/client/index.js";
+import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
+import { pause } from "../../lib/host/index.js";
 
 export const TLS_SECRET_SELECTOR = "type=kubernetes.io/tls";
 /** The number is limited because each Secret needs its own watch. */

@@ -10,7 +10,7 @@ export { listenOnMachine, openDatagramPort, openMachinePort, refuseReserved } fr
 export { ManagedNftTable, RECHECK_MS, startRepairLoop } from "./managed-table.js";
 export type { AddressAndPort, Listener, NodeNetwork, ReservedPorts } from "./node-network.js";
 export { OpenSockets } from "./open-sockets.js";
-export { joinSockets, openRelay, relayTo } from "./relay.js";
+export { openRelay, relayTo } from "./relay.js";
 export { ROUTE_PROTOCOL } from "./route-protocol.js";
 export { NFT_TIMEOUT_MS } from "./ruleset.js";
 export { type Turn, takeTurn } from "./turn.js";

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { joinSockets } from "../../lib/host/node/index.js";
 import type { Listener } from "./node-network.js";
 import { OpenSockets } from "./open-sockets.js";
 
@@ -38,26 +39,4 @@ export function relayTo(connect: (from: Socket) => Promise<Socket>, { connection
     },
     close: () => open.close(),
   };
-}
-
-/** Bytes go both ways, and so do ends: one that is half closed stays so. */
-export function joinSockets(a: Socket, b: Socket): void {
-  if (a.destroyed || b.destroyed) {
-    a.destroy();
-    b.destroy();
-    return;
-  }
-  a.setNoDelay(true);
-  b.setNoDelay(true);
-  for (const [from, to] of [
-    [a, b],
-    [b, a],
-  ] as const) {
-    from.on("error", () => {});
-    from.pipe(to);
-    from.once("close", () => {
-      // If both directions have ended, `to` may still have bytes to deliver. Otherwise it would stay open without a reader.
-      if (!from.readableEnded || !from.writableFinished) to.destroy();
-    });
-  }
 }

@@ -1,10 +1,11 @@
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { type Node, type Pod, RESOURCES, type Service } from "../../kube/api/index.js";
-import { CoreEventRecorder, type EventRecorder, InformerFactory, pause, type RestClient } from "../../kube/client/index.js";
+import { CoreEventRecorder, type EventRecorder, InformerFactory, type RestClient } from "../../kube/client/index.js";
 import type { Family, Random } from "../../lib/base/index.js";
 import { cgroups } from "../../lib/host/cgroups/index.js";
 import type { Clock, Log, Timer } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import type { CriApi } from "../cri/api/index.js";
 import { DriverVolumes } from "../csi/index.js";
 import { NodeDevices, PodResourcesServer, removeUsualFolders } from "../devices/index.js";

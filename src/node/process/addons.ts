@@ -1,7 +1,7 @@
 import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { pause, type RestClient } from "../../kube/client/index.js";
+import type { RestClient } from "../../kube/client/index.js";
 import { ADDONS_KEY, type Addon, INGRESS_CLASS, OPEN_PORTS_KEY, type PortReport } from "../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.js";
 import { isHollowClass } from "../kubelet/index.js";
 
 export interface NodeAddonsOptions {

@@ -1,5 +1,6 @@
 import { KeyRing, type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.js";
-import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome, pause as sleep } from "../../kube/client/index.js";
+import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
+import { pause as sleep } from "../../lib/host/index.js";
 import { writeBundle } from "../../lib/pki/index.js";
 import {
   decideNextAction,

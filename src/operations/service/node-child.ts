@@ -4,6 +4,7 @@ import { type MachineFile, readMachineFile } from "../../cluster/directory/index
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { nextBackoffMs } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.js";
@@ -77,7 +78,7 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
     const wasStable = performance.now() - startedAtMs > NODE_RESTART_MS_MAX;
-    backoffMs = wasStable ? NODE_RESTART_MS_MIN : Math.min(2 * backoffMs, NODE_RESTART_MS_MAX);
+    backoffMs = nextBackoffMs(wasStable ? undefined : backoffMs, NODE_RESTART_MS_MIN, NODE_RESTART_MS_MAX);
     log.warn("the node process exited, restarting it", { code: child.exitCode ?? child.signalCode ?? "", afterMs: backoffMs });
     await sleep(backoffMs);
   }

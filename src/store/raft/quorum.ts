@@ -1,4 +1,5 @@
 import type { MemberId } from "../../lib/base/index.js";
+import { majority } from "../../lib/base/index.js";
 import type { Electorate, Objection } from "./types.js";
 
 // Counts votes and acknowledgements for Raft.
@@ -9,7 +10,7 @@ import type { Electorate, Objection } from "./types.js";
 // - "loss": the voter has certainly lost entries.
 // - "doubt": the voter's last write is incomplete. That is probably a torn write from a crash, which was never acknowledged.
 
-export const majority = (voters: number): number => Math.floor(voters / 2) + 1;
+export { majority };
 
 /** The largest value that a majority of voters has reached; 0 without voters. Sorts `values` in place. */
 export function reachedByMajority(values: number[]): number {

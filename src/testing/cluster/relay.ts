@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import type { AdmitSocket } from "../../lib/host/node/index.js";
+import { resetSocket } from "../../lib/host/node/index.js";
 
 export const HOST = "127.0.0.1";
 const CONNECTIONS_MAX = 4_096;
@@ -18,7 +19,7 @@ interface RelayOptions {
 
 /**
  * A TCP proxy on a loopback port between a client and a test cluster. It simulates failures of a machine or a network
- * by refusing, resetting, holding or silencing connections.
+ * by refusing, resetting, holding or silencing connections. For that it takes its pipes apart again, so it cannot use `joinSockets`.
  */
 export class Relay {
   port = 0;
@@ -70,9 +71,7 @@ export class Relay {
   resetConnections(clients: readonly Socket[] = [...this.#clients]): void {
     for (const client of clients) {
       this.#closeUpstream(client);
-      // A socket that is shutting down cannot be reset.
-      if (client.writableEnded || client.destroyed) client.destroy();
-      else client.resetAndDestroy();
+      resetSocket(client);
     }
   }
 

@@ -8,6 +8,7 @@ import { HistoryRecorder, type Recorded, RecordingWriter } from "../../dashboard
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import type { Bytes } from "../../lib/base/index.js";
+import { pause as pauseOn } from "../../lib/host/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { quorumFrame } from "../../master/dashboard/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
@@ -39,7 +40,7 @@ export async function recordCluster(options: RecordOptions): Promise<RecordedFac
   const { etcd, file, withSecrets, ended, begun } = options;
   const clock = createNodeClock();
   const nowMs = (): number => clock.wallMs();
-  const pause = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
+  const pause = (ms: number): Promise<void> => pauseOn(clock, ms);
   const descriptor = openSync(file, "wx", CLUSTER_LIMITS.FILE_MODE);
   let bytes = 0;
   let revision = 0;

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { ConnectionFollower, type Party } from "../../faults/calls/index.js";
+import { joinSockets } from "../../lib/host/node/index.js";
 import type { Recorder } from "./recorder.js";
 
 /** `stream` carries the plain bytes. With TLS, only `tcp` can be reset. */
@@ -51,18 +52,9 @@ export function link({ side, instance, client, server, master, recorder }: LinkO
     isOpen = true;
     follower.fromServer(bytes, Date.now());
   });
-  forward(client, server, () => close("client"));
-  forward(server, client, () => close("server"));
-}
-
-function forward(from: End, to: End, onEnd: () => void): void {
-  from.stream.pipe(to.stream);
-  from.stream.on("end", onEnd);
-  from.stream.on("error", () => {});
-  from.stream.on("close", (hadError) => {
-    onEnd();
-    // After an orderly close, the other side must still get the bytes that wait for it.
-    if (hadError || !from.stream.readableEnded) reset(to);
-    else to.stream.destroySoon();
-  });
+  for (const event of ["end", "close"]) {
+    client.stream.on(event, () => close("client"));
+    server.stream.on(event, () => close("server"));
+  }
+  joinSockets(client.stream, server.stream, (stream) => reset(stream === client.stream ? client : server));
 }

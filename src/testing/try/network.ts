@@ -1,4 +1,5 @@
 import { connect, type Server, type Socket } from "node:net";
+import { joinSockets } from "../../lib/host/node/index.js";
 import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
 import { PROCESS_START_TIMEOUT_MS } from "./limits.js";
 import { SearchAbortedError } from "./types.js";
@@ -110,9 +111,6 @@ export class NetworkNamespace {
   }
 
   #relay(inner: Socket, port: number): void {
-    const outer = this.#track(connect(port, HOST));
-    this.#track(inner).pipe(outer).pipe(inner);
-    inner.on("error", () => outer.destroy());
-    outer.on("error", () => (inner.destroyed || inner.writableEnded ? inner.destroy() : inner.resetAndDestroy()));
+    joinSockets(this.#track(inner), this.#track(connect(port, HOST)));
   }
 }

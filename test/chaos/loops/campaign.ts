@@ -1,7 +1,8 @@
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { isAlreadyExists, pause, type RestClient } from "../../../src/kube/client/index.js";
+import { isAlreadyExists, type RestClient } from "../../../src/kube/client/index.js";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import type { Clock, Log } from "../../../src/lib/host/index.js";
+import { pause } from "../../../src/lib/host/index.js";
 import { timeOf, until } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
 import { type AttackOptions, attackWith, type MasterVerbs } from "../attack.js";

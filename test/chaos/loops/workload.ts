@@ -1,16 +1,9 @@
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import {
-  type ApiObject,
-  isAlreadyExists,
-  isNotFound,
-  pause,
-  type Resource,
-  type RestClient,
-  resource,
-} from "../../../src/kube/client/index.js";
+import { type ApiObject, isAlreadyExists, isNotFound, type Resource, type RestClient, resource } from "../../../src/kube/client/index.js";
 import { StatusError } from "../../../src/kube/meta/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
+import { pause } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 
 export const NAMESPACE = "default";

@@ -1,5 +1,6 @@
 import { type ApiObject, RESOURCES, type Resource } from "../../../src/kube/api/index.js";
-import { isExpired, pause, type RestClient } from "../../../src/kube/client/index.js";
+import { isExpired, type RestClient } from "../../../src/kube/client/index.js";
+import { pause } from "../../../src/lib/host/index.js";
 import { insist } from "../../chaos/loops/workload.js";
 import { type Change, type Kind, revisionOf, scopeOf } from "../checker/history.js";
 

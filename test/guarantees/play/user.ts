@@ -4,11 +4,11 @@ import {
   isAlreadyExists,
   isConflict,
   isNotFound,
-  pause,
   type ResourceClient,
   type RestClient,
 } from "../../../src/kube/client/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
+import { pause } from "../../../src/lib/host/index.js";
 import { insist, unless } from "../../chaos/loops/workload.js";
 import { pick } from "../../sim/weather.js";
 import { unsettled } from "../checker/final-state.js";

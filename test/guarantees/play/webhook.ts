@@ -1,7 +1,7 @@
-import { pause } from "../../../src/kube/client/index.js";
 import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
+import { pause } from "../../../src/lib/host/index.js";
 import { pick } from "../../sim/weather.js";
 
 /** The value of this label on a namespace says which of its writes the webhook delays. */

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
-import { joinSockets, machineNetwork } from "../../../src/networking/network/index.js";
+import { joinSockets } from "../../../src/lib/host/node/index.js";
+import { machineNetwork } from "../../../src/networking/network/index.js";
 import { until } from "../../kit/until.js";
 
 const LOOPBACK = "127.0.0.1";

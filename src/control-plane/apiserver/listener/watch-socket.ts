@@ -1,5 +1,4 @@
-import { buildHandshakeHeaders, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
-import { CLOSE } from "../../../lib/wire/websocket/index.js";
+import { buildHandshakeHeaders, CLOSE, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
 import {
   type ApiRequest,
   type ApiResponse,

@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../../../lib/base/index.js";
 import type { Clock, Timer } from "../../../lib/host/index.js";
 import type { CachedObject } from "./cached-object.js";
 import { formatOf } from "./codec.js";
@@ -47,7 +48,7 @@ export class Locked {
     if (this.#isReading || this.#isStopped || this.#keys.size === 0) return;
     this.#due ??= this.#x.clock.after(this.#pauseMs, () => {
       this.#due = undefined;
-      this.#pauseMs = Math.min(this.#pauseMs * 2, READ_AGAIN_MS_MAX);
+      this.#pauseMs = nextBackoffMs(this.#pauseMs, this.#pauseMs, READ_AGAIN_MS_MAX);
       void this.#read();
     });
   }

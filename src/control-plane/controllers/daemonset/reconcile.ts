@@ -1,5 +1,6 @@
 import { type ControllerRevision, type DaemonSet, type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
+import { nextBackoffMs } from "../../../lib/base/index.js";
 import { Expectations } from "../framework/expectations.js";
 import { BURST_REPLICAS_MAX } from "../framework/limits.js";
 import {
@@ -166,7 +167,7 @@ class DaemonSetController implements RunningController {
       const waitMs = this.#waitMs(set, node);
       if (waitMs > 0) next = Math.min(next ?? waitMs, waitMs);
       else {
-        const pauseMs = Math.min((this.#failures.get(key)?.pauseMs ?? REPLACE_MS_MIN / 2) * 2, REPLACE_MS_MAX);
+        const pauseMs = nextBackoffMs(this.#failures.get(key)?.pauseMs, REPLACE_MS_MIN, REPLACE_MS_MAX);
         this.#failures.set(key, { atMs: this.#x.clock.monotonicMs(), pauseMs });
       }
     }

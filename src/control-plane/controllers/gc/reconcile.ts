@@ -1,6 +1,7 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, isNotFound, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
+import { pause } from "../../../lib/host/index.js";
 import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
 import { deleteDependent } from "../shared/delete-dependent.js";
 import { type Discovered, discover } from "../shared/discovery.js";

@@ -1,5 +1,6 @@
 import type { Job, Pod } from "../../../kube/api/index.js";
 import { msOf } from "../../../kube/client/index.js";
+import { backoffMs } from "../../../lib/base/index.js";
 import { conditionOf, isBeingDeleted } from "../shared/pods.js";
 
 /** Pause after a pod failed, doubled by each further one. */
@@ -51,6 +52,6 @@ export function pauseAfter(ends: readonly End[], nowMs: number): number {
 /** `failures`: in a row; the last one was at `lastMs`. */
 export function pauseFor(failures: number, lastMs: number, nowMs: number): number {
   if (failures === 0) return 0;
-  const pauseMs = Math.min(BACKOFF_MS * 2 ** Math.min(failures - 1, ENDS_MAX), BACKOFF_MS_MAX);
+  const pauseMs = backoffMs(Math.min(failures - 1, ENDS_MAX), BACKOFF_MS, BACKOFF_MS_MAX);
   return Math.max(0, lastMs + pauseMs - nowMs);
 }

@@ -1,7 +1,7 @@
+import pLimit from "p-limit";
 import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
-import { Lanes } from "../framework/lanes.js";
 import { GENERATED_BASE_MAX, POD_WRITES_MAX } from "../framework/limits.js";
 import {
   type ControllerContext,
@@ -44,7 +44,7 @@ class JobController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
-  readonly #deletions = new Lanes(POD_WRITES_MAX);
+  readonly #limitDeletions = pLimit(POD_WRITES_MAX);
   readonly #takeover: TakeoverGuard;
   /** By the job's uid. */
   readonly #ends = new Map<string, readonly End[]>();
@@ -160,7 +160,7 @@ class JobController implements RunningController {
       const failed = await this.#control.delete(key, job, [pod]);
       if (failed !== undefined) throw failed;
     };
-    const results = await Promise.allSettled(deletes.map((pod) => this.#deletions.run(() => deleteOne(pod))));
+    const results = await Promise.allSettled(deletes.map((pod) => this.#limitDeletions(() => deleteOne(pod))));
     const refused = results.find((result) => result.status === "rejected");
     if (refused !== undefined) throw refused.reason;
   }

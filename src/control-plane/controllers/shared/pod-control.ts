@@ -1,7 +1,7 @@
+import pLimit from "p-limit";
 import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, isConflict, isNamespaceTerminating, isNotFound, type ResourceClient } from "../../../kube/client/index.js";
 import type { Expectations } from "../framework/expectations.js";
-import { Lanes } from "../framework/lanes.js";
 import { POD_WRITES_MAX } from "../framework/limits.js";
 import { slowStart } from "../framework/slow-start.js";
 import type { ControllerContext } from "../framework/types.js";
@@ -21,7 +21,7 @@ export interface PodDraft {
 export class PodControl {
   readonly #x: ControllerContext;
   readonly #expected: Expectations;
-  readonly #lanes = new Lanes(POD_WRITES_MAX);
+  readonly #limitWrites = pLimit(POD_WRITES_MAX);
   constructor(context: ControllerContext, expected: Expectations) {
     this.#x = context;
     this.#expected = expected;
@@ -39,7 +39,7 @@ export class PodControl {
       try {
         const { template, generateName } = draft(i);
         const object = podFrom(owner, template, { name: generatedName(generateName, this.#x.random), generateName });
-        const pod = await this.#lanes.run(() => createNamed(pods, object, owner.metadata.uid));
+        const pod = await this.#limitWrites(() => createNamed(pods, object, owner.metadata.uid));
         this.#x.events.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${pod.metadata.name}`);
       } catch (error) {
         this.#expected.added(key);
@@ -59,7 +59,7 @@ export class PodControl {
     const results = await Promise.allSettled(
       surplus.map(async (pod) => {
         try {
-          await this.#lanes.run(() => pods.delete(pod.metadata.name, { preconditions: { uid: pod.metadata.uid } }));
+          await this.#limitWrites(() => pods.delete(pod.metadata.name, { preconditions: { uid: pod.metadata.uid } }));
           this.#x.events.event(owner, "Normal", "SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
         } catch (error) {
           this.#expected.deleted(key, pod.metadata.uid);

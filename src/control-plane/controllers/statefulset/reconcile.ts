@@ -1,3 +1,4 @@
+import pLimit from "p-limit";
 import {
   type ControllerRevision,
   type PersistentVolumeClaim,
@@ -7,7 +8,6 @@ import {
   type StatefulSet,
 } from "../../../kube/api/index.js";
 import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.js";
-import { Lanes } from "../framework/lanes.js";
 import { POD_WRITES_MAX } from "../framework/limits.js";
 import { slowStart } from "../framework/slow-start.js";
 import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
@@ -56,7 +56,7 @@ class StatefulSetController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #writes: OwnWrites;
-  readonly #lanes = new Lanes(POD_WRITES_MAX);
+  readonly #limitWrites = pLimit(POD_WRITES_MAX);
 
   constructor(context: ControllerContext) {
     const { informers } = context;
@@ -140,7 +140,7 @@ class StatefulSetController implements RunningController {
 
   async #runPhase(pass: Pass, { actions, isBatched }: Phase): Promise<void> {
     if (isBatched) {
-      const { error } = await slowStart(actions.length, (i) => this.#lanes.run(() => this.#act(pass, actions[i] as Action)));
+      const { error } = await slowStart(actions.length, (i) => this.#limitWrites(() => this.#act(pass, actions[i] as Action)));
       if (error !== undefined) throw error;
     } else for (const action of actions) await this.#act(pass, action);
   }

@@ -1,5 +1,6 @@
 import type { ClientsView } from "../../../faults/conduct/index.js";
 import type { ClientFault } from "../../../faults/table/index.js";
+import { formatExactDuration } from "../../../lib/base/words/index.js";
 
 // Types that the dashboard's server and its Clients page share. That page shows the programs that use the Kubernetes
 // API or the etcd API, and injects faults into their requests.
@@ -20,10 +21,8 @@ export type FaultCommand = { readonly act: "set"; readonly fault: ClientFault } 
 export function toFaultCliArguments(fault: ClientFault, extraFlags: readonly string[]): readonly string[] {
   // `side` is "api" for a fault in the Kubernetes API, and "store" for one in the etcd API.
   const { kind, side, user, target, verb, name, skip, times, revision, delayMs, forMs } = fault;
-  const formatDuration = (ms: number | undefined): string | undefined => {
-    if (ms === undefined) return undefined;
-    return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${Math.ceil(ms)}ms`;
-  };
+  const formatDuration = (ms: number | undefined): string | undefined =>
+    ms === undefined ? undefined : formatExactDuration(Math.ceil(ms));
   const values = { user, verb, object: name, skip, times, revision, for: formatDuration(forMs) };
   const flags = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
   const positionals = [kind, target, formatDuration(delayMs)].filter((word) => word !== undefined);

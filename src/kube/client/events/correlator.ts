@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
+import { LRUCache } from "lru-cache";
 import { listKey } from "../../../lib/base/index.js";
 import { EVENT_BURST, EVENT_CACHE_ENTRIES, EVENTS_ALIKE_MAX, EVENTS_ALIKE_MS, EVENTS_PER_SECOND } from "../limits.js";
 import { timeText } from "../times.js";
-import { Lru } from "./lru.js";
 import type { CoreEvent } from "./types.js";
 
 /** The result for an event: create a new object, increase the count of an existing one, or drop it. */
@@ -22,9 +22,9 @@ interface Counted {
 
 /** client-go's correlation of core/v1 events: limits floods about one object, combines similar events into one, and counts repetitions. */
 export class EventCorrelator {
-  readonly #spam = new Lru<{ tokens: number; atMs: number }>(EVENT_CACHE_ENTRIES);
-  readonly #alike = new Lru<{ messages: Set<string>; lastMs: number }>(EVENT_CACHE_ENTRIES);
-  readonly #counted = new Lru<Counted>(EVENT_CACHE_ENTRIES);
+  readonly #spam = new LRUCache<string, { tokens: number; atMs: number }>({ max: EVENT_CACHE_ENTRIES });
+  readonly #alike = new LRUCache<string, { messages: Set<string>; lastMs: number }>({ max: EVENT_CACHE_ENTRIES });
+  readonly #counted = new LRUCache<string, Counted>({ max: EVENT_CACHE_ENTRIES });
 
   correlate(given: CoreEvent, nowMs: number): Verdict {
     const source = sourceKey(given);

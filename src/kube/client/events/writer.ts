@@ -1,4 +1,5 @@
 import type { Clock, Log, Timer } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { StatusError } from "../../meta/index.js";
 import { isAlreadyExists, isNamespaceTerminating } from "../errors.js";
 import {
@@ -10,7 +11,6 @@ import {
   EVENT_WRITES_MAX,
   EVENTS_FEW,
 } from "../limits.js";
-import { pause } from "../rest.js";
 
 const TRIES_MAX = 12;
 const TRY_AGAIN_MS = 10_000;

@@ -1,4 +1,6 @@
 // Exports are listed by name, so that additions for Trimast's own controllers do not become public API by accident.
+
+export { pause } from "../../../lib/host/index.js";
 export {
   type ApiObject,
   ApiServers,
@@ -64,7 +66,6 @@ export {
   type ObjectReference,
   type ObjectToSend,
   type PatchOptions,
-  pause,
   type Query,
   type QueueMeter,
   type RecorderOptions,

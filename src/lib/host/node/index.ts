@@ -2,6 +2,7 @@ export { createNodeClock } from "./clock.js";
 export { createNodeDisk } from "./disk.js";
 export { isFakeTimer, requireRealTimers } from "./fake-timers.js";
 export { type EtcdCaller, PEER_PROTOCOL_ADVICE } from "./foreign-peer.js";
+export { joinSockets, resetSocket } from "./join-sockets.js";
 export { isDirectoryLocked } from "./lock.js";
 export { createNodeLog, type NodeLogOptions, withSourceStacks } from "./log.js";
 export { openAtEachAddress } from "./name-addresses.js";

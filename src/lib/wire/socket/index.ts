@@ -18,4 +18,4 @@ export { type Drained, Http2Socket, Http2Sockets, type Http2SocketsOptions, type
 export { ThreadTotals } from "./thread-totals.js";
 export { connectThrough, validateProxyUrl } from "./tunnel.js";
 export { declineUpgradesWithBody, hasBody, hasUnanswered, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "./upgrade.js";
-export { buildHandshakeHeaders, isWebSocket, protocolOf, WebSocketStream } from "./websocket.js";
+export { buildHandshakeHeaders, CLOSE, isWebSocket, protocolOf, WebSocketStream } from "./websocket.js";

@@ -1,9 +1,16 @@
 import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
 import { type Bytes, concatBytes, utf8Text } from "../../base/index.js";
-import { binaryMessage, CLOSE, closeFrame, pongFrame, textMessage, WEBSOCKET_GUID, WebSocketReader } from "../websocket/index.js";
+import type * as Codec from "../websocket/index.js";
 import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.js";
 import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
+
+/** Appended to a client's key before it is hashed for the handshake's answer. Source: RFC 6455, 1.3. */
+const WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+export const CLOSE = { normal: 1000, tooLarge: 1009, internalError: 1011 } as const;
+
+/** Most processes never serve a WebSocket, so the library is loaded for the first one. A stream neither reads nor writes before that. */
+let codec: typeof Codec;
 
 interface Asking {
   header(name: string): string | undefined;
@@ -43,7 +50,7 @@ export interface WebSocketOptions {
  */
 export class WebSocketStream extends Duplex {
   readonly #socket: Duplex;
-  readonly #reader: WebSocketReader;
+  #reader: Codec.WebSocketReader | undefined;
   readonly #options: WebSocketOptions;
   /** Sizes of the messages that were pushed, of which the last `readableLength` are unread. */
   readonly #pushed: number[] = [];
@@ -59,10 +66,9 @@ export class WebSocketStream extends Duplex {
     super({ allowHalfOpen: true, readableObjectMode: true, readableHighWaterMark: WEBSOCKET_UNREAD_MAX });
     this.#socket = socket;
     this.#options = options;
-    this.#reader = new WebSocketReader({ from: "client", ...options });
     trackUpgradedMemory(socket, this);
     if (head.length > 0 && !socket.readableEnded) socket.unshift(head);
-    socket.on("data", (chunk: Bytes) => this.#receive(chunk));
+    socket.pause();
     socket.on("error", () => {});
     // Its end tells of a failure too: without a listener the error would end the process.
     this.on("error", () => {});
@@ -75,7 +81,7 @@ export class WebSocketStream extends Duplex {
 
   get heldBytes(): number {
     for (const bytes of this.#pushed.splice(0, this.#pushed.length - this.readableLength)) this.#pushedBytes -= bytes;
-    return this.#reader.heldBytes + this.#pushedBytes + this.writableLength;
+    return (this.#reader?.heldBytes ?? 0) + this.#pushedBytes + this.writableLength;
   }
   /** Like `end`, but a client that does not read the rest in time is disconnected. */
   close(code: number = CLOSE.normal): void {
@@ -84,12 +90,27 @@ export class WebSocketStream extends Duplex {
     this.#disconnectLater();
   }
 
+  override _construct(done: (error?: Error | null) => void): void {
+    import("../websocket/index.js").then(
+      (loaded) => {
+        codec = loaded;
+        const reader = new codec.WebSocketReader({ from: "client", ...this.#options });
+        this.#reader = reader;
+        this.#socket.on("data", (chunk: Bytes) => this.#receive(reader.push(chunk))).resume();
+        done();
+      },
+      (error: Error) => {
+        this.#socket.destroy();
+        done(error);
+      },
+    );
+  }
   override _read(): void {
     if (this.#socket.isPaused()) this.#socket.resume();
   }
   override _writev(chunks: readonly { readonly chunk: Bytes }[], done: (error?: Error | null) => void): void {
     if (this.#isClosed || this.#socket.destroyed) return done(null);
-    const frames = chunks.map(({ chunk }) => (this.#options.text ? textMessage(utf8Text(chunk)) : binaryMessage(chunk)));
+    const frames = chunks.map(({ chunk }) => (this.#options.text ? codec.textMessage(utf8Text(chunk)) : codec.binaryMessage(chunk)));
     this.#socket.write(concatBytes(frames), done);
     reportBufferedBytes(this.#socket);
   }
@@ -104,7 +125,7 @@ export class WebSocketStream extends Duplex {
   #sendClose(code: number, reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    if (this.#socket.writable) this.#socket.end(closeFrame(code, reason));
+    if (this.#socket.writable) this.#socket.end(codec.closeFrame(code, reason));
     this.#disconnectLater();
   }
   #disconnectLater(): void {
@@ -115,8 +136,8 @@ export class WebSocketStream extends Duplex {
     if (!this.readableEnded && !this.destroyed) this.push(null);
   }
 
-  #receive(chunk: Bytes): void {
-    for (const event of this.#reader.push(chunk)) {
+  #receive(events: readonly Codec.WebSocketEvent[]): void {
+    for (const event of events) {
       if (event.kind === "message") this.#deliver(event.bytes);
       else if (event.kind === "ping") {
         this.#ping = event.payload;
@@ -136,7 +157,7 @@ export class WebSocketStream extends Duplex {
   }
   #answerPing(): void {
     if (this.#ping === undefined || this.#isPongUnsent || !this.#socket.writable) return;
-    const pong = pongFrame(this.#ping);
+    const pong = codec.pongFrame(this.#ping);
     this.#ping = undefined;
     this.#isPongUnsent = true;
     this.#socket.write(pong, () => {

@@ -1,11 +1,9 @@
 export {
   binaryMessage,
-  CLOSE,
   closeFrame,
   pingFrame,
   pongFrame,
   textMessage,
-  WEBSOCKET_GUID,
   type WebSocketEvent,
   WebSocketReader,
 } from "./codec.js";

@@ -1,5 +1,5 @@
-import { pause } from "../../../kube/client/index.js";
 import type { Clock, Disposers } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { type EtcdApi, isUnavailable, rangeRequest } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 

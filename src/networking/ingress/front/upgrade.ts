@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
+import { joinSockets } from "../../../lib/host/node/index.js";
 import { hasBody, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "../../../lib/wire/socket/index.js";
-import { joinSockets } from "../../network/index.js";
 import { changeHeaders } from "../routes/index.js";
 import { answerAtOnce, BAD_GATEWAY, BAD_REQUEST, type Exchanges, outgoing, refuse } from "./exchange.js";
 import { asObject, endToEnd } from "./headers.js";

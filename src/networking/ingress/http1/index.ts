@@ -1,5 +1,4 @@
-export { BodyReader, type Framing } from "./body-reader.js";
+export { BodyReader, type Fields, type Framing, readFields, writeFields, writeRequestLine } from "../../../lib/wire/http1/index.js";
 export { isClaim } from "./claims.js";
-export { type Fields, readFields, writeFields, writeRequestLine } from "./fields.js";
 export { type RequestHead, readRequestHead } from "./request-head.js";
 export { type ResponseHead, readResponseHead } from "./response-head.js";

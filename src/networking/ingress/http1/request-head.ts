@@ -1,7 +1,6 @@
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
+import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.js";
 import { isClaim } from "./claims.js";
-import { partLines } from "./fields.js";
-import { HEAD_BYTES_MAX } from "./limits.js";
 
 /** A request without a body. */
 export interface RequestHead {

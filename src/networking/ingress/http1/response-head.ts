@@ -1,7 +1,6 @@
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import type { Framing } from "./body-reader.js";
-import { partLines } from "./fields.js";
-import { HEAD_BYTES_MAX } from "./limits.js";
+import type { Framing } from "../../../lib/wire/http1/index.js";
+import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.js";
 
 export interface ResponseHead {
   readonly status: number;

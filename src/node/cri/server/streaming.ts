@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex, Writable } from "node:stream";
 import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { acceptStreams, SpdyConnection, type SpdyStream } from "../../../lib/http/index.js";
+import { acceptStreams, forwardStream, SpdyConnection, type SpdyStream } from "../../../lib/http/index.js";
 import { CriError, type ProcessStreams } from "../api/index.js";
 
 /** What a client gets that comes to the address of an answer. */
@@ -147,28 +147,11 @@ function servePorts(socket: Duplex, connect: (port: number) => Promise<Duplex>):
         return;
       }
       const port = Number(stream.header("port"));
-      const fail = (error: Error): void => {
-        errors.get(id)?.write(utf8(`error forwarding port ${port}: ${error.message}`));
-        stream.resume();
-        stream.end();
-      };
-      void forward(stream, connect(port), fail).then(() => {
+      const fail = (why: string): void => void errors.get(id)?.write(utf8(`error forwarding port ${port}: ${why}`));
+      void forwardStream(stream, connect(port), fail).then(() => {
         errors.get(id)?.end();
         errors.delete(id);
       });
     },
   });
-}
-async function forward(client: Duplex, connecting: Promise<Duplex>, fail: (error: Error) => void): Promise<void> {
-  try {
-    const target = await connecting;
-    if (client.destroyed) return void target.destroy();
-    client.once("close", () => target.destroy());
-    target.on("error", fail);
-    client.pipe(target);
-    target.pipe(client);
-    await new Promise<void>((resolve) => target.once("close", resolve));
-  } catch (error) {
-    fail(error as Error);
-  }
 }

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Bytes } from "../../../lib/base/index.js";
+import { backoffMs } from "../../../lib/base/index.js";
 import { Authorizer, type RepositoryAccess } from "./authorizer.js";
 import { RegistryError, toNetworkError } from "./errors.js";
 import { ATTEMPTS_MAX, RETRY_DELAY_MS, RETRY_DELAY_MS_MAX } from "./limits.js";
@@ -63,8 +64,8 @@ export class RegistryClient {
         // This is the minimum wait before a retry, or undefined if a retry would not help.
         const { retryAfterMs } = error;
         if (retryAfterMs === undefined || retryAfterMs > RETRY_DELAY_MS_MAX || attempt >= attemptsMax) throw error;
-        const backoffMs = Math.min(retryDelayMs * 2 ** (attempt - 1), RETRY_DELAY_MS_MAX);
-        await delay(Math.max(backoffMs, retryAfterMs), undefined, { signal });
+        const delayMs = backoffMs(attempt - 1, retryDelayMs, RETRY_DELAY_MS_MAX);
+        await delay(Math.max(delayMs, retryAfterMs), undefined, { signal });
       }
     }
   }

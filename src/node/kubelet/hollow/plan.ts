@@ -1,4 +1,5 @@
 import type { Pod } from "../../../kube/api/index.js";
+import { backoffMs } from "../../../lib/base/index.js";
 import { changedResources } from "../config/index.js";
 import { DEADLINE } from "../plan/index.js";
 import { CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX } from "./limits.js";
@@ -56,7 +57,7 @@ function exceeded(pod: Pod, facts: PlanFacts): PodAction {
 function planStage(pod: Pod, state: PodState, stages: readonly Stage[], facts: PlanFacts): PodAction {
   const elapsed = facts.nowMs - facts.sinceMs;
   if (state === "Crashed") {
-    const left = backoffMs(pod) - elapsed;
+    const left = crashBackoffMs(pod) - elapsed;
     return left > 0 ? { kind: "later", ms: left } : become(pod, { kind: "running", notReady: [] }, facts);
   }
   const stage = stages.find((s) => s.from === state && selects(s, pod));
@@ -173,4 +174,4 @@ function selects({ selector: s }: Stage, pod: Pod): boolean {
 }
 const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.restartCount ?? 0;
 const startedAt = (pod: Pod, facts: PlanFacts): string => pod.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? facts.now;
-const backoffMs = (pod: Pod): number => Math.min(CRASH_BACKOFF_MS * 2 ** Math.max(0, restartsOf(pod) - 1), CRASH_BACKOFF_MS_MAX);
+const crashBackoffMs = (pod: Pod): number => backoffMs(Math.max(0, restartsOf(pod) - 1), CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX);

@@ -1,4 +1,5 @@
 import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.js";
+import { backoffMs, formatDuration } from "../../../lib/base/index.js";
 import { podText } from "../config/index.js";
 import { CRASH_PAUSE_MS, CRASH_PAUSE_MS_MAX, HEALTHY_RUN_MS } from "./limits.js";
 import type { ContainerRun } from "./types.js";
@@ -31,16 +32,13 @@ export const isAhead = (atMs: number, nowMs: number): boolean => atMs > nowMs &&
 export function restartMs(run: ContainerRun): number {
   return run.finishedMs + pauseMs(crashesOf(run));
 }
-export const pauseMs = (crashes: number): number => (crashes === 0 ? 0 : Math.min(CRASH_PAUSE_MS * 2 ** (crashes - 1), CRASH_PAUSE_MS_MAX));
+export const pauseMs = (crashes: number): number => (crashes === 0 ? 0 : backoffMs(crashes - 1, CRASH_PAUSE_MS, CRASH_PAUSE_MS_MAX));
 const crashesOf = (run: ContainerRun): number => (run.startedMs > 0 && run.finishedMs - run.startedMs >= HEALTHY_RUN_MS ? 0 : run.crashes);
 /** For the run after this one. */
 export const crashesAfter = (run: ContainerRun | undefined): number => (run === undefined ? 0 : crashesOf(run) + 1);
 
 /** As Go writes a duration of whole seconds: 10s, 1m20s, 5m0s. */
-export function durationText(ms: number): string {
-  const seconds = Math.round(ms / 1_000);
-  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-}
+export const durationText = (ms: number): string => formatDuration(BigInt(Math.round(ms / 1_000)) * 1_000_000_000n);
 
 export const crashRefusal = (pod: Pod, container: string, run: ContainerRun) => ({
   reason: "CrashLoopBackOff",

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Container, Pod } from "../../../kube/api/index.js";
+import { nextBackoffMs } from "../../../lib/base/index.js";
 import { CriError, type Image, type RegistryCredentials } from "../../cri/api/index.js";
 import { type Data, type ImageLogin, loginsFor } from "../config/index.js";
 import { isAhead } from "../plan/index.js";
@@ -151,7 +152,7 @@ export class PodImages {
     } catch (error) {
       const { message } = error as Error;
       say("Warning", "Failed", `Failed to pull image "${reference}": ${message}`);
-      const pauseMs = Math.min((this.#failures.get(reference)?.pauseMs ?? PULL_PAUSE_MS / 2) * 2, PULL_PAUSE_MS_MAX);
+      const pauseMs = nextBackoffMs(this.#failures.get(reference)?.pauseMs, PULL_PAUSE_MS, PULL_PAUSE_MS_MAX);
       const nowMs = clock.wallMs();
       this.#failures.set(reference, { pauseMs, untilMs: nowMs + pauseMs, message });
       throw new StartRefusal("ErrImagePull", message, nowMs + PULL_TOLD_MS);

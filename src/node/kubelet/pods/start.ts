@@ -1,6 +1,6 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { pause } from "../../../kube/client/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { ConfigError } from "../config/index.js";
 import { runHandler } from "../probes/index.js";
 import { containerConfig, ipsOf, type Starting, type StartingImages } from "./container-config.js";

@@ -1,5 +1,5 @@
 import type { Container, Pod } from "../../../kube/api/index.js";
-import { pause } from "../../../kube/client/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { containersOf } from "../config/index.js";
 import { runHandler } from "../probes/index.js";
 import { type NodeContext, tell } from "./context.js";

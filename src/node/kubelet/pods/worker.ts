@@ -1,7 +1,8 @@
 import { rm } from "node:fs/promises";
 import type { Pod } from "../../../kube/api/index.js";
-import { controllerOf, pause } from "../../../kube/client/index.js";
+import { controllerOf } from "../../../kube/client/index.js";
 import type { Timer } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { NoRoomError } from "../../csi/index.js";
 import type { Neighbours } from "../allocation/index.js";
 import { allContainersOf, ConfigError } from "../config/index.js";

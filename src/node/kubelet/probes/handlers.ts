@@ -6,6 +6,7 @@ import tls from "node:tls";
 import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.js";
 import { encodeJson, KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
 import { parseHostAndPort, utf8Text } from "../../../lib/base/index.js";
+import { forwardStream } from "../../../lib/http/index.js";
 import { type CriApi, CriError } from "../../cri/api/index.js";
 import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.js";
 import { FINE, failed, type Outcome, unknown } from "./outcome.js";
@@ -117,14 +118,7 @@ async function askService(target: Target, { port, service = "" }: GRPCAction, ti
   if (connect === undefined) return askHealth(address, service, timeoutSeconds);
   const server = net.createServer((from) => {
     from.on("error", () => {});
-    connect(target.ip, port).then(
-      (to) =>
-        void to
-          .on("error", () => from.destroy())
-          .pipe(from)
-          .pipe(to),
-      () => from.destroy(),
-    );
+    void forwardStream(from, connect(target.ip, port), () => from.destroy());
   });
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen(0, "127.0.0.1", resolve));
   const { port: own } = server.address() as net.AddressInfo;

@@ -1,4 +1,5 @@
 import type { Container, Probe } from "../../../kube/api/index.js";
+import { backoffMs } from "../../../lib/base/index.js";
 import type { Clock, Timer } from "../../../lib/host/index.js";
 import { expand } from "../config/index.js";
 import type { ProbeResults } from "../plan/index.js";
@@ -85,7 +86,7 @@ export class Prober {
   #pauseSeconds(kind: Kind, { periodSeconds }: Probe): number {
     const { isFine = true, count = 0 } = this.#streaks.get(kind) ?? {};
     const isAwaited = kind === "readiness" && !this.#results.isReady && !isFine;
-    return isAwaited ? Math.min(periodSeconds, RETRY_SECONDS * 2 ** (count - 1)) : periodSeconds;
+    return isAwaited ? backoffMs(count - 1, RETRY_SECONDS * 1_000, periodSeconds * 1_000) / 1_000 : periodSeconds;
   }
   /** Returns whether this probe has nothing more to find out. */
   #count(kind: Kind, probe: Probe, outcome: Outcome): boolean {

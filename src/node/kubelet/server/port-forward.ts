@@ -2,6 +2,7 @@ import { type Duplex, PassThrough, pipeline, Writable } from "node:stream";
 import { type Bytes, utf8 } from "../../../lib/base/index.js";
 import {
   buildHandshakeHeaders,
+  forwardStream,
   isWebSocket,
   protocolOf,
   SpdyConnection,
@@ -66,7 +67,7 @@ function overSpdy(io: Duplex, pod: ForwardedPod): void {
         stream.once("close", () => errors.delete(id));
         return;
       }
-      void joined(stream, pod.connect(port), (why) => errors.get(id)?.write(utf8(errorText(pod, port, why)))).then(() =>
+      void forwardStream(stream, pod.connect(port), (why) => errors.get(id)?.write(utf8(errorText(pod, port, why)))).then(() =>
         errors.get(id)?.end(),
       );
     },
@@ -75,33 +76,6 @@ function overSpdy(io: Duplex, pod: ForwardedPod): void {
 /** Kubernetes' words; its uid is empty here too. */
 const errorText = ({ name }: ForwardedPod, port: number, why: string): string =>
   `error forwarding port ${port} to pod ${name}, uid : ${why}`;
-
-/** Copies both ways until either ends. */
-async function joined(client: Duplex, connecting: Promise<Duplex>, failed: (why: string) => void): Promise<void> {
-  let target: Duplex;
-  try {
-    target = await connecting;
-  } catch (error) {
-    failed((error as Error).message);
-    client.resume();
-    client.end();
-    return;
-  }
-  if (client.destroyed) return void target.destroy();
-  await new Promise<void>((resolve) => {
-    target.on("error", (error) => {
-      failed(error.message);
-      client.end();
-    });
-    target.once("close", () => {
-      client.end();
-      resolve();
-    });
-    client.once("close", () => target.destroy());
-    client.pipe(target);
-    target.pipe(client);
-  });
-}
 
 // ---------------------------------------------------------------- channels
 

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { replaceFile } from "../../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
 import type { CertificateSigningRequest } from "../../../kube/api/index.js";
-import { createOnce, pause, type RestClient } from "../../../kube/client/index.js";
+import { createOnce, type RestClient } from "../../../kube/client/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { keyPemOf, makeRequest, newKeyPair } from "../../../lib/pki/index.js";
 

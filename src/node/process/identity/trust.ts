@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
 import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.js";
 import { CA_BUNDLE_CONFIG_MAP, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.js";
+import { backoffMs } from "../../../lib/base/index.js";
 import { DelayedTask } from "../../../lib/host/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
 import type { ServingCertificate } from "../serving.js";
@@ -91,7 +92,7 @@ export class NodeKeyRotator {
       this.#confirmedRequest = requestJson;
     } catch (error) {
       const { message } = error as Error;
-      this.#task.scheduleAfter(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
+      this.#task.scheduleAfter(backoffMs(this.#failures, RETRY_MS, RETRY_MS_MAX));
       this.#failures++;
       if (this.#failures === QUIET_ATTEMPTS) log.warn("cannot apply the cluster's key changes", { why: message });
       if (this.#failures >= QUIET_ATTEMPTS && requestJson !== undefined)

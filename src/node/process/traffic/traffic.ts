@@ -1,9 +1,10 @@
 import { type LocalCloudOptions, localCloud } from "../../../control-plane/cloud/local/index.js";
 import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../../kube/api/index.js";
-import { CoreEventRecorder, type InformerFactory, pause, referenceTo } from "../../../kube/client/index.js";
+import { CoreEventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.js";
 import { isHollowNode } from "../../../kube/meta/index.js";
 import type { Family } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.js";
 import {
   type ManagedNftTable,

@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../../../lib/base/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 
 export interface BackoffLimits {
@@ -7,7 +8,7 @@ export interface BackoffLimits {
   readonly resetAfterMs: number;
 }
 
-/** A delay that doubles with each consecutive failure. The first failure causes no delay. */
+/** A delay that doubles with each consecutive failure. The first failure causes no delay. Unlike the clients' `Backoff`, it has no jitter, and forgets by itself. */
 export class Backoff {
   readonly #clock: Clock;
   readonly #limits: BackoffLimits;
@@ -26,7 +27,7 @@ export class Backoff {
   recordFailure(): void {
     const { initialDelayMs, maxDelayMs, resetAfterMs } = this.#limits;
     const nowMs = this.#clock.monotonicMs();
-    this.#delayMs = nowMs - this.#lastFailureMs > resetAfterMs ? 0 : Math.min(maxDelayMs, Math.max(initialDelayMs, 2 * this.#delayMs));
+    this.#delayMs = nowMs - this.#lastFailureMs > resetAfterMs ? 0 : nextBackoffMs(this.#delayMs, initialDelayMs, maxDelayMs);
     this.#lastFailureMs = nowMs;
   }
 }

@@ -1,4 +1,4 @@
-import { type Bytes, hexId, type MemberId, memberId, POOLED_BYTES_MIN, releaseBuffer } from "../../../lib/base/index.js";
+import { type Bytes, hexId, type MemberId, memberId, nextBackoffMs, POOLED_BYTES_MIN, releaseBuffer } from "../../../lib/base/index.js";
 import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../../lib/host/index.js";
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import {
@@ -521,7 +521,7 @@ export class Peers {
   #scheduleRedial(peer: Peer): void {
     const timer = this.#options.clock.after(peer.redialMs, () => this.#dial(peer));
     peer.state = { kind: "waiting", timer };
-    peer.redialMs = Math.min(peer.redialMs * 2, REDIAL_MS_MAX);
+    peer.redialMs = nextBackoffMs(peer.redialMs, peer.redialMs, REDIAL_MS_MAX);
   }
 
   #redialNow(peer: Peer): void {

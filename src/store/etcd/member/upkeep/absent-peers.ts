@@ -1,4 +1,5 @@
 import type { MemberId } from "../../../../lib/base/index.js";
+import { nextBackoffMs } from "../../../../lib/base/index.js";
 import type { Timer } from "../../../../lib/host/index.js";
 import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Peers } from "../../peer/index.js";
@@ -56,7 +57,7 @@ export class AbsentPeers {
     if (epoch !== this.#epoch || member.stopped) return;
     this.#set(unlinked.filter((_, i) => confirmed[i]));
     if (unlinked.length === 0 || member.isLeader) return;
-    this.#timer = member.parts.host.clock.after(againMs, () => void this.#check(epoch, Math.min(2 * againMs, ASK_AGAIN_MS_MAX)));
+    this.#timer = member.parts.host.clock.after(againMs, () => void this.#check(epoch, nextBackoffMs(againMs, againMs, ASK_AGAIN_MS_MAX)));
   }
 
   /** A leader before 0.7.0 confirms nothing, but acts on its own links. */

@@ -1,3 +1,4 @@
+import { nextBackoffMs } from "../../../../lib/base/index.js";
 import { PROBE_TIMEOUT_MS, RESET_CHECK_MS } from "./limits.js";
 
 /**
@@ -26,6 +27,6 @@ export class ResetCheck<Channel extends object> {
     this.#scheduled.delete(channel);
     const timeoutMs = this.#timeoutsMs.get(channel) ?? RESET_CHECK_MS;
     const isAnswered = await this.#check(channel, timeoutMs);
-    this.#timeoutsMs.set(channel, isAnswered ? RESET_CHECK_MS : Math.min(2 * timeoutMs, PROBE_TIMEOUT_MS));
+    this.#timeoutsMs.set(channel, nextBackoffMs(isAnswered ? undefined : timeoutMs, RESET_CHECK_MS, PROBE_TIMEOUT_MS));
   }
 }

@@ -9,7 +9,3 @@ export function shellQuote(word: string): string {
     .replace(/\p{Cc}/gu, (control) => Array.from(new TextEncoder().encode(control), toOctal).join(""));
   return `$'${escaped}'`;
 }
-
-/** Returns a shell command that makes `kubectl` use this file. On Windows it is for PowerShell. */
-export const kubeconfigExportCommand = (file: string, platform: string = process.platform): string =>
-  platform === "win32" ? `$env:KUBECONFIG = '${file.replaceAll("'", "''")}'` : `export KUBECONFIG=${shellQuote(file)}`;

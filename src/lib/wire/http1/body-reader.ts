@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes } from "../../base/index.js";
 import { type Fields, partLines, readFields } from "./fields.js";
 import { HEAD_BYTES_MAX, SIZE_LINE_BYTES_MAX } from "./limits.js";
 
