@@ -1,13 +1,10 @@
 // Tier change: it is cheap for its folder.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { type Change, CommittedLog } from "../../src/faults/chaos/index.js";
+import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
 import {
-  type Change,
-  CommittedLog,
-  checkHistory,
-  checkMembersAgree,
   emptyHistory,
-  type Finding,
   type History,
   type Operation,
   type Read,
@@ -15,7 +12,7 @@ import {
   type WatchRecord,
   type Write,
   type WriteOutcome,
-} from "../../src/faults/chaos/index.js";
+} from "./history.js";
 import { checkRegister, type RegisterOperation, registerOf } from "./registers.js";
 
 const LOG: readonly Change[] = [

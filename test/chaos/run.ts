@@ -1,25 +1,14 @@
-import {
-  type Change,
-  CommittedLog,
-  checkHistory,
-  checkMembersAgree,
-  emptyHistory,
-  type FaultRecord,
-  type Finding,
-  type Gap,
-  type History,
-  LEASED_KEY_PREFIX,
-  Nemesis,
-  readChanges,
-} from "../../src/faults/chaos/index.js";
+import { type Change, CommittedLog, type FaultRecord, type Gap, Nemesis, readChanges } from "../../src/faults/chaos/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { TestMaster } from "../kit/masters.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
+import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
 import { Leaseholder, Worker } from "./clients.js";
 import { Field, wait } from "./field.js";
 import { attacksOn } from "./harsh-attacks.js";
+import { emptyHistory, type History, LEASED_KEY_PREFIX } from "./history.js";
 import { checkRegister, registerOf } from "./registers.js";
 import { prefixEnd, rangeOf, text } from "./requests.js";
 import { Watcher } from "./watchers.js";

@@ -1,6 +1,7 @@
-import type { Change, WatchRecord } from "../../src/faults/chaos/index.js";
+import type { Change } from "../../src/faults/chaos/index.js";
 import type { WatchResponse, WatchStream } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import type { WatchRecord } from "./history.js";
 import { text, watchOf } from "./requests.js";
 
 /** A watcher that hears nothing for so long asks another master: the one it listens to may be paused. */

@@ -4,7 +4,7 @@ import { junitErrorText } from "../../src/cli/try/junit.js";
 
 test("a JUnit report has only characters that XML allows", () => {
   const text = junitErrorText([], "a\uFFFF\uFFFE\u0001<\u{1F600}");
-  expect(text).toContain("a\uFFFD\uFFFD\uFFFD&#60;\u{1F600}");
+  expect(text).toContain("a\uFFFD\uFFFD\uFFFD&lt;\u{1F600}");
 });
 
 test("the estimate includes the long waits of plans that have not ended", () => {

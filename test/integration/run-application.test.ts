@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/try/chaos-json.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.js";
 import { freePorts } from "../../src/cluster/processes/index.js";
 import { getProcessRef, isAlive } from "../../src/lib/host/process/index.js";
 import { PROGRAM } from "../kit/api.js";

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/try/chaos-json.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { IS_LONG_RUN } from "../kit/long.js";

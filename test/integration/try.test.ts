@@ -38,7 +38,7 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
       /rerun: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*partial run: 1 of \d+ plans played.*\n.*1 of 2 plans failed \(1 not played\)/,
     );
     expect(at.read("invariant/out/junit.xml")).toMatch(
-      /tests="1" failures="1".*<failure type="invariant" message="secrets.size\(\) &#60;= 1/s,
+      /tests="1" failures="1".*<failure type="invariant" message="secrets.size\(\) &lt;= 1/s,
     );
     expect(at.read("invariant/try/1.log")).toMatch(/fault +write-cut.*\n.*program +socket hang up/);
     expect(existsSync(at.path("invariant/try/1.recording.gz"))).toBe(true);

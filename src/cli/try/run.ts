@@ -5,14 +5,14 @@ import { type ClusterSpec, readFlagOrEnv } from "../../cluster/settings/index.js
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
+import type { RunResult } from "../chaos/chaos.js";
+import type { ChaosFlags } from "../chaos/flags.js";
 import { CliError, type ExitCode, toCliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags } from "../up/flags.js";
-import type { RunResult } from "./chaos.js";
-import type { ChaosFlags } from "./chaos-flags.js";
 import { startCleanup, type TemporaryClusterFlags } from "./cleanup.js";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
@@ -51,7 +51,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     if (key in allFlags && seed === undefined)
       throw new CliError("TE0001", `${flag} requires --chaos`, { fix: "trimast run --chaos --faults all --strict -- ./e2e.sh" });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
-  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, allFlags, command, out);
+  const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.js")).ChaosRun(seed, allFlags, command, out);
 
   const cleanup = await startCleanup(out);
   try {

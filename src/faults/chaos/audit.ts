@@ -1,6 +1,6 @@
 import type { ChangesPage, RevisionRange } from "./changes.js";
-import { CommittedLog } from "./checker.js";
-import type { AcknowledgedChange } from "./history.js";
+import type { AcknowledgedChange } from "./committed-log.js";
+import { CommittedLog } from "./committed-log.js";
 
 // Detects lost writes during a chaos test, which kills, pauses and partitions masters (control-plane processes). The masters record each
 // write that they acknowledge to a client, with its revision. The audit counts such a write as lost in two cases:

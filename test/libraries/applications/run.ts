@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { ChaosJson } from "../../../src/cli/try/chaos-json.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.js";
 import { APPLICATIONS, type RealApplication } from "./table.js";
 
 interface ApplicationsOptions {

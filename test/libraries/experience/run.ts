@@ -1,7 +1,7 @@
 // Four clients log their own attempts under every fault of `run --chaos`, and the report must agree with those logs.
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { ChaosJson } from "../../../src/cli/try/chaos-json.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.js";
 import { Workshop } from "../../kit/command-line.js";
 import { installClient } from "../install.js";
 import { GO, PYTHON } from "../subjects.js";

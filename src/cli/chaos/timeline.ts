@@ -3,7 +3,7 @@ import { type Party, toPartyKey } from "../../faults/calls/index.js";
 import { effectOf, toFlagName } from "../../faults/chaos/index.js";
 import { type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
-import type { ChaosResult } from "./chaos-result.js";
+import type { ChaosResult } from "./result.js";
 
 // Draws a period of a chaos run as SVG: faults as bands, a lane for each replica with its calls, and the masters' roles below.
 

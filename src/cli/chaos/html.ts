@@ -4,12 +4,12 @@ import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import { shellQuote } from "../hints.js";
-import { EXPERIENCE_COLUMNS, listExperienceRows } from "./chaos-experience.js";
-import type { ReportedFinding } from "./chaos-findings.js";
-import { listProblems } from "./chaos-json.js";
-import { formatClient } from "./chaos-report.js";
-import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
-import { drawTimeline } from "./chaos-timeline.js";
+import { EXPERIENCE_COLUMNS, listExperienceRows } from "./experience.js";
+import type { ReportedFinding } from "./findings.js";
+import { listProblems } from "./json.js";
+import { formatClient } from "./report.js";
+import { type ChaosResult, findFailedCheck } from "./result.js";
+import { drawTimeline } from "./timeline.js";
 
 // Formats a chaos run as one page. It has no script and loads nothing, and its policy forbids both, because clients choose many of its texts.
 

@@ -1,21 +1,7 @@
-import type { ObjectVersion, Side } from "../table/index.js";
+import type { Change } from "../../src/faults/chaos/index.js";
 
 // Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
 // `checker.ts` compares it with the log that the store committed.
-
-/** A change that a master (control-plane process) acknowledged to a client, as recorded in its request log. */
-export interface AcknowledgedChange extends ObjectVersion {
-  /** Says whether the client used the Kubernetes API or the store's etcd API. */
-  readonly side: Side;
-}
-
-/** One put or deletion in the store's log. */
-export interface Change {
-  readonly revision: number;
-  readonly key: string;
-  /** The value is undefined for a deletion. */
-  readonly value: string | undefined;
-}
 
 /** One transaction of puts and deletions. Every written value is unique in the whole history, so it identifies its write. */
 export interface Write {

@@ -5,7 +5,7 @@ import { formatShortDuration } from "../../faults/table/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import { type ChaosReport, gapDurationMs, type WatchFinding } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
-import { toOneLine } from "./report.js";
+import { toOneLine } from "../try/report.js";
 
 // Formats the report of `trimast run --chaos`, which injects faults into the masters (control-plane processes) while the user's command
 // runs. The report is based on the masters' journals of the command's requests. It lists, in this order:

@@ -17,10 +17,12 @@ import { saveReport } from "../../testing/try/index.js";
 import { CliError, EXIT } from "../errors.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
+import { junitErrorText } from "../try/junit.js";
+import { redactChaosReport, redactCommand } from "../try/redact.js";
 import { parseDurationFlag } from "../verbs/faults.js";
-import { applicationLines } from "./chaos-application.js";
-import { experienceLines, policyLines } from "./chaos-experience.js";
-import { type FailurePolicy, listFindings, parsePolicy, type ReportedFinding, toReplayFault } from "./chaos-findings.js";
+import { applicationLines } from "./application.js";
+import { experienceLines, policyLines } from "./experience.js";
+import { type FailurePolicy, listFindings, parsePolicy, type ReportedFinding, toReplayFault } from "./findings.js";
 import {
   type ApplicationSettings,
   type ChaosFlags,
@@ -30,14 +32,12 @@ import {
   parseApplicationFlags,
   parseFaults,
   parseSeed,
-} from "./chaos-flags.js";
-import { toChaosHtml } from "./chaos-html.js";
-import { toChaosJson } from "./chaos-json.js";
-import { JUNIT_TITLE, toChaosJunit } from "./chaos-junit.js";
-import { formatChaosReport, hasVerdict } from "./chaos-report.js";
-import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
-import { junitErrorText } from "./junit.js";
-import { redactChaosReport, redactCommand } from "./redact.js";
+} from "./flags.js";
+import { toChaosHtml } from "./html.js";
+import { toChaosJson } from "./json.js";
+import { JUNIT_TITLE, toChaosJunit } from "./junit.js";
+import { formatChaosReport, hasVerdict } from "./report.js";
+import { type ChaosResult, findFailedCheck } from "./result.js";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MASTERS_MIN = 3;

@@ -3,8 +3,8 @@ import { AIMED_FAULT_NAMES, expandFaultName, FAULT_NAMES, VICTIM_ROLES, VICTIM_S
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
+import { parseIntegerFlag } from "../try/flag-values.js";
 import { parseDurationFlag } from "../verbs/faults.js";
-import { parseIntegerFlag } from "./flag-values.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */

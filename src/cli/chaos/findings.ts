@@ -2,8 +2,8 @@ import { toFlagName } from "../../faults/chaos/index.js";
 import { adviceFor, type ClientId, FINDING_KINDS } from "../../faults/findings/index.js";
 import type { ChaosReport } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
-import { CONDUCT_ADVICE, formatFinding, WATCH_ADVICE } from "./chaos-report.js";
-import { toOneLine } from "./report.js";
+import { toOneLine } from "../try/report.js";
+import { CONDUCT_ADVICE, formatFinding, WATCH_ADVICE } from "./report.js";
 
 // Gives all findings of a chaos run one form, and decides by the user's flags which of them fail the run.
 

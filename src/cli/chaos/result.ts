@@ -1,6 +1,6 @@
 import { toFlagName } from "../../faults/chaos/index.js";
 import type { ChaosReport } from "../../testing/chaos/index.js";
-import type { ReportedFinding } from "./chaos-findings.js";
+import type { ReportedFinding } from "./findings.js";
 
 /** Every form of the report is made from this. */
 export interface ChaosResult {

@@ -4,10 +4,10 @@ import type { FaultExperience } from "../../faults/experience/index.js";
 import type { ClientId } from "../../faults/findings/index.js";
 import { findWatchGapMs } from "../../faults/resumption/index.js";
 import { type ChaosReport, gapDurationMs } from "../../testing/chaos/index.js";
-import { listIdentityProblems } from "./chaos-application.js";
-import { listUnmeasured } from "./chaos-experience.js";
-import { hasVerdict } from "./chaos-report.js";
-import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
+import { listIdentityProblems } from "./application.js";
+import { listUnmeasured } from "./experience.js";
+import { hasVerdict } from "./report.js";
+import { type ChaosResult, findFailedCheck } from "./result.js";
 
 // Builds the report of `trimast run --chaos -o json`. A time that is unknown becomes null.
 

@@ -1,9 +1,9 @@
 import { toFlagName } from "../../faults/chaos/index.js";
-import { EXPERIENCE_COLUMNS, listExperienceRows } from "./chaos-experience.js";
-import { listProblems } from "./chaos-json.js";
-import { formatClient } from "./chaos-report.js";
-import { type ChaosResult, findFailedCheck } from "./chaos-result.js";
-import { type JunitCase, toJunitXml } from "./junit.js";
+import { type JunitCase, toJunitXml } from "../try/junit.js";
+import { EXPERIENCE_COLUMNS, listExperienceRows } from "./experience.js";
+import { listProblems } from "./json.js";
+import { formatClient } from "./report.js";
+import { type ChaosResult, findFailedCheck } from "./result.js";
 
 // Formats a chaos run as JUnit XML, with a case for each fault and one for the run as a whole.
 

@@ -2,7 +2,7 @@ import { isReplicaUser, toInstance, toReplicaName } from "../../faults/table/ind
 import { pluralize } from "../../lib/base/words/index.js";
 import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
 import { bad, ok, type Style, warn } from "../style.js";
-import { toOneLine } from "./report.js";
+import { toOneLine } from "../try/report.js";
 
 // Formats the part of a chaos report that is about replicas and the user's checks.
 

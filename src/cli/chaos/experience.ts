@@ -4,9 +4,9 @@ import type { FaultExperience } from "../../faults/experience/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import type { ChaosReport } from "../../testing/chaos/index.js";
 import { bad, type Style, table, warn } from "../style.js";
-import { type FailurePolicy, toKindFlag } from "./chaos-findings.js";
-import { formatClient } from "./chaos-report.js";
-import type { ChaosResult } from "./chaos-result.js";
+import { type FailurePolicy, toKindFlag } from "./findings.js";
+import { formatClient } from "./report.js";
+import type { ChaosResult } from "./result.js";
 
 // Formats the first part of a chaos report, which says what the relay measured, and its last, which says why the run fails.
 
