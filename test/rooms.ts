@@ -30,6 +30,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/base": { may: ["lib/base/json"], pure: true },
   // Apart from base, because the dashboard's page loads it too.
   "lib/base/json": { may: [], pure: true },
+  "lib/base/words": { may: [], pure: true },
   "lib/base/ip": { may: [], pure: true },
   // Apart from base, which must not load the yaml library.
   "lib/base/yaml": { may: ["lib/base"], pure: true },
@@ -55,13 +56,26 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/api": { may: ["lib/base"] },
   "store/mvcc": { may: ["lib/base", "store/backend", "store/etcd/api"], pure: true },
   "lib/wire": { may: ["lib/base"] },
+  "lib/wire/http1": { may: ["lib/base"], pure: true },
+  // node: zlib, for header blocks.
+  "lib/wire/spdy": { may: ["lib/base"], node: true },
   // The one part of it that has sockets.
   "lib/wire/socket": { may: ["lib/host/process", "lib/host/lookup", "lib/base", "lib/wire"], node: true },
   // gRPC to programs beside a node.
   "lib/wire/calls": { may: ["lib/base", "lib/wire"], node: true },
   // HTTPS for every server and client but the store's: no Kubernetes here.
   "lib/http": {
-    may: ["lib/host/lookup", "lib/base", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
+    may: [
+      "lib/host/lookup",
+      "lib/base",
+      "lib/host",
+      "lib/host/proxy",
+      "lib/wire",
+      "lib/wire/socket",
+      "lib/pki/codec",
+      "lib/pki",
+      "lib/wire/spdy",
+    ],
     node: true,
   },
   "store/etcd/codec": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
@@ -119,7 +133,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Starts programs with lists of arguments.
   "lib/host/programs": { may: ["lib/base"], node: true },
   // The network that counts as a machine's for its pods. node: sockets and programs in it.
-  "networking/network": { may: ["lib/host", "lib/host/programs"], node: true },
+  "networking/network": { may: ["lib/host", "lib/host/programs", "lib/host/node"], node: true },
   "networking/proxy/rules": { may: ["kube/api"], pure: true },
   "networking/proxy/policies": { may: ["lib/base/ip", "kube/api", "kube/meta"], pure: true },
   "networking/proxy/nftables": { may: ["networking/proxy/rules", "networking/proxy/policies"], pure: true },
@@ -138,7 +152,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "networking/ingress/routes": { may: ["kube/api"], pure: true },
-  "networking/ingress/http1": { may: ["lib/base"], pure: true },
+  "networking/ingress/http1": { may: ["lib/base", "lib/wire/http1"], pure: true },
   "networking/ingress/front": {
     may: [
       "lib/base",
@@ -149,6 +163,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/wire/socket",
       "networking/ingress/routes",
       "networking/ingress/http1",
+      "lib/host/node",
     ],
     node: true,
   },
@@ -236,7 +251,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/table": { may: [], pure: true },
   "faults/injector": { may: ["lib/base", "lib/host", "faults/table"] },
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
-  "faults/calls": { may: ["faults/table", "lib/base", "lib/wire"], pure: true },
+  "faults/calls": { may: ["faults/table", "lib/base", "lib/wire", "lib/wire/http1"], pure: true },
   "faults/experience": { may: ["faults/calls"], pure: true },
   "testing/relay": {
     may: [
@@ -711,7 +726,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/kubelet/claims/folder": { may: ["lib/base"], node: true },
   // Where logs of pods are, for a node's removal too.
   "node/kubelet/log-folders": { may: ["lib/host"], node: true },
-  "node/kubelet/plan": { may: ["kube/api", "kube/meta", "node/kubelet/config"], pure: true },
+  "node/kubelet/plan": { may: ["kube/api", "kube/meta", "node/kubelet/config", "lib/base"], pure: true },
   // Which pods a node takes, and what it gives them: the scheduler's rules.
   "node/kubelet/allocation": { may: ["kube/api", "kube/meta", "node/kubelet/config", "control-plane/scheduler/cycle"], pure: true },
   // What a pod's containers see: variables, names, limits, files.
@@ -752,11 +767,11 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "cluster/settings": {
-    may: ["lib/base/yaml", "lib/base", "lib/host", "lib/host/text", "store/etcd/member", "lib/base/ip", "cluster/limits"],
+    may: ["lib/base/yaml", "lib/base", "lib/host", "lib/host/text", "store/etcd/member", "lib/base/ip", "cluster/limits", "lib/base/words"],
     node: true,
   },
   // What the dashboard's page and a master tell each other: the browser has it too.
-  "dashboard/server/feed": { may: ["faults/table", "faults/conduct"], pure: true },
+  "dashboard/server/feed": { may: ["faults/table", "faults/conduct", "lib/base/words"], pure: true },
   // What changed between two moments, for masters and the browser.
   "dashboard/server/history": { may: [], pure: true },
   // Links and sessions: the command line makes them too.
@@ -768,7 +783,15 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   // The browser's side.
   "dashboard/ui": {
-    may: ["kube/secrets", "lib/base/json", "dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"],
+    may: [
+      "kube/secrets",
+      "lib/base/json",
+      "dashboard/server/feed",
+      "dashboard/server/history",
+      "faults/table",
+      "faults/conduct",
+      "lib/base/words",
+    ],
   },
   "master/machine": {
     may: [
@@ -789,7 +812,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "master/access": { may: [], pure: true },
-  "kube/client/public": { may: ["kube/client"] },
+  "kube/client/public": { may: ["kube/client", "lib/host"] },
   "master/routes": { may: ["master/access", "control-plane/apiserver", "kube/meta"] },
   "master/faults": {
     may: [
@@ -1020,7 +1043,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/text",
       "lib/host/folders",
       "lib/host",
-      "cluster/members",
       "lib/pki",
       "lib/pki/codec",
       "master/loops",
@@ -1162,6 +1184,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/limits",
       "cluster/pki",
       "cluster/settings",
+      "lib/host/node",
     ],
     node: true,
   },
@@ -1250,6 +1273,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/tokens",
       "operations/uninstall",
       "operations/up",
+      "lib/base/words",
     ],
     node: true,
   },
@@ -1289,6 +1313,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/programs",
       "lib/host/proxy",
       "store/etcd/member",
+      "lib/base",
     ],
     node: true,
   },
@@ -1334,6 +1359,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/programs",
       "lib/host/proxy",
       "master/machine",
+      "lib/base",
     ],
     node: true,
   },
@@ -1354,6 +1380,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/members",
       "operations/base",
       "operations/observe",
+      "lib/host",
     ],
     node: true,
   },
@@ -1397,8 +1424,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/processes",
       "cluster/settings",
       "compat/grpc-proxy",
-      "faults/injector",
-      "faults/table",
       "kube/api",
       "kube/client",
       "kube/client/public",
@@ -1407,7 +1432,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/node",
       "library/kv",
       "master/backups",
-      "master/faults",
       "master/memory",
       "master/process",
       "operations/member-data",
@@ -1416,7 +1440,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "store/etcd/member",
       "store/etcd/rpc/client",
       "testing/recorder",
-      "compat/kube-apiserver",
     ],
     node: true,
   },
@@ -1519,13 +1542,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
-  "compat/envtest": { may: ["operations/base"], node: true },
-  "cluster/context": { may: ["cluster/directory", "cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders"], node: true },
+  "compat/envtest": { may: ["operations/base", "lib/base/words"], node: true },
+  "cluster/context": {
+    may: ["cluster/directory", "cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders", "lib/host/text"],
+    node: true,
+  },
   "testing/keeper": {
     may: ["cluster/directory", "cluster/processes", "lib/host/process", "lib/host/programs", "operations/base"],
     node: true,
   },
-  "cli/terminal": { may: ["kube/secrets", "lib/host/programs"], node: true },
+  "cli/terminal": { may: ["kube/secrets", "lib/host/programs", "lib/host/text"], node: true },
   "operations/doctor": {
     may: [
       "cluster/lock",

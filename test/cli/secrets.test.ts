@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { chmodSync, readFileSync } from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -57,6 +57,8 @@ test("a secret comes from a file, once, and is something", () => {
   at.write("word", "hunter2\n");
   at.write("empty", "\n");
   expect(readSecretFlag("--password", undefined, at.path("word"))).toBe("hunter2");
+  writeFileSync(at.path("wide"), Buffer.from("\ufeffhunter2\r\n", "utf16le"));
+  expect(readSecretFlag("--password", undefined, at.path("wide"))).toBe("hunter2");
   expect(readSecretFlag("--password", "typed", undefined)).toBe("typed");
   expect(readSecretFlag("--password", undefined, undefined)).toBeUndefined();
   const directory = at.directory;

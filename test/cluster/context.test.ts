@@ -239,3 +239,28 @@ describe("what belongs to others", () => {
     expect(config().users).toEqual([{ name: NAME, user: { token: "mine" } }]);
   });
 });
+
+describe("a file as people save it", () => {
+  const yaml = "kind: Config\nclusters:\n- name: other\n  cluster:\n    server: https://other\n    insecure-skip-tls-verify: true\n";
+  test.each([
+    ["UTF-16", Buffer.from(`\ufeff${yaml}`, "utf16le")],
+    ["a byte order mark", `\ufeff${yaml}`],
+    ["a repeated key", `clusters: []\n${yaml}`],
+    ["a final ---", `---\n${yaml}---\n`],
+    ["JSON", JSON.stringify(parse(yaml), undefined, 4)],
+  ])("with %s gets the context, and keeps the rest", async (_, content) => {
+    writeFileSync(at("config"), content);
+    await add("shop");
+    const written = parse(read().replace(/---\n$/, ""));
+    expect(names(written.contexts)).toEqual(["shop"]);
+    expect(written.clusters[0]).toEqual(parse(yaml).clusters[0]);
+  });
+  test("JSON stays JSON, and later documents stay", async () => {
+    write(JSON.stringify({ ...parse(yaml), users: null }, undefined, 4));
+    await add("shop");
+    expect(read()).toBe(`${JSON.stringify(JSON.parse(read()), undefined, 4)}\n`);
+    write(`${yaml}---\n# notes\nkept: true\n`);
+    await add("shop");
+    expect(read()).toMatch(/name: shop\n[\s\S]*\n---\n# notes\nkept: true\n$/);
+  });
+});

@@ -1,4 +1,4 @@
-import { isMap, isScalar, isSeq, Scalar, type YAMLMap, type YAMLSeq } from "yaml";
+import { isMap, isScalar, isSeq, Scalar, visit, type YAMLMap, type YAMLSeq } from "yaml";
 import { readYaml } from "../../lib/base/yaml/index.js";
 
 // Changes a kubeconfig as text: comments, order, quotes and fields that we do not know stay. Loaded only for files that have something in them.
@@ -131,8 +131,12 @@ export class Kubeconfig {
   }
 
   toString(): string {
+    if (isJson(this.#text)) return `${JSON.stringify(this.#root.toJS(), undefined, /^[ \t]+/m.exec(this.#text)?.[0] ?? 2)}\n`;
     const indentSeq = /^ +- /m.test(this.#text) && !/^- /m.test(this.#text);
-    return this.#root.toString({ lineWidth: 0, indentSeq, flowCollectionPadding: this.#text.includes("{ ") });
+    // kubectl reads only the first document. Any others stay as they are.
+    const laterDocuments = this.#text.slice(this.#root.range?.[2] ?? this.#text.length);
+    const first = this.#root.toString({ lineWidth: 0, indentSeq, flowCollectionPadding: this.#text.includes("{ ") });
+    return /^---/m.test(laterDocuments) ? first + laterDocuments : first;
   }
 
   #entries(list: List): readonly YAMLMap[] {
@@ -158,13 +162,29 @@ const listNames = (): readonly List[] => Object.keys(LISTS) as List[];
 
 /** Without a schema every value stays as it is written: `0123` is no number here. */
 function parse(text: string, file: string) {
-  const read = readYaml(text, { schema: "failsafe" });
+  const read = readYaml(text, { schema: isJson(text) ? "json" : "failsafe", uniqueKeys: false, extraDocuments: "ignored" });
   if (read.kind === "error") throw new NotAKubeconfig(`${file} is not YAML: ${read.message} at line ${read.line}, column ${read.col}`);
   const { document } = read;
-  if (document.contents === null || (isScalar(document.contents) && document.contents.value === ""))
-    document.contents = document.createNode({});
+  if (isEmpty(document.contents)) document.contents = document.createNode({});
   if (!isMap(document.contents)) throw new NotAKubeconfig(`${file} is not a kubeconfig`);
+  // kubectl takes the last of two equal keys, and the library would find the first.
+  visit(document, {
+    Map(_, map) {
+      const lastPairs = new Map(map.items.map((pair) => [String(pair.key), pair]));
+      map.items = map.items.filter((pair) => lastPairs.get(String(pair.key)) === pair);
+    },
+  });
   return document;
+}
+
+const isEmpty = (node: unknown): boolean => node === null || (isScalar(node) && node.value === "");
+
+function isJson(text: string): boolean {
+  try {
+    return typeof JSON.parse(text) === "object";
+  } catch {
+    return false;
+  }
 }
 
 function textIn(map: unknown, key: string): string {

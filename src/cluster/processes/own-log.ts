@@ -1,7 +1,7 @@
-import { copyFileSync, fstatSync, rmSync, statSync, truncateSync } from "node:fs";
+import { appendFileSync, copyFileSync, fstatSync, mkdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { logPath } from "../directory/index.js";
-import { LOG_BYTES_MAX, LOG_LOOK_MS } from "../limits/index.js";
+import { logDirectory, logPath } from "../directory/index.js";
+import { DIRECTORY_MODE, FILE_MODE, LOG_BYTES_MAX, LOG_LOOK_MS } from "../limits/index.js";
 
 const STANDARD_ERROR = 2;
 
@@ -17,6 +17,18 @@ export function turnOver(file: string, bytesMax = LOG_BYTES_MAX): void {
     truncateSync(file);
   } catch {
     // A log that cannot be written must not stop anything.
+  }
+}
+
+/** An attached master's output passes through its supervisor, which writes it here. */
+export function appendToMasterLog(dataDir: string, name: string, line: string): void {
+  try {
+    mkdirSync(logDirectory(dataDir), { recursive: true, mode: DIRECTORY_MODE });
+    const file = logPath(dataDir, name);
+    appendFileSync(file, `${line}\n`, { mode: FILE_MODE });
+    turnOver(file);
+  } catch {
+    // A log that cannot be written must not stop the masters.
   }
 }
 

@@ -1,5 +1,3 @@
-import { appendFileSync, mkdirSync } from "node:fs";
-import { nextBackoffMs } from "../../lib/base/index.js";
 import { classifyWriteFailure } from "../../lib/host/folders/index.js";
 import { getProcessRef, stateOf } from "../../lib/host/process/index.js";
 import type {
@@ -13,14 +11,8 @@ import type {
   SupervisorStatus,
 } from "../control/index.js";
 import { type ControlServer, controlPost, serveControl } from "../control/index.js";
-import type { MasterProcess } from "../directory/index.js";
 import {
   isRemovedMaster,
-  logDirectory,
-  logPath,
-  MasterFailed,
-  MastersEnded,
-  NotReadyInTime,
   readClusterFile,
   signal,
   supervisorSocketPath,
@@ -29,23 +21,17 @@ import {
   withMaster,
   withoutSupervisor,
 } from "../directory/index.js";
-import {
-  DIRECTORY_MODE,
-  FILE_MODE,
-  LAST_APIS_MS_MAX,
-  LOG_TAIL_LINES,
-  RECORD_MS_MAX,
-  RESTART_MS_MAX,
-  RESTART_MS_MIN,
-  STOP_MS_MAX,
-} from "../limits/index.js";
+import { LAST_APIS_MS_MAX, LOG_TAIL_LINES, RECORD_MS_MAX, STOP_MS_MAX } from "../limits/index.js";
 import { type ClusterSpec, VERSION } from "../settings/index.js";
 import { hasLiveMasters, openSharedAddresses, type SharedAddresses } from "./addresses.js";
 import { startDetachedSupervisor } from "./detached-supervisor.js";
-import { turnOver } from "./own-log.js";
+import { isListening, MasterRuns, type Run } from "./master-runs.js";
+import { appendToMasterLog } from "./own-log.js";
+import { waitUntilReady } from "./readiness.js";
 import { whyNotInstalled } from "./release.js";
+import { RestartSchedule } from "./restart-schedule.js";
 import { closeSockets, type SharedSockets } from "./shared-sockets.js";
-import { ownProgram, type SpawnedMaster, type SpawnOptions, spawnMaster } from "./spawn.js";
+import { ownProgram, type SpawnOptions, spawnMaster } from "./spawn.js";
 
 export interface SupervisorOptions {
   readonly dataDir: string;
@@ -74,31 +60,19 @@ export type SupervisorEvent =
   | { readonly kind: "restarting"; readonly name: string; readonly inMs: number }
   | { readonly kind: "stopping" };
 
-interface Run {
-  readonly process: SpawnedMaster;
-  /** As the cluster's file names it. */
-  readonly entry: MasterProcess;
-  state: "spawned" | "awaitingSnapshot" | "listening" | "serving";
-  leader: string;
-  term: number;
-  isExitExpected: boolean;
-  isRecorded: boolean;
-  readonly tail: string[];
-}
-
-const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
-
 /**
  * Holds the shared sockets, starts masters with them, and follows their state. It runs in a foreground `up`. For a detached cluster it runs
  * in the command that starts the first master, and after `handOver` in a process of its own.
  */
 export class Supervisor {
   readonly #options: SupervisorOptions;
-  readonly #runs = new Map<string, Run>();
-  readonly #waiting = new Set<() => void>();
-  readonly #restartMs = new Map<string, number>();
+  readonly #runs = new MasterRuns();
+  readonly #restarts = new RestartSchedule({
+    start: (name) => this.start([name]),
+    onScheduled: (name, inMs) => this.#options.onEvent({ kind: "restarting", name, inMs }),
+    onFailure: (name, error) => this.#line(name, `cannot be started: ${error.message}`),
+  });
   #control: ControlServer | undefined;
-  readonly #failures = new Map<string, MasterFailure>();
   #addresses: SharedAddresses | undefined;
   #lastStart: Promise<unknown> = Promise.resolve();
   #sharesFront = false;
@@ -116,7 +90,7 @@ export class Supervisor {
     return this.#runs.get(name)?.process.pid;
   }
   get status(): SupervisorStatus {
-    return { version: VERSION, running: this.running, failures: Object.fromEntries(this.#failures) };
+    return { version: VERSION, running: this.running, failures: Object.fromEntries(this.#runs.failures) };
   }
   /** From the masters' last reports; "" when there is no leader. */
   get leader(): { readonly name: string; readonly term: number } {
@@ -147,7 +121,7 @@ export class Supervisor {
   async #startMissing(names: readonly string[], { spec: cluster = this.cluster, program }: Partial<StartRequest>): Promise<void> {
     const { dataDir, attached } = this.#options;
     // Another command can see a master's process end before this parent gets the exit event.
-    await this.#until(() => this.#named(({ entry }) => stateOf(entry) === "gone").length === 0);
+    await this.#runs.until(() => this.#runs.named(({ entry }) => stateOf(entry) === "gone").length === 0);
     this.#addresses ??= await openSharedAddresses(dataDir, cluster);
     const addresses = this.#addresses;
     this.#sharesFront = addresses.sockets.front !== undefined;
@@ -175,11 +149,11 @@ export class Supervisor {
 
   /** Resolves when each child is in cluster.json or has exited. */
   async recorded(): Promise<void> {
-    const unrecorded = () => this.#named((run) => !run.isRecorded);
+    const unrecorded = () => this.#runs.named((run) => !run.isRecorded);
     const timer = setTimeout(() => {
       for (const name of unrecorded()) this.#abort(name, { code: "other", message: `did not load within ${RECORD_MS_MAX} ms` });
     }, RECORD_MS_MAX);
-    await this.#until(() => unrecorded().length === 0);
+    await this.#runs.until(() => unrecorded().length === 0);
     clearTimeout(timer);
   }
 
@@ -238,53 +212,15 @@ export class Supervisor {
    * usable, it waits only `lastApisMs` for the remaining APIs, and then resolves with the names of their masters.
    */
   ready(timeoutMs: number, lastApisMs = LAST_APIS_MS_MAX): Promise<readonly string[]> {
-    const countMajority = (): number => Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
-    let majority = countMajority();
-    const hasLeader = (): boolean => this.#named((r) => r.leader !== "").length >= majority;
-    const unready = () => this.#named((r) => r.state !== "serving");
-    const isUsable = (): boolean => hasLeader() && this.#servesClients(majority);
-    return new Promise((resolve, reject) => {
-      let lastApis: NodeJS.Timeout | undefined;
-      const done = (settle: () => void): void => {
-        clearTimeout(timer);
-        clearTimeout(lastApis);
-        this.#waiting.delete(look);
-        settle();
-      };
-      const goOn = (): void => done(() => resolve(unready()));
-      const look = (): void => {
-        const [failed] = this.#failures;
-        if (failed !== undefined) return done(() => reject(new MasterFailed(...failed)));
-        const left = this.#runs.size;
-        // After an interrupted `resize`, a master may learn of its removal only now, and exit.
-        if (left < majority) majority = countMajority();
-        if (left < majority && !this.#stopping && this.#started >= majority) return done(() => reject(new MastersEnded(left)));
-        if (!isUsable()) {
-          clearTimeout(lastApis);
-          lastApis = undefined;
-        } else if (unready().length === 0) goOn();
-        else lastApis ??= setTimeout(goOn, lastApisMs);
-      };
-      const giveUp = (): void => {
-        const waiting = this.#named((r) => r.state === "awaitingSnapshot");
-        done(() => reject(new NotReadyInTime(timeoutMs, { hasLeader: hasLeader(), unready: unready(), waiting })));
-      };
-      const timer = setTimeout(() => (isUsable() ? goOn() : giveUp()), timeoutMs);
-      this.#waiting.add(look);
-      look();
+    const names = this.#options.cluster.masters.map((m) => m.name);
+    return waitUntilReady(this.#runs, {
+      timeoutMs,
+      lastApisMs,
+      countMembers: () => this.#members(names).length,
+      countStarted: () => (this.#stopping ? 0 : this.#started),
+      // Any master answers at a shared socket. Without one, the kubeconfig's address may lead to the first master alone.
+      getRequiredMaster: () => (this.#sharesFront ? undefined : names[0]),
     });
-  }
-  /**
-   * A master that does not listen yet may still fail to start, so all must listen. Any master answers at a shared socket. Without one, the
-   * kubeconfig's address may lead to the first master alone.
-   */
-  #servesClients(majority: number): boolean {
-    const first = this.#sharesFront ? undefined : this.#runs.get(this.#options.cluster.masters[0]?.name ?? "");
-    if (first !== undefined && first.state !== "serving") return false;
-    return [...this.#runs.values()].every(isListening) && this.#named((r) => r.state === "serving").length >= majority;
-  }
-  #named(matches: (run: Run) => boolean): readonly string[] {
-    return [...this.#runs].flatMap(([name, run]) => (matches(run) ? [name] : [])).sort();
   }
 
   /** All stop at once, without transferring leadership between masters that stop. After a time limit they are killed. */
@@ -301,7 +237,7 @@ export class Supervisor {
       else run.process.kill("SIGTERM");
     }
     const deadline = setTimeout(() => this.killAll(), STOP_MS_MAX);
-    await this.#until(() => this.#runs.size === 0);
+    await this.#runs.until(() => this.#runs.size === 0);
     clearTimeout(deadline);
     this.#closeSockets();
     await this.#control?.close();
@@ -338,7 +274,7 @@ export class Supervisor {
     const entry = { ...getProcessRef(process.pid), name, socket: process.socket };
     const run: Run = { process, entry, state: "spawned", leader: "", term: 0, isExitExpected: false, isRecorded: false, tail: [] };
     this.#runs.set(name, run);
-    this.#failures.delete(name);
+    this.#runs.failures.delete(name);
     this.#options.onEvent({ kind: "spawned", name, pid: process.pid });
   }
 
@@ -347,7 +283,7 @@ export class Supervisor {
     switch (message.kind) {
       case "listening":
         run.state = this.#options.cluster.front === undefined ? "serving" : "listening";
-        this.#restartMs.delete(name);
+        this.#restarts.reset(name);
         this.#options.onEvent({ kind: "listening", name });
         break;
       case "waiting":
@@ -365,12 +301,12 @@ export class Supervisor {
         this.#fail(name, message.failure);
         break;
     }
-    this.#look();
+    this.#runs.notify();
   }
 
   #fail(name: string, failure: MasterFailure): void {
-    if (this.#failures.has(name)) return;
-    this.#failures.set(name, failure);
+    if (this.#runs.failures.has(name)) return;
+    this.#runs.failures.set(name, failure);
     this.#options.onEvent({ kind: "failed", name, failure });
   }
   #abort(name: string, failure: MasterFailure): void {
@@ -383,19 +319,8 @@ export class Supervisor {
     const run = this.#runs.get(name);
     run?.tail.push(text);
     if (run && run.tail.length > LOG_TAIL_LINES) run.tail.shift();
-    this.#writeLog(name, text);
+    appendToMasterLog(this.#options.dataDir, name, text);
     this.#options.onEvent({ kind: "line", name, text });
-  }
-
-  #writeLog(name: string, text: string): void {
-    try {
-      mkdirSync(logDirectory(this.#options.dataDir), { recursive: true, mode: DIRECTORY_MODE });
-      const file = logPath(this.#options.dataDir, name);
-      appendFileSync(file, `${text}\n`, { mode: FILE_MODE });
-      turnOver(file);
-    } catch {
-      // A log that cannot be written must not stop the masters.
-    }
   }
 
   #exited(name: string, code: number | null, by: NodeJS.Signals | null): void {
@@ -407,22 +332,8 @@ export class Supervisor {
     this.#closeSocketsIfUnused();
     const wanted = run.isExitExpected || code === 0 || this.#stopping;
     this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
-    this.#look();
-    if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
-  }
-
-  #restartLater(name: string): void {
-    const inMs = this.#restartMs.get(name) ?? RESTART_MS_MIN;
-    this.#restartMs.set(name, nextBackoffMs(inMs, RESTART_MS_MIN, RESTART_MS_MAX));
-    this.#options.onEvent({ kind: "restarting", name, inMs });
-    setTimeout(() => this.#startAgain(name), inMs);
-  }
-  /** On a full disk a start fails. That must not end this process, because attached masters end with it. */
-  #startAgain(name: string): void {
-    this.start([name]).catch((error: Error) => {
-      this.#line(name, `cannot be started: ${error.message}`);
-      this.#restartLater(name);
-    });
+    this.#runs.notify();
+    if (!wanted && this.#options.restart && !this.#stopping) this.#restarts.schedule(name);
   }
 
   // ---------------------------------------------------------------- cluster membership and cluster.json
@@ -448,7 +359,7 @@ export class Supervisor {
   }
 
   #record(run: Run): void {
-    if (this.#failures.has(run.entry.name)) return;
+    if (this.#runs.failures.has(run.entry.name)) return;
     const dashboard = this.#addresses?.dashboardUrl;
     try {
       updateClusterFile(this.#options.dataDir, (file) => file && withMaster({ ...file, ...(dashboard && { dashboard }) }, run.entry));
@@ -458,21 +369,5 @@ export class Supervisor {
       // The disk may be full. No command could find this master.
       this.#abort(run.entry.name, { code: classifyWriteFailure(error) ?? "other", message: (error as Error).message });
     }
-  }
-
-  #look(): void {
-    for (const look of [...this.#waiting]) look();
-  }
-
-  #until(holds: () => boolean): Promise<void> {
-    return new Promise((resolve) => {
-      const look = (): void => {
-        if (!holds()) return;
-        this.#waiting.delete(look);
-        resolve();
-      };
-      this.#waiting.add(look);
-      look();
-    });
   }
 }

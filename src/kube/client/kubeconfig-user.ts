@@ -17,7 +17,7 @@ interface UserIn {
 
 /** Credentials of a kubeconfig's user. Source for their order: client-go, which runs a program only where nothing else is given. */
 export function userOptions({ name, user, cluster, directory, pem }: UserIn): UserOptions {
-  if (user["auth-provider"] !== undefined)
+  if (isSet(user["auth-provider"]))
     throw new KubeconfigError(`user "${name}": auth-provider is not supported any more, as in kubectl; use exec, a token or a certificate`);
   const [cert, key] = [pem(user, "client-certificate"), pem(user, "client-key")];
   const token = tokenOf(user, directory);
@@ -84,7 +84,7 @@ function actingHeaders(name: string, user: JsonObject): NonNullable<HttpsOptions
 const EXEC_VERSIONS = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
 
 function programOf(name: string, { user, cluster, directory, pem }: Omit<UserIn, "name">): CredentialProgram | undefined {
-  if (user["exec"] === undefined) return undefined;
+  if (!isSet(user["exec"])) return undefined;
   const exec = objectOf(user["exec"]);
   const fail = (why: string): never => {
     throw new KubeconfigError(`user "${name}": exec: ${why}`);
@@ -109,7 +109,7 @@ function clusterInfo(cluster: JsonObject, pem: UserIn["pem"]): JsonObject {
   const ca = pem(cluster, "certificate-authority");
   const extensions = Array.isArray(cluster["extensions"]) ? cluster["extensions"].filter(isObject) : [];
   const config = extensions.find((e) => e["name"] === "client.authentication.k8s.io/exec")?.["extension"];
-  const copied = ["server", "tls-server-name", "insecure-skip-tls-verify", "proxy-url"].filter((key) => cluster[key] !== undefined);
+  const copied = ["server", "tls-server-name", "insecure-skip-tls-verify", "proxy-url"].filter((key) => isSet(cluster[key]));
   return {
     ...Object.fromEntries(copied.map((key) => [key, cluster[key] as Json])),
     ...(ca === undefined ? {} : { "certificate-authority-data": Buffer.from(ca).toString("base64") }),
@@ -117,6 +117,8 @@ function clusterInfo(cluster: JsonObject, pem: UserIn["pem"]): JsonObject {
   };
 }
 
+/** As in kubectl, a field that is null is absent. */
+const isSet = (value: Json | undefined): boolean => value !== undefined && value !== null;
 export const objectOf = (value: Json | undefined): JsonObject => (isObject(value) ? value : {});
 export const textOf = (value: Json | undefined): string | undefined => (typeof value === "string" && value !== "" ? value : undefined);
 const textsOf = (value: Json | undefined): readonly string[] => (Array.isArray(value) ? value.map(String) : []);

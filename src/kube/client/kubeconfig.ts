@@ -56,7 +56,8 @@ export function readContext(files: readonly KubeconfigFile[], name: string): { h
   const context = named(files, "context", name).value;
   const { value: cluster, directory: clusterDirectory } = named(files, "cluster", textOf(context["cluster"]) ?? "");
   const userName = textOf(context["user"]);
-  const { value: user, directory } = userName === undefined ? { value: {}, directory: clusterDirectory } : named(files, "user", userName);
+  // As in kubectl, a context whose user does not exist has no credentials.
+  const { value: user, directory } = findNamed(files, "user", userName) ?? { value: {}, directory: clusterDirectory };
   const server = textOf(cluster["server"]);
   if (server === undefined) throw new KubeconfigError(`cluster of context "${name}" has no server`);
   const pem = (from: JsonObject, key: string) => pemIn(from === cluster ? clusterDirectory : directory)(from, key);
@@ -92,11 +93,22 @@ export function inClusterConfig(env: Readonly<Record<string, string | undefined>
   };
 }
 
-function named(files: readonly KubeconfigFile[], field: string, name: string): { value: JsonObject; directory: string } {
-  for (const { root, directory } of files) {
+function findNamed(files: readonly KubeconfigFile[], field: string, name: string | undefined): NamedEntry | undefined {
+  for (const { root, directory } of name === undefined ? [] : files) {
     const entries = root[`${field}s`];
     const entry = Array.isArray(entries) ? entries.find((e) => isObject(e) && e["name"] === name) : undefined;
     if (isObject(entry)) return { value: objectOf(entry[field]), directory };
   }
-  throw new KubeconfigError(`${field} "${name}" does not exist`);
+  return undefined;
+}
+
+function named(files: readonly KubeconfigFile[], field: string, name: string): NamedEntry {
+  const entry = findNamed(files, field, name);
+  if (entry === undefined) throw new KubeconfigError(`${field} "${name}" does not exist`);
+  return entry;
+}
+
+interface NamedEntry {
+  readonly value: JsonObject;
+  readonly directory: string;
 }

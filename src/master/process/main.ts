@@ -19,7 +19,8 @@ import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
-import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
+import { startMaster } from "./master.js";
+import type { MasterOptions, RunningMaster } from "./master-options.js";
 import { supervisorRoutes } from "./supervisor-routes.js";
 import { collectYoungGeneration } from "./young-collector.js";
 

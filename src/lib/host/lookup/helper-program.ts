@@ -30,6 +30,7 @@ const reply = (message) => process.stdout.write(JSON.stringify(message) + "\\n")
 process.on("uncaughtException", end);
 fs.stat(".", () => process.stdout.write("started\\n"));
 require("node:readline").createInterface({ input: process.stdin }).on("close", end).on("line", async (line) => {
+  if (line === "") return process.stdout.write("\\n");
   const { id, hostname, options } = JSON.parse(line);
   try {
     reply({ id, addresses: await require("node:dns").promises.lookup(hostname, options) });

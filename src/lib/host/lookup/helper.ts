@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import { basename, parse } from "node:path";
-import { type Child, startChild } from "../programs/index.js";
+import { type Child, signalChild, startChild } from "../programs/index.js";
 import { HELPER_PROGRAM, type Outcome, type Query, type Reply } from "./helper-program.js";
-import { HELPER_IDLE_MS, HELPER_LOOKUPS_MAX } from "./limits.js";
+import { HELPER_IDLE_MS, HELPER_LOOKUPS_MAX, HELPER_PING_MS, HELPER_PINGS_MAX } from "./limits.js";
 
 /** Under Bun, Deno or Electron, and in a single executable application, the executable is not Node.js and could start the application again. */
 export const canStartHelper = (): boolean =>
@@ -22,6 +22,9 @@ export class Helper {
   readonly #output: Socket;
   readonly #pending = new Map<number, (outcome: Outcome | undefined) => void>();
   readonly #idleTimer: NodeJS.Timeout;
+  readonly #child: Child;
+  #pingTimer: NodeJS.Timeout | undefined;
+  #unansweredPings = 0;
   #lastId = 0;
   #partialLine = "";
   /** A helper prints a line when it has started. */
@@ -31,6 +34,7 @@ export class Helper {
   /** Throws if the process may not start others, or has no file descriptors left. */
   constructor() {
     const child = startHelperProcess();
+    this.#child = child;
     child.unref();
     this.#input = (child.stdin as Socket).unref();
     this.#output = (child.stdout as Socket).setEncoding("utf8");
@@ -52,11 +56,20 @@ export class Helper {
       const id = ++this.#lastId;
       this.#pending.set(id, resolve);
       this.#output.ref();
+      this.#pingTimer ??= setInterval(() => this.#ping(), HELPER_PING_MS).unref();
       this.#input.write(`${JSON.stringify({ id, ...query })}\n`);
     });
   }
 
+  /** A lookup may be slow, but a helper echoes an empty line at once. Pings are counted, because this process may have been paused too. */
+  #ping(): void {
+    if (this.#unansweredPings++ < HELPER_PINGS_MAX) return void this.#input.write("\n");
+    signalChild(this.#child, "SIGKILL");
+    this.#end();
+  }
+
   #receive(text: string): void {
+    this.#unansweredPings = 0;
     this.hasStarted = true;
     const lines = (this.#partialLine + text).split("\n");
     this.#partialLine = lines.pop() ?? "";
@@ -65,6 +78,8 @@ export class Helper {
       this.#pending.delete(reply.id);
     }
     if (this.#pending.size > 0) return;
+    clearInterval(this.#pingTimer);
+    this.#pingTimer = undefined;
     this.#output.unref();
     this.#idleTimer.refresh();
   }
@@ -72,6 +87,7 @@ export class Helper {
   #end(): void {
     this.hasEnded = true;
     clearTimeout(this.#idleTimer);
+    clearInterval(this.#pingTimer);
     this.#input.destroy();
     this.#output.destroy();
     for (const resolve of this.#pending.values()) resolve(undefined);
