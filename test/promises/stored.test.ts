@@ -105,7 +105,8 @@ describe.skipIf(lacks(third.missing))("stored by release 0.3.0", () => {
       stderr: expect.stringMatching(/maxRequest is 134217728.*node-1: stages\.yaml:4:\d+: unknown key `message`/s),
     };
 
-    expect(await at.run(["restart", "--rolling", ...D])).toMatchObject(warned);
+    await third.done("down", ...D);
+    expect(await at.run(["up", "--detach", "--no-context", ...D])).toMatchObject(warned);
     await create("d", POD);
     await podHas("d", "a", "OOMKilled");
     expect(at.read("d/logs/m1.log")).toContain("maxRequest is lowered");

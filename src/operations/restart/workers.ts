@@ -23,7 +23,7 @@ const readInstanceId = ({ metadata }: Node): string | undefined => metadata.anno
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is offline or not ready   fix: start its machine, or run this command there: systemctl restart trimast";
   if (getNodeVersion(node) === null)
-    return "it runs an older Trimast version or another kubelet implementation   fix: on its machine, run: systemctl restart trimast";
+    return "it runs another kubelet implementation   fix: on its machine, run: systemctl restart trimast";
   return readInstanceId(node) === undefined
     ? "it is not managed by a worker's systemd service   fix: on its machine, stop the node process and start it again"
     : undefined;

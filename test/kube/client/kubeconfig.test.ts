@@ -31,6 +31,10 @@ describe("a kubeconfig's user", () => {
       authorization: `Basic ${Buffer.from("ann:secret").toString("base64")}`,
     });
   });
+  test("takes null as absent, and a missing user as one without credentials", () => {
+    expect(read("auth-provider: null, exec: null, token: null")).toEqual({ server: "https://h:1" });
+    expect(fromKubeconfig(kubeconfig("token: t").replace("user: u", "user: gone"), { directory: "." })).toEqual({ server: "https://h:1" });
+  });
   test("acts as another one", () => {
     expect(read("token: t, as: ann, as-uid: '7', as-groups: [a, b], as-user-extra: {Scope/x: [r, w]}").headers).toEqual({
       "impersonate-user": "ann",

@@ -7,7 +7,6 @@ import { whyNotRestartable } from "../../../src/operations/restart/workers.js";
 const RUN = { "trimast.dev/run": "1" };
 test.each([
   ["a worker", "trimast://0.5.0", RUN, "0.5.0", undefined],
-  ["a worker after a rollback", "trimast://0.1.0", RUN, null, "older Trimast version"],
   ["a node by hand", "trimast://0.5.0", {}, "0.5.0", "not managed by a worker's systemd service"],
   ["a node on containerd", "containerd://2.0.0", { "trimast.dev/release": "0.5.0" }, "0.5.0", "not managed by a worker's systemd service"],
   ["another kubelet", "containerd://2.0.0", {}, null, "another kubelet"],

@@ -224,17 +224,7 @@ test.each<[object, string]>([
   [{ time: "real" }, 'time is "virtual"'],
 ])("%j is refused", (options, text) => expect(startCluster(options)).rejects.toThrow(text));
 
-test.each([
-  [Number.NaN, 0],
-  [-1, 0],
-  [1.5, 1],
-])("nodes: %d gives %d, as in release 0.3.0, and a warning", async (nodes, count) => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  await using cluster = await startCluster({ nodes });
-  expect((await cluster.client.resource(RESOURCES.nodes).list()).items).toHaveLength(count);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([`nodes must be a count: ${nodes} is treated as ${count}`]);
-});
+test.each([Number.NaN, -1, 1.5])("nodes: %d is refused", (nodes) => expect(startCluster({ nodes })).rejects.toThrow("nodes must be"));
 
 test("options without an effect get a warning, and wrong masters an error", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
