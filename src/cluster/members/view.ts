@@ -64,7 +64,7 @@ export interface ClusterView {
   readonly quorum: Quorum;
   /** This is absent unless the API was tried. */
   readonly api?: ApiView | undefined;
-  /** @internal This is set if the cluster has an API, but this user lacks the credentials to try it. */
+  /** This is set if the cluster has an API, but this user lacks the credentials to try it. */
   readonly isApiUnknown?: boolean;
   /** The nodes that run containers on this machine. */
   readonly nodes?: readonly NodeView[];

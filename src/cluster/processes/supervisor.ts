@@ -39,7 +39,7 @@ export interface SupervisorOptions {
   readonly attached: boolean;
   /** A master that dies is started again. */
   readonly restart: boolean;
-  /** @internal Whether the masters look up local users with the system's programs. By default, cluster.json decides. */
+  /** Whether the masters look up local users with the system's programs. By default, cluster.json decides. */
   readonly hasUserLookup?: boolean;
   readonly onEvent: (event: SupervisorEvent) => void;
 }

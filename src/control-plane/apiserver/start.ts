@@ -64,7 +64,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly nodeCaPem?: string;
   /** The default range is 30000 to 32767. */
   readonly nodePorts?: PortRange | undefined;
-  /** @internal These are never chosen as node ports, because a node beside the masters would not open them. */
+  /** These are never chosen as node ports, because a node beside the masters would not open them. */
   readonly masterPorts?: readonly number[];
   /**
    * Discovery documents publish this server URL, and the URL of the token keys if they are hosted elsewhere. The default derives from
@@ -135,7 +135,7 @@ export interface RunningApiServer extends StepAsideControl {
   readonly listeners: readonly Listener[];
   /** Resolves when all kinds except events can be read, and the startup repairs are done. */
   readonly ready: Promise<void>;
-  /** @internal Sends a bookmark to the informers in this process, and returns its revision, or undefined if the store is silent. */
+  /** Sends a bookmark to the informers in this process, and returns its revision, or undefined if the store is silent. */
   sendBookmarks(): Promise<number | undefined>;
   /** Serves more paths that are no resources, from now on. */
   serve(paths: PathHandler): void;
@@ -169,7 +169,7 @@ export interface RunningApiServer extends StepAsideControl {
   /** One more socket: the shared front, once it is free. */
   listen(at: ListenAt): Promise<Listener>;
   /**
-   * @internal Prepares a planned stop. The server fails /readyz, accepts no connections, tells its clients to move and ends their watches.
+   * Prepares a planned stop. The server fails /readyz, accepts no connections, tells its clients to move and ends their watches.
    * This resolves when the other requests have finished, and has no time limit.
    */
   drain(): Promise<void>;

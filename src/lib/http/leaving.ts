@@ -29,7 +29,6 @@ export class ConnectionDrainer {
     this.#http1.track(server);
   }
 
-  /** @internal */
   cutUpgraded(): void {
     this.#http1.cutUpgraded();
   }

@@ -42,7 +42,7 @@ export interface Listener {
   readonly leaving: Pick<ConnectionDrainer, "sendAway" | "isLasting">;
   /** Pauses or resumes accepting on an inherited socket. Returns false if that had no effect. */
   setAccepting(isAccepting: boolean): boolean;
-  /** @internal Accepts no more connections, and resolves when the open ones have finished their requests and closed. It has no time limit. */
+  /** Accepts no more connections, and resolves when the open ones have finished their requests and closed. It has no time limit. */
   drain(): Promise<void>;
   close(): Promise<void>;
 }

@@ -37,7 +37,6 @@ export interface WatchedMember {
   readonly service?: ServiceCommand | undefined;
   readonly backups?: { readonly status: BackupStatus } | undefined;
   readonly front?: { readonly status: FrontStatus } | undefined;
-  /** @internal */
   readonly departure?: { readonly hasBegun: boolean; leave(): Promise<void> };
 }
 

@@ -16,8 +16,5 @@ export {
 
 // The public types reach this module, and must not reach the following.
 
-/** @internal */
 export { isEtcdRunning, readRestoredMembers } from "./import.js";
-/** @internal */
 export { pinIdentity, retireMember } from "./replacement.js";
-/** @internal */

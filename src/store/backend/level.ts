@@ -62,7 +62,6 @@ export class LevelBackend implements Backend {
     return view && copyBytes(view);
   }
 
-  /** @internal */
   packOf(key: SpaceKey): PairCursor | undefined {
     const stored = this.#overlay.get(key) === undefined ? this.#generation.storedPackOf(key) : undefined;
     return stored && new PackCursor(stored);
@@ -72,7 +71,6 @@ export class LevelBackend implements Backend {
     this.#overlay.put(key, value);
   }
 
-  /** @internal */
   reserve(key: SpaceKey, bytes: number): Buffer | undefined {
     return this.#overlay.layerFor(key).reserve(key, bytes);
   }

@@ -9,14 +9,13 @@ export const keyText = (key: SpaceKey): string => `key ${Buffer.from(key, "latin
 /** What mvcc reads and writes, synchronously. Reads see every write at once (overlay, then disk). */
 export interface Space {
   get(key: SpaceKey): Bytes | undefined;
-  /** @internal Returns the verified pack that would hold the key, or undefined if the caller must use `get`. Later writes do not change it. */
+  /** Returns the verified pack that would hold the key, or undefined if the caller must use `get`. Later writes do not change it. */
   packOf?(key: SpaceKey): PairCursor | undefined;
   /** `value` is kept, not copied. */
   put(key: SpaceKey, value: Bytes): void;
   /**
    * Puts a value that the caller then writes in place. It must fill the buffer before any other call, and not keep it.
    * Returns undefined, and has put nothing, if the caller must use `put`.
-   * @internal
    */
   reserve?(key: SpaceKey, bytes: number): Buffer | undefined;
   delete(key: SpaceKey): void;

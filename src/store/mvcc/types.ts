@@ -68,7 +68,7 @@ export interface LeaseView {
 export interface Mvcc {
   /** A large response is not complete: see `deferred-range.ts`. */
   apply(command: MvccCommand): ApplyOutcome;
-  /** @internal Without a client, the result has neither ranges nor previous values. */
+  /** Without a client, the result has neither ranges nor previous values. */
   apply(command: MvccCommand, hasClient: boolean): ApplyOutcome;
   /** Replaces the limits of the options, for the commands that follow. */
   setLimits(limits: ClusterLimits): void;
@@ -82,15 +82,13 @@ export interface Mvcc {
    * EtcdError compacted once that revision is compacted.
    */
   rangeSteps(request: RangeRequest): Steps<RangeResult>;
-  /** @internal */
   rangeSteps(request: RangeRequest, hooks: ReadHooks | undefined): Steps<RangeResult>;
-  /** @internal Takes over the open ranges of the store that this one replaces. */
+  /** Takes over the open ranges of the store that this one replaces. */
   adoptRanges(replaced: Mvcc): void;
   /** A transaction without writes, read in place. */
   readTxn(request: TxnRequest): TxnResult;
   /** Runs a read-only transaction in steps, like `rangeSteps`. */
   readTxnSteps(request: TxnRequest): Steps<TxnResult>;
-  /** @internal */
   readTxnSteps(request: TxnRequest, hooks: ReadHooks | undefined): Steps<TxnResult>;
 
   revision(): Revision;
@@ -127,7 +125,7 @@ export interface Mvcc {
   readonly watches: WatchHub;
 }
 
-/** @internal A long read calls these hooks for each range, once the index has given its size. */
+/** A long read calls these hooks for each range, once the index has given its size. */
 export interface ReadHooks {
   /** The amounts of all calls add up. This may throw to abandon the read before any value is loaded for its response. */
   reserve(responseBytes: number, bytesIfStreamed: number): void;
@@ -137,7 +135,7 @@ export interface ReadHooks {
   readonly firstPieceKeysMax?: number;
 }
 
-/** @internal These are the encoded key-values of a large range. They hold memory until they are closed. */
+/** These are the encoded key-values of a large range. They hold memory until they are closed. */
 export interface RangeRecords {
   readonly bytes: number;
   readonly hasUnreadRecords: boolean;

@@ -83,7 +83,7 @@ export interface RequestInfo {
   readonly parts: readonly string[];
   /** The path contains the verb, as in /api/v1/watch/pods: a deprecated form that only supports watches. */
   readonly isVerbInPath: boolean;
-  /** @internal The resource follows `namespaces/NAME/` in the path. This is false for the path of a Namespace itself. */
+  /** The resource follows `namespaces/NAME/` in the path. This is false for the path of a Namespace itself. */
   readonly hasNamespacePrefix: boolean;
   readonly query: URLSearchParams;
 }

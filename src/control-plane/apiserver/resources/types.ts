@@ -96,7 +96,7 @@ export interface PartSubresource {
   readonly name: string;
   readonly verbs: readonly Verb[];
   readonly strategy: Strategy;
-  /** @internal An apply to this part creates a missing object, which Kubernetes allows for only two kinds. */
+  /** An apply to this part creates a missing object, which Kubernetes allows for only two kinds. */
   readonly createOnApply?: true;
 }
 /** autoscaling/v1 Scale over an object. */

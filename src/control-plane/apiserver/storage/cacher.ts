@@ -216,7 +216,7 @@ export class Cacher {
     return this.#subscribers.add(prefix, subscriber, term);
   }
 
-  /** @internal Brings the cache up to date, tells the subscribers, and returns the revision, or undefined if the store is silent. */
+  /** Brings the cache up to date, tells the subscribers, and returns the revision, or undefined if the store is silent. */
   async announceProgress(): Promise<number | undefined> {
     if (!(await this.current().catch(() => false))) return undefined;
     this.#subscribers.announceProgress();

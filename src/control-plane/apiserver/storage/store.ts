@@ -80,7 +80,7 @@ export class ObjectStore {
       readonly to?: string;
       readonly revision?: number;
       readonly limit: number;
-      /** @internal The values of the items are empty. */
+      /** The values of the items are empty. */
       readonly keysOnly?: boolean;
       readonly callTimeoutMs?: number;
     },

@@ -6,7 +6,7 @@ export interface Subscriber {
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
-  /** @internal Called when a client in this process wants to know how far its watches have come. */
+  /** Called when a client in this process wants to know how far its watches have come. */
   progress?(): void;
 }
 

@@ -47,7 +47,7 @@ export interface InterceptedWatchSink extends ByteSink {
   announceBookmark(revision: number): void;
   /** Announces that the watch is about to end at the timeout that the client requested. */
   announceTimeout(): void;
-  /** @internal Announces that the watch is about to end with 410, because its resourceVersion is too old. */
+  /** Announces that the watch is about to end with 410, because its resourceVersion is too old. */
   announceExpiry(): void;
   /** Called when the client has disconnected, or the server has closed the watch to make the client reconnect to another server. */
   closed(): void;

@@ -83,7 +83,7 @@ export class SimDisk {
     return [...this.#openWrites].some(({ inode, sizeBefore }) => inode.size() === sizeBefore);
   }
 
-  /** @internal Call this before a write, and call the returned function when the write has completed. */
+  /** Call this before a write, and call the returned function when the write has completed. */
   beginWrite(inode: SimInode, offset: number, length: number): () => void {
     const pages = Math.ceil((offset + length) / PAGE_BYTES) - Math.floor(offset / PAGE_BYTES);
     if (pages < 2) return () => {};
@@ -159,12 +159,12 @@ export class SimDisk {
     return this.#files.paths();
   }
 
-  /** @internal For LivingDisk. */
+  /** For LivingDisk. */
   get files(): SimFiles {
     return this.#files;
   }
 
-  /** @internal Resolves with the result of `run` when the simulator allows it; never after a crash or kill. */
+  /** Resolves with the result of `run` when the simulator allows it; never after a crash or kill. */
   complete<T>(life: number, operation: SimOperation, run: () => T): Promise<T> {
     const delay = this.#options.delay ?? ((now: () => void) => now());
     return new Promise((resolve, reject) => {
@@ -180,23 +180,21 @@ export class SimDisk {
     });
   }
 
-  /** @internal */
   isAlive(life: number): boolean {
     return life === this.#life;
   }
 
-  /** @internal Throws ENOSPC unless the file may grow to `size`. */
+  /** Throws ENOSPC unless the file may grow to `size`. */
   reserve(path: string, inode: SimInode, size: number): void {
     const growth = Math.max(0, size - inode.size());
     if (growth > 0 && this.#files.usedBytes() + growth > this.#capacityBytes) throw new DiskError("ENOSPC", path, "write");
   }
 
-  /** @internal */
   freeBytes(): number {
     return Math.max(0, this.#capacityBytes - this.#files.usedBytes());
   }
 
-  /** @internal Throws if this read of `path` is to fail. */
+  /** Throws if this read of `path` is to fail. */
   checkRead(path: string): void {
     const failure = this.#readFailures.find((each) => each.left > 0 && path.includes(each.path));
     if (failure === undefined) return;
@@ -204,7 +202,7 @@ export class SimDisk {
     throw new DiskError("EIO", path, "read");
   }
 
-  /** @internal Whether this sync of `path` is to fail. */
+  /** Whether this sync of `path` is to fail. */
   takeSyncFailure(path: string): boolean {
     const failure = this.#syncFailures.find((each) => each.left > 0 && path.includes(each.path));
     if (failure === undefined) return false;
@@ -212,7 +210,6 @@ export class SimDisk {
     return true;
   }
 
-  /** @internal */
   lock(path: string): DiskLock | DiskLockHeld {
     if (this.#locks.has(path)) return { heldBy: this.#options.pid ?? 1 };
     this.#locks.add(path);
@@ -223,7 +220,6 @@ export class SimDisk {
     };
   }
 
-  /** @internal */
   get random(): Random {
     return this.#options.random;
   }

@@ -112,11 +112,10 @@ export class SimNet {
     for (const link of [...(this.#hosts.get(a)?.links ?? [])]) if (link.other.owner.name === b) link.break("connection reset");
   }
 
-  /** @internal */
   isHole(from: string, to: string): boolean {
     return this.#holes.has(`${from}>${to}`);
   }
-  /** @internal Returns when a frame that is sent now arrives, or why it is refused. */
+  /** Returns when a frame that is sent now arrives, or why it is refused. */
   carry(from: string, to: string, bytes: number): number | "full" | "tooLarge" {
     const { schedule, limits } = this.#options;
     const shape = this.#shapes.size === 0 ? undefined : this.#shapes.get(`${from}>${to}`);
@@ -130,16 +129,14 @@ export class SimNet {
     this.#bytesTo.set(to, this.bytesSentTo(to) + bytes);
     return leavesMs + this.latency() + (shape?.delayMs ?? 0);
   }
-  /** @internal Returns the delay of one step in opening a connection. */
+  /** Returns the delay of one step in opening a connection. */
   delay(from: string, to: string): number {
     return this.latency() + (this.#shapes.get(`${from}>${to}`)?.delayMs ?? 0);
   }
-  /** @internal */
   latency(): number {
     const { min, max } = this.#options.latencyMs;
     return min + (this.#options.random.below(1_000) / 1_000) * (max - min);
   }
-  /** @internal */
   get schedule(): Schedule {
     return this.#options.schedule;
   }

@@ -119,7 +119,6 @@ export class GrpcServerSession {
   /** The responses that are being sent in pieces hold this memory. */
   responseBytes = 0;
   pieceBytes = 0;
-  /** @internal */
   readonly expiries = new ExpiryBudget();
   readonly #heads = new WeakMap<HeaderList, RequestHead>();
 

@@ -71,7 +71,7 @@ export interface Pacing {
   socketBytes(): number;
   /** Calls `update`, immediately or later, when there is memory for another window of a stream's data. */
   whenRoom(update: () => void): void;
-  /** @internal Calls `run` when a peer has had enough time to acknowledge a PING. */
+  /** Calls `run` when a peer has had enough time to acknowledge a PING. */
   afterRoundTrip?(run: () => void): void;
 }
 
@@ -178,7 +178,7 @@ export class Http2Connection<App = unknown> {
   #dequeuedBytes = 0;
   #pacing: Pacing | undefined;
   #isBurstOver = false;
-  /** @internal This is the reason if the connection was closed because its peer exceeded a limit. */
+  /** This is the reason if the connection was closed because its peer exceeded a limit. */
   exceededLimit: string | undefined;
   /** RFC 7541 4.2: a smaller table must be confirmed at the beginning of the next block, or the peer cannot decode it. */
   #tableUpdateDue = false;
@@ -212,11 +212,11 @@ export class Http2Connection<App = unknown> {
   get queuedBytes(): number {
     return this.#out.length + this.#pendingBytes;
   }
-  /** @internal Counts the sent parts of messages, which stay in memory until the rest is sent too. */
+  /** Counts the sent parts of messages, which stay in memory until the rest is sent too. */
   get retainedBytes(): number {
     return this.#retainedBytes;
   }
-  /** @internal Counts all data that was sent after waiting. Unlike the socket's count, it does not grow for a peer that only pings. */
+  /** Counts all data that was sent after waiting. Unlike the socket's count, it does not grow for a peer that only pings. */
   get dequeuedBytes(): number {
     return this.#dequeuedBytes;
   }
@@ -255,7 +255,7 @@ export class Http2Connection<App = unknown> {
     }
   }
 
-  /** @internal Call this before `receive` if the thread has stood still since the last input. */
+  /** Call this before `receive` if the thread has stood still since the last input. */
   expectBacklog(stalledMs: number): void {
     this.#flood.expectBacklog(stalledMs);
   }
@@ -836,7 +836,6 @@ export class Http2Connection<App = unknown> {
 
   /**
    * Lets each open stream use the connection's whole window. It is for a connection that exists for one stream.
-   * @internal
    */
   widenStreamWindows(): void {
     for (const stream of this.#streams.values()) {
@@ -864,7 +863,6 @@ export class Http2Connection<App = unknown> {
   /**
    * Closes a server's connection without refusing any call (RFC 9113 6.8). A first GOAWAY tells the client to open no more streams, and
    * those that are already on their way are accepted. A round trip later, the connection drains.
-   * @internal
    */
   sendAway(): void {
     if (this.#options.role === "client") return this.drain();

@@ -26,11 +26,11 @@ export class Http2Stream<App = unknown> {
   headersSent = false;
   pending: Pending[] | undefined;
   pendingBytes = 0;
-  /** @internal This is the stream's share of the connection's `retainedBytes`. */
+  /** This is the stream's share of the connection's `retainedBytes`. */
   retainedBytes = 0;
   /** This stream's share of the connection's `keptBytes`. */
   keptBytes = 0;
-  /** @internal A borrowed buffer that `pending` may refer to. The connection releases it when the stream is over. */
+  /** A borrowed buffer that `pending` may refer to. The connection releases it when the stream is over. */
   borrowed: Bytes | undefined;
   app: App | undefined;
 

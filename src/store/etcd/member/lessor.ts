@@ -85,7 +85,6 @@ export class Lessor {
 
   /**
    * Gives back the time in which this leader stood still or was sick, because no client could renew then.
-   * @internal
    */
   postpone(mvcc: Mvcc, stalledMs: number): void {
     const now = this.#clock.monotonicMs();

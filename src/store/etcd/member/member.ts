@@ -415,7 +415,7 @@ export class StoreMember {
     this.#linkObservers.add(run);
     return { stop: () => this.#linkObservers.delete(run) };
   }
-  /** @internal Calls `run` when the member applies its own removal from the log, shortly before it stops. */
+  /** Calls `run` when the member applies its own removal from the log, shortly before it stops. */
   onRemoved(run: () => void): void {
     this.#removal.observe(run);
   }
@@ -554,7 +554,7 @@ export class StoreMember {
     await this.#promise.update({ logEndAtShutdown: { index: lastIndex, term: lastTerm }, walPosition: this.#wal.position() });
   }
 
-  /** @internal Transfers the leadership, if this member has it. Resolves when it has stepped down, or after an election timeout. */
+  /** Transfers the leadership, if this member has it. Resolves when it has stepped down, or after an election timeout. */
   handOver(): Promise<void> {
     if (this.stopped || !this.isLeader) return Promise.resolve();
     // A second attempt in the same term would only use up the time that a stop needs for its checkpoint.

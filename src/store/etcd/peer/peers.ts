@@ -66,7 +66,7 @@ export interface PeersOptions extends HelloOptions {
   readonly log: Log;
   /** Timeout for a dial, a hello and a call. */
   readonly answerMs: number;
-  /** @internal An injected cut closes the links after this time, as unanswered pings do on a broken network. */
+  /** An injected cut closes the links after this time, as unanswered pings do on a broken network. */
   readonly silenceMs: number;
   /** Where others reach this member. */
   readonly peerUrls: readonly string[];
@@ -333,7 +333,7 @@ export class Peers {
 
   // ---------------------------------------------------------------- incoming links
 
-  /** @internal True if a peer has expected a member with other IDs at this address. */
+  /** True if a peer has expected a member with other IDs at this address. */
   get wasDialledAsOtherMember(): boolean {
     return this.refused.has(OTHER_CLUSTER) || this.refused.has(OTHER_MEMBER);
   }

@@ -28,7 +28,7 @@ export interface ClientPort {
   traffic(): { readonly receivedBytes: number; readonly sentBytes: number };
   /** Prompts clients to reconnect. Calls in progress continue. */
   sendAway(): void;
-  /** @internal Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
+  /** Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
   drain(): Promise<void>;
   close(): Promise<void>;
 }

@@ -141,7 +141,7 @@ const JSON_HEADERS = { "content-type": "application/json" } as const;
 export interface GatewayOptions {
   readonly methods: readonly RpcMethod[];
   readonly nowMs: () => number;
-  /** @internal Puts the User-Agent into each call's context, as the gRPC servers do. */
+  /** Puts the User-Agent into each call's context, as the gRPC servers do. */
   readonly keepsUserAgent?: boolean;
   /** Called at the end of each call, as for those over gRPC. */
   readonly observe?: (path: string, code: number, tookMs?: number) => void;

@@ -17,7 +17,7 @@ export interface GrpcServerOptions {
   readonly receiveBytesMax: number;
   /** Monotonic now, the clock of CallContext's deadlines. */
   readonly nowMs: () => number;
-  /** @internal Puts the User-Agent into each call's context. It is off by default, because calls with an empty context are cheaper. */
+  /** Puts the User-Agent into each call's context. It is off by default, because calls with an empty context are cheaper. */
   readonly keepsUserAgent?: boolean;
   readonly observe?: (path: string, code: number, tookMs?: number) => void;
   /** Concurrent streams of a connection. etcd: no limit. */

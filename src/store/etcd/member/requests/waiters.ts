@@ -13,7 +13,7 @@ export class Waiter<R> extends Later<R> {
   readonly onlyIn: Term | undefined;
   /** undefined: not handed to raft, or raft said it sent it nowhere. */
   sentIn: Term | undefined;
-  /** @internal True once the request was sent in a term that ended without committing it. */
+  /** True once the request was sent in a term that ended without committing it. */
   wasLost = false;
 
   constructor(sequence: number, command: LogCommand, data: Bytes, context: CallContext, deadlineMs: number, onlyIn: Term | undefined) {
@@ -27,7 +27,7 @@ export class Waiter<R> extends Later<R> {
     this.sentIn = undefined;
   }
 
-  /** @internal Returns the error for a passed deadline, which says how far the request got. */
+  /** Returns the error for a passed deadline, which says how far the request got. */
   toTimeoutError(code: EtcdCode): EtcdError {
     if (this.sentIn !== undefined) return new EtcdError(code);
     // A leader's own decision is no write of a client, although a lease renewal may report its error.

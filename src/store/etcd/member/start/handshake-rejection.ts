@@ -116,7 +116,7 @@ export class HandshakeRejectionHandler {
     hardStateFile.update(persistedOutcome).then(() => parts.fatal(error), parts.fatal);
   }
 
-  /** @internal Halts the member, and keeps it from starting in this directory again. The caller has checked `hasNoClientWrites`. */
+  /** Halts the member, and keeps it from starting in this directory again. The caller has checked `hasNoClientWrites`. */
   retireWipedDirectory(): Promise<void> {
     this.#deps.halt();
     return this.#deps.hardStateFile.update({ isRetired: true, wasWiped: true });
