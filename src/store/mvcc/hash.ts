@@ -1,7 +1,7 @@
 import { type Bytes, crc32c, fromLatin1 } from "../../lib/base/index.js";
 import { EtcdError, type HashKvResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
-import { HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "./limits.js";
+import { COMPACTION_HASH_BYTES_MAX, COMPACTION_HASH_STEP_RECORDS, HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "./limits.js";
 import { RecordReader } from "./record-reader.js";
 import type { Store } from "./store.js";
 import type { HashRun, Mvcc } from "./types.js";
@@ -51,10 +51,44 @@ class HashInput {
 /** etcd keeps ten hashes too. */
 const KNOWN_MAX = 10;
 
-/** Remembers hashes that were asked for. At the revision of a compaction etcd goes on answering with the hash from before it, so that an
- *  operator can compare the two; the records that it covers are gone then. */
+/**
+ * At the revision of a compaction, etcd responds with the hash from before it, although the records that it covers are gone. So a compaction
+ * takes that hash before its sweep. Hashes that were asked for are remembered too, for stores that are too large for that.
+ */
 export class KnownHashes {
   #known: readonly HashKvResult[] = [];
+  #ofCompactions: readonly HashKvResult[] = [];
+  #compactionRun: HashRun | undefined;
+
+  /** Returns the run for a compaction at this revision. Call it before the compaction is promised. */
+  static planCompaction(store: Store, revision: number): HashRun | undefined {
+    // As in etcd, there is no hash if the previous sweep has deleted only a part of its records.
+    const isPossible = store.sweptRevision === store.compactRevision && store.recordBytes <= COMPACTION_HASH_BYTES_MAX;
+    return isPossible ? new Run(store, revision, { isBeforeSweep: true }) : undefined;
+  }
+
+  beginCompaction(run: HashRun | undefined): void {
+    this.#compactionRun ??= run;
+  }
+
+  /** The sweep must wait while this returns "more". */
+  stepCompaction(): "done" | "more" {
+    const run = this.#compactionRun;
+    this.#compactionRun = undefined;
+    if (run === undefined) return "done";
+    try {
+      const result = run.step(COMPACTION_HASH_STEP_RECORDS);
+      if (result === undefined) this.#compactionRun = run;
+      else this.#ofCompactions = [result, ...this.#ofCompactions].slice(0, KNOWN_MAX);
+    } catch {
+      // A record that cannot be read must not stop the sweep, which may be about to delete it.
+    }
+    return this.#compactionRun === undefined ? "done" : "more";
+  }
+
+  ofCompaction(revision: number): HashKvResult | undefined {
+    return this.#ofCompactions.find((h) => h.hashRevision === revision);
+  }
 
   begin(store: Store, revision: number): HashRun {
     const isCompacted = revision !== 0 && revision === store.compactRevision;
@@ -103,22 +137,26 @@ function checkRevision(store: Store, at: number): void {
 class Run implements HashRun {
   readonly #store: Store;
   readonly #at: number;
+  /** A compaction's own run keeps the earlier compact revision, because no record is deleted until it ends. */
+  readonly #isBeforeSweep: boolean;
   #compact: number;
   #keepFrom: number;
   #input = new HashInput();
   #main = 0;
   #sub = 0;
 
-  constructor(store: Store, at: number) {
+  constructor(store: Store, at: number, { isBeforeSweep } = { isBeforeSweep: false }) {
+    this.#isBeforeSweep = isBeforeSweep;
     this.#store = store;
     this.#at = at;
     this.#compact = store.compactRevision;
-    this.#keepFrom = keepFrom(store, at);
+    // A compaction keeps the record at its revision even if that is a tombstone, so etcd's set of records to keep is never empty.
+    this.#keepFrom = isBeforeSweep ? at : keepFrom(store, at);
   }
 
   step(recordsMax: number): HashKvResult | undefined {
     const store = this.#store;
-    if (store.compactRevision !== this.#compact) this.#restart();
+    if (!this.#isBeforeSweep && store.compactRevision !== this.#compact) this.#restart();
     let left = Math.max(1, recordsMax);
     let bytesLeft = HASH_STEP_BYTES;
     let done = true;

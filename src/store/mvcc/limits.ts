@@ -35,6 +35,9 @@ export const APPLY_SPANS_MAX = 8;
 /** One step of a hash reads about this much, and passes it to the checksum in portions of the second size. */
 export const HASH_STEP_BYTES = 2 * 1024 * 1024;
 export const HASH_BUFFER_BYTES = 32 * 1024;
+/** A compaction hashes a store of up to this size. For a larger one, reading every record would cost far more than the compaction itself. */
+export const COMPACTION_HASH_BYTES_MAX = 32 * 1024 * 1024;
+export const COMPACTION_HASH_STEP_RECORDS = 2_000;
 
 /** Keys in a leaf or children in a branch of the key tree: an insert moves half of one on average. */
 export const TREE_NODE_ENTRIES_MAX = 256;

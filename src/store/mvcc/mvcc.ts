@@ -9,7 +9,15 @@ import {
   unreachable,
   WorkMeter,
 } from "../../lib/base/index.js";
-import { type EtcdCode, EtcdError, type RangeRequest, type RangeResult, type TxnRequest, type TxnResult } from "../etcd/api/index.js";
+import {
+  type EtcdCode,
+  EtcdError,
+  type HashKvResult,
+  type RangeRequest,
+  type RangeResult,
+  type TxnRequest,
+  type TxnResult,
+} from "../etcd/api/index.js";
 import { Compactor } from "./compaction.js";
 import { hashRevisions, KnownHashes } from "./hash.js";
 import type { LeaseChange } from "./leases.js";
@@ -138,7 +146,9 @@ class StateMachine implements Mvcc {
   }
 
   #compact(command: Of<"compact">): ApplyOutcome {
+    const hashRun = KnownHashes.planCompaction(this.#store, command.revision);
     const fault = this.#compactor.promise(command.revision);
+    if (fault === undefined) this.#hashes.beginCompaction(hashRun);
     return fault === undefined ? this.#done() : refused(fault);
   }
 
@@ -280,10 +290,13 @@ class StateMachine implements Mvcc {
     return this.#store.liveKeys;
   }
   compactStep(recordsMax: number): "done" | "more" {
-    return this.#compactor.sweep(recordsMax);
+    return this.#hashes.stepCompaction() === "more" ? "more" : this.#compactor.sweep(recordsMax);
   }
   beginHash(revision: number): HashRun {
     return this.#hashes.begin(this.#store, revision);
+  }
+  compactionHash(revision: number): HashKvResult | undefined {
+    return this.#hashes.ofCompaction(revision);
   }
   hashRevisions(window: Parameters<Mvcc["hashRevisions"]>[0]): number {
     return hashRevisions(this.#store, window);

@@ -115,6 +115,8 @@ export interface Mvcc {
 
   /** Hash over `revision` (0: present) in steps, etcd's HashKV byte for byte. Throws EtcdError compacted / futureRevision. */
   beginHash(revision: number): HashRun;
+  /** @internal The hash that a recent compaction at this revision took before its sweep. Checks for corruption need a fresh one instead. */
+  compactionHash(revision: number): HashKvResult | undefined;
 
   /** Returns a checksum of the records after revision `after`, which must not be compacted, up to `upTo`. Stops after reading `bytesMax`. */
   hashRevisions(window: { readonly after: number; readonly upTo: number; readonly bytesMax: number }): number;

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { putRequest } from "../../../src/store/etcd/api/index.js";
 import type { Mvcc, MvccCommand } from "../../../src/store/mvcc/index.js";
 import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "../../../src/store/mvcc/limits.js";
 import { Model } from "../../conformance/model.js";
@@ -111,6 +112,25 @@ describe("against the model", () => {
         expect(at(w.mvcc)).toEqual(before);
       }),
       { numRuns: 150 },
+    );
+  });
+
+  test("a compaction keeps the hash that its revision had before, even if nobody has asked for it", () => {
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), (steps) => {
+        const w = world();
+        for (const s of steps) take(w, s);
+        while (w.mvcc.compactStep(1) === "more");
+        const put = { key: Buffer.from("k"), value: Buffer.from("v") };
+        take(w, { kind: "command", command: putRequest(put) });
+        const revision = w.model.current;
+        const expected = hashOf(reload(w.space), revision);
+        take(w, { kind: "command", command: { kind: "compact", revision, physical: false } });
+        take(w, { kind: "command", command: putRequest(put) });
+        while (w.mvcc.compactStep(1) === "more");
+        expect(w.mvcc.compactionHash(revision)).toEqual(expected);
+      }),
+      { numRuns: 50 },
     );
   });
 

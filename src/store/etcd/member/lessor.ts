@@ -102,6 +102,12 @@ export class Lessor {
     return Math.max(0, Math.floor((until - this.#clock.monotonicMs()) / 1_000));
   }
 
+  /** etcd lists leases in this order. Only the leader knows it. */
+  sortByExpiry(ids: readonly LeaseId[]): readonly LeaseId[] {
+    const entries = ids.map((id) => ({ id, untilMs: this.#expiry.get(id) ?? Number.MAX_VALUE }));
+    return entries.sort((a, b) => a.untilMs - b.untilMs).map(({ id }) => id);
+  }
+
   /** Leases that are over now and not already being revoked. */
   expired(): readonly LeaseId[] {
     if (!this.#leading) return [];

@@ -45,6 +45,7 @@ import { type Access, type AuthFault, type Identity, leaseFault, rangeFault, txn
 import type { Peers } from "../../peer/index.js";
 import type { Applied } from "../applier.js";
 import type { LogCommand } from "../commands.js";
+import type { Lessor } from "../lessor.js";
 import { LEASE_TTL_MAX_SECONDS } from "../limits.js";
 import { changeMembers, type MembershipPort } from "../membership/cluster.js";
 import { localLimits } from "../membership/cluster-limits.js";
@@ -66,6 +67,7 @@ import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } fro
 export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, InterceptorDeps, HeaderPort, StatePort {
   readonly parts: MemberDeps;
   readonly gate: Gate;
+  readonly lessor: RenewalPort["lessor"] & Pick<Lessor, "sortByExpiry">;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly raft: Pick<Raft, "status" | "floor">;
   readonly backend: Pick<Backend, "defragment" | "snapshot">;
@@ -296,7 +298,7 @@ export class MemberApi implements EtcdApi {
     await this.#gate.somebody(context);
     const leases = this.#member.mvcc.leases();
     if (this.#gate.on) await this.#checkRead(context, (access) => firstFault(leases, (l) => leaseFault(access, l.id, "read")));
-    return { header: this.#member.header(), leases: leases.map((l) => l.id) };
+    return { header: this.#member.header(), leases: this.#member.lessor.sortByExpiry(leases.map((l) => l.id)) };
   }
 
   // ---------------------------------------------------------------- members
@@ -390,7 +392,8 @@ export class MemberApi implements EtcdApi {
 
   async hashKv(context: CallContext, revision: number): Promise<WithHeader<HashKvResult>> {
     await this.#administrator(context);
-    return { ...(await hashHere(this.#member, revision)), header: this.#member.header() };
+    const ofCompaction = this.#member.hasState ? this.#member.mvcc.compactionHash(revision) : undefined;
+    return { ...(ofCompaction ?? (await hashHere(this.#member, revision))), header: this.#member.header() };
   }
 
   async *snapshot(context: CallContext): AsyncGenerator<SnapshotChunk> {
