@@ -1,4 +1,4 @@
-// Copies the built programs into a folder that the Dockerfile lays over the image's root, and adds the commands `trimast` and `etcd`.
+// Copies the built programs into a folder that the Dockerfile lays over the image's root, and adds the commands `trimast`, `etcd` and `etcdctl`.
 // Usage: node scripts/run-ts.mjs scripts/stage-image.ts FOLDER
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -31,4 +31,5 @@ if (root === undefined) throw new Error("usage: stage-image.ts FOLDER");
 for (const file of FILES) cpSync(file, join(root, PACKAGE, file), { recursive: true, filter: (path) => !LEFT_OUT.includes(path) });
 mkdirSync(join(root, BIN), { recursive: true });
 symlinkSync("dist/trimast.js", join(root, PACKAGE, "etcd"));
+symlinkSync(`${PACKAGE}/dist/trimast.js`, join(root, BIN, "etcdctl"));
 for (const [name, text] of Object.entries(LAUNCHERS)) writeFileSync(join(root, BIN, name), text, { mode: 0o755 });

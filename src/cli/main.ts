@@ -7,7 +7,7 @@ import { errorText, processOut } from "./out.js";
 import { watchOutput } from "./output-failure.js";
 import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
-import { hideSecrets, isNamedEtcd, showAsEtcd } from "./terminal/index.js";
+import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsEtcd } from "./terminal/index.js";
 
 /** These commands run a master in their own process. */
 const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
@@ -15,6 +15,8 @@ const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "maste
 /** Verbs load when they are used: a start must not wait for what it does not need. */
 async function main(): Promise<void> {
   const isEtcd = isNamedEtcd();
+  if (isNamedEtcdctl()) process.argv.splice(2, 0, "etcdctl");
+  if (process.argv[2] === "etcdctl" || process.argv[2] === "kv") recoverArgumentBytes();
   if (isEtcd || SERVER_COMMANDS.has(process.argv[2])) {
     const { restartWithEngineSettings } = await import("../cluster/processes/index.js");
     await handlePendingSignals();

@@ -1,4 +1,5 @@
 import { resolveFix } from "../cluster/settings/index.js";
+import type { Bytes } from "../lib/base/index.js";
 import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
 import { addDataDirToHint, addNpxIfNeeded, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
@@ -10,8 +11,8 @@ export interface Out {
   readonly isTty: boolean;
   /** This and `complain` escape control characters. */
   print(text: string): void;
-  /** Prints keys and values of the store. They are unchanged for a pipe or a file, and escaped for a terminal. */
-  printData(text: string): void;
+  /** Prints data unchanged to a pipe or a file, and escaped to a terminal. A string gets a line feed, and bytes do not. */
+  printData(data: string | Bytes): void;
   complain(text: string): void;
 }
 
@@ -33,7 +34,10 @@ export function processOut({
     errorStyle,
     isTty,
     print: (text) => void stdout.write(`${printable(style, text)}\n`),
-    printData: (text) => void stdout.write(`${isTty ? printable(PLAIN, text) : text}\n`),
+    printData: (data) => {
+      const chunk = typeof data === "string" ? `${data}\n` : data;
+      stdout.write(isTty ? printable(PLAIN, Buffer.from(chunk).toString()) : chunk);
+    },
     complain: (text) => void stderr.write(`${printable(errorStyle, text)}\n`),
   };
 }

@@ -34,6 +34,12 @@ export function explicitEndpoints({ endpoints, dataDir }: StoreFlags): readonly 
   return named?.split(",").map((url) => url.trim());
 }
 
+/** Returns true if neither flags nor variables name a store, and the usual data directory holds no cluster. */
+export const hasNoTarget = (flags: StoreFlags): boolean =>
+  explicitEndpoints(flags) === undefined &&
+  chosenDataDir(flags.dataDir, process.env) === undefined &&
+  readClusterFile(dataDirOf(flags.dataDir, process.env)) === undefined;
+
 /** Returns the explicit endpoints, or those of the data directory's cluster. Only a command that names no cluster gets etcd's default. */
 export function resolveStoreEndpoints(flags: StoreFlags): readonly string[] {
   const dataDir = dataDirOf(flags.dataDir, process.env);
@@ -42,8 +48,7 @@ export function resolveStoreEndpoints(flags: StoreFlags): readonly string[] {
     if (flags.dataDir !== undefined) requireClusterFile(dataDir);
     return explicit;
   }
-  const isNamed = chosenDataDir(flags.dataDir, process.env) !== undefined;
-  if (!isNamed && readClusterFile(dataDir) === undefined) return [ETCD_DEFAULT_ENDPOINT];
+  if (hasNoTarget(flags)) return [ETCD_DEFAULT_ENDPOINT];
   const file = requireClusterFile(dataDir);
   if (isStopped(dataDir, file)) throw new CliError("TE0501", `no master runs in ${dataDir}`, { fix: fixFor("needsStart") });
   return file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));

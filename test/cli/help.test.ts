@@ -12,7 +12,7 @@ const outTo = (print: (text: string) => void): Out => ({
   errorStyle: PLAIN,
   isTty: false,
   print,
-  printData: print,
+  printData: (data) => print(String(data)),
   complain: print,
 });
 const ignore = (): void => {};

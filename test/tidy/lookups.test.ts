@@ -13,7 +13,7 @@ const SOURCES = readdirSync(join(ROOT, "src"), { recursive: true, encoding: "utf
 
 test("other rooms import from node:dns only queries that need no thread", () => {
   const lines = SOURCES.flatMap((file) => read(file).match(/^.*"(node:)?dns(\/promises)?"[;)].*$/gm) ?? []);
-  expect(lines.filter((line) => /\b(import|from|require)\b/.test(line))).toEqual([
+  expect([...new Set(lines.filter((line) => /\b(import|from|require)\b/.test(line)))]).toEqual([
     'import { resolveSrv } from "node:dns/promises";',
     'import { reverse } from "node:dns/promises";',
   ]);

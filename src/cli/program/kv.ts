@@ -4,12 +4,12 @@ import type { Out } from "../out.js";
 import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type Done = (code: ExitCode) => void;
-const kv = () => import("../kv/kv.js");
+const keys = () => import("../kv/keys.js");
+const leases = () => import("../kv/leases.js");
 const snapshot = () => import("../restore/snapshot.js");
 const restore = () => import("../restore/restore.js");
 const many = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
-/** For machines without etcdctl: the same commands, the same output. */
 export function addStore(program: Command, out: Out, done: Done): void {
   const store = program.command("kv");
   addKeys(store, out, done);
@@ -63,36 +63,36 @@ function addKeys(store: Command, out: Out, done: Done): void {
     .option("--keys-only", "print the keys without their values")
     .option("--count-only", "print only the number of keys")
     .option("--serializable", "read the member's own copy, which may be stale but needs no quorum")
-    .action(async (key, end, flags) => done(await (await kv()).get(key, end, flags, out)));
+    .action(async (key, end, flags) => done(await (await keys()).get(key, end, flags, out)));
   connected(store.command("put <key> [value]"))
     .option("--lease <id>", "attach to a lease (hexadecimal)")
     .option("--prev-kv", "print the previous value")
-    .action(async (key, value, flags) => done(await (await kv()).put(key, value, flags, out)));
+    .action(async (key, value, flags) => done(await (await keys()).put(key, value, flags, out)));
   ranged(store.command("del <key> [rangeEnd]"))
     .option("--prev-kv", "print the previous value")
-    .action(async (key, end, flags) => done(await (await kv()).del(key, end, flags, out)));
+    .action(async (key, end, flags) => done(await (await keys()).del(key, end, flags, out)));
   ranged(store.command("watch <key> [rangeEnd]"))
     .option("--rev <revision>", "start at this revision")
     .option("--prev-kv", "print previous values too")
     .option("--resync", "after a compaction, print RESET and the current keys and go on, instead of failing")
-    .action(async (key, end, flags) => done(await (await kv()).watch(key, end, flags, out)));
+    .action(async (key, end, flags) => done(await (await import("../kv/watch.js")).watch(key, end, flags, out)));
   connected(store.command("txn"))
     .option("--if <compare>", 'a comparison, such as version(a)=0, mod(a)>5, value(a)="x"', many)
     .option("--then <operation>", "the operation to run if all comparisons hold: put KEY VALUE, get KEY or del KEY", many)
     .option("--else <operation>", "the operation to run if a comparison fails", many)
-    .action(async (flags) => done(await (await kv()).txn(flags, out)));
+    .action(async (flags) => done(await (await keys()).txn(flags, out)));
 }
 
 function addLeases(lease: Command, out: Out, done: Done): void {
-  connected(lease.command("grant <ttl>")).action(async (ttl, flags) => done(await (await kv()).leaseGrant(ttl, flags, out)));
-  connected(lease.command("revoke <id>")).action(async (id, flags) => done(await (await kv()).leaseRevoke(id, flags, out)));
+  connected(lease.command("grant <ttl>")).action(async (ttl, flags) => done(await (await leases()).grant(ttl, flags, out)));
+  connected(lease.command("revoke <id>")).action(async (id, flags) => done(await (await leases()).revoke(id, flags, out)));
   connected(lease.command("keep-alive <id>"))
     .option("--once", "renew the lease once, and exit")
-    .action(async (id, flags) => done(await (await kv()).leaseKeepAlive(id, flags, out)));
+    .action(async (id, flags) => done(await (await leases()).keepAlive(id, flags, out)));
   connected(lease.command("ttl <id>"))
     .option("--keys", "also list the keys that are attached to the lease")
-    .action(async (id, flags) => done(await (await kv()).leaseTtl(id, flags, out)));
-  connected(lease.command("list")).action(async (flags) => done(await (await kv()).leaseList(flags, out)));
+    .action(async (id, flags) => done(await (await leases()).timeToLive(id, flags, out)));
+  connected(lease.command("list")).action(async (flags) => done(await (await leases()).list(flags, out)));
 }
 
 function addSnapshots(command: Command, out: Out, done: Done): void {

@@ -14,6 +14,7 @@ import { addMachineCommands } from "./machines.js";
 export async function runProgram(args: readonly string[], out: Out): Promise<ExitCode> {
   // etcd's flags are its own: commander does not parse them.
   if (args[0] === "etcd") return (await import("../verbs/etcd.js")).etcd(args.slice(1), out);
+  if (args[0] === "etcdctl") return (await import("../verbs/etcdctl.js")).etcdctl(args.slice(1), out);
   if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.js")).kubeApiserver(args.slice(1), out);
   const instead = COMMAND_SUGGESTIONS.get(args[0] ?? "");
   if (instead !== undefined) throw new CliError("TE0001", `unknown command '${args[0]}'`, { fix: instead });
@@ -55,8 +56,9 @@ export function buildProgram(out: Out, done: Done): Command {
   addLooking(program, out, done);
   addStore(program, out, done);
   addOthers(program, out, done);
-  // This entry exists only for the help. `runProgram` runs the command itself.
+  // These entries exist only for the help. `runProgram` runs the commands itself.
   program.command("etcd [flags...]").allowUnknownOption();
+  program.command("etcdctl [args...]").allowUnknownOption();
   addHelp(program);
   addArgumentChecks(program);
   for (const command of [program, ...program.commands]) quiet(command, out);

@@ -1,4 +1,6 @@
+export { bytesOfArgument, isNamedEtcdctl, recoverArgumentBytes } from "./arguments.js";
 export { openInBrowser } from "./browser.js";
 export { rerunInNamespaces, runKubectl, runTrimastCommand } from "./foreground.js";
-export { readFileOrStdin, readStandardInput, userFileExists } from "./input.js";
+export { readHiddenLine } from "./hidden-line.js";
+export { readFileOrStdin, userFileExists } from "./input.js";
 export { hideSecrets, isNamedEtcd, showAsEtcd } from "./process-title.js";

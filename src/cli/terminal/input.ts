@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
 
 // These helpers read the files that users specify on the command line, and standard input.
@@ -10,5 +10,3 @@ export const userFileExists = (path: string): boolean => existsSync(path);
 
 /** Reads the text of a file that the user specified. The name "-" stands for standard input. */
 export const readFileOrStdin = (file: string): string => readText(file === "-" ? STDIN : file);
-
-export const readStandardInput = (): Buffer => readFileSync(STDIN);

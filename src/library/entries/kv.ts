@@ -292,7 +292,7 @@ const readRemoteOptions = objectOf({
   user: optional(objectOf({ name: requireString, password: requireString })),
   ignoreProxy: optional(requireBoolean),
   nowMs: optional(callback<() => number>),
-}) as readers.Validator<Omit<RemoteOptions, "checkServer">>;
+}) as readers.Validator<Omit<RemoteOptions, "checkServer" | "transport">>;
 
 export interface RemoteStore extends KvApi {
   readonly kv: Kv;

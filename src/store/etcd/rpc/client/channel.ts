@@ -18,8 +18,20 @@ export interface RemoteTls {
   readonly insecureSkipVerify?: boolean;
 }
 
-export interface ChannelOptions {
+/** @internal */
+export interface TransportOptions {
   readonly receiveBytesMax?: number;
+  /** The size of HTTP/2's flow control window. */
+  readonly windowBytes?: number;
+  /** Pings a connection that has calls, and closes it if a ping has no response in time. */
+  readonly ping?: { readonly intervalMs: number; readonly timeoutMs: number };
+  /** The server's certificate must have this name instead of the endpoint's host. */
+  readonly serverName?: string;
+}
+
+export interface ChannelOptions {
+  /** @internal */
+  readonly transport?: TransportOptions;
   /** Applies to https and unixs endpoints. If it is set, endpoints without a scheme use TLS too. */
   readonly tls?: RemoteTls;
   readonly ignoreProxy?: boolean;
@@ -32,13 +44,13 @@ function toGrpcTarget(url: string): string {
   return endpoint.host.includes(":") ? `[${endpoint.host}]:${endpoint.port}` : `${endpoint.host}:${endpoint.port}`;
 }
 
-function createCredentials(url: string, tls: RemoteTls | undefined): grpc.ChannelCredentials {
+function createCredentials(url: string, tls: RemoteTls | undefined, serverName: string | undefined): grpc.ChannelCredentials {
   const secure = endpointOf(url).secure || (tls !== undefined && !/^[a-z]+:\/\//.test(url));
   if (!secure) return grpc.credentials.createInsecure();
   const pem = (bytes: Uint8Array | undefined): Buffer | null => (bytes === undefined ? null : asBuffer(bytes));
   const { ca, cert, key, insecureSkipVerify } = tls ?? {};
   const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
-  const host = endpointHost(url);
+  const host = serverName ?? endpointHost(url);
   const verified = { checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
   const verifyOptions = insecureSkipVerify ? unverified : verified;
   if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), verifyOptions);
@@ -112,16 +124,16 @@ export function failureMessage(client: grpc.Client, error: grpc.ServiceError): s
 export const proxyAdviceIn = ({ message }: Error, endpoints: readonly string[]): string | undefined =>
   endpoints.flatMap((url) => resolveProxyRoute(url, false).advice ?? []).find((advice) => message.includes(advice));
 
-export function createGrpcClient(
-  endpoint: string,
-  { tls, receiveBytesMax, ignoreProxy = false, checkServer }: ChannelOptions,
-): grpc.Client {
+export function createGrpcClient(endpoint: string, { tls, transport = {}, ignoreProxy = false, checkServer }: ChannelOptions): grpc.Client {
+  const { receiveBytesMax, windowBytes, ping, serverName } = transport;
   const { target, options, advice } = resolveProxyRoute(endpoint, ignoreProxy);
-  const unchecked = createCredentials(endpoint, tls);
+  const unchecked = createCredentials(endpoint, tls, serverName);
   const credentials = checkServer === undefined ? unchecked : new CheckedCredentials(unchecked, () => checkServer(endpoint));
   const client = new grpc.Client(target, credentials, {
     ...options,
     ...serverNameOptions(endpoint),
+    ...(windowBytes !== undefined && { "grpc-node.flow_control_window": windowBytes }),
+    ...(ping && { "grpc.keepalive_time_ms": ping.intervalMs, "grpc.keepalive_timeout_ms": ping.timeoutMs }),
     "grpc.enable_http_proxy": 0,
     "grpc.max_receive_message_length": receiveBytesMax ?? -1,
     "grpc.max_send_message_length": -1,

@@ -9,8 +9,8 @@ import {
   type WatchStream,
   type WithHeader,
 } from "../../api/index.js";
-import { EtcdStub } from "../stub/index.js";
-import type { RemoteTls } from "./channel.js";
+import { type Calls, EtcdStub } from "../stub/index.js";
+import type { RemoteTls, TransportOptions } from "./channel.js";
 import { CLOCK, Connection } from "./connection.js";
 import { ResumingWatch } from "./resuming-watch.js";
 
@@ -26,6 +26,8 @@ export interface RemoteOptions {
   readonly checkServer?: (url: string) => Promise<void>;
   /** The clock to which the deadlines of calls refer. It defaults to `performance.now`. */
   readonly nowMs?: () => number;
+  /** @internal */
+  readonly transport?: TransportOptions;
 }
 
 /** An etcd client over gRPC, for remote Trimast members or a real etcd. It fails over between its endpoints. */
@@ -40,6 +42,11 @@ export class RemoteEtcd extends EtcdStub {
     super(connection);
     this.#connection = connection;
     this.#retriesWatchesForever = keepsWatches;
+  }
+
+  /** @internal For callers that need etcd's messages as they were sent. */
+  get calls(): Calls {
+    return this.#connection;
   }
 
   /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */

@@ -1,0 +1,58 @@
+import { keepLeaseAlive, parseLeaseId } from "../../compat/etcdctl/index.js";
+import { hexId, type LeaseId, latin1, NO_LEASE } from "../../lib/base/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { withStore } from "../store-target.js";
+import { parsing, toByteString } from "./arguments.js";
+import { keysJson } from "./json.js";
+import { type KvFlags, printBatched, printJson } from "./keys.js";
+import { wholeNumber } from "./values.js";
+
+interface LeaseFlags extends KvFlags {
+  readonly once?: boolean;
+  readonly keys?: boolean;
+}
+
+const parseId = (text: string): Promise<LeaseId> => parsing("lease", () => parseLeaseId(toByteString(text), { isUnsigned: true }));
+
+function print(flags: KvFlags, out: Out, json: object, text: string): ExitCode {
+  return flags.output === "json" ? printJson(out, json) : printBatched(out, (output) => output.line(text));
+}
+
+export const grant = (seconds: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
+  withStore(flags, async ({ api, context }) => {
+    const { id, ttl } = await api.leaseGrant(context, { id: NO_LEASE, ttl: wholeNumber(seconds, "the TTL") });
+    return print(flags, out, { id: hexId(id), ttl }, `lease ${hexId(id)} granted with TTL(${ttl}s)`);
+  });
+
+export const revoke = (id: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
+  withStore(flags, async ({ api, context }) => {
+    await api.leaseRevoke(context, await parseId(id));
+    return print(flags, out, { id, revoked: true }, `lease ${id} revoked`);
+  });
+
+/** Renews the lease until Ctrl-C. It waits through an outage for the lease's TTL, or for `--timeout` if that is longer. */
+export const keepAlive = (id: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
+  withStore(flags, async ({ api, context }) => {
+    process.once("SIGINT", () => process.exit(EXIT.interrupted));
+    const timeoutMs = context.deadlineMonotonicMs - performance.now();
+    for await (const { ttl } of keepLeaseAlive(api, await parseId(id), { firstTimeoutMs: timeoutMs, outageMsMin: timeoutMs })) {
+      print(flags, out, { id, ttl }, `lease ${id} keepalived with TTL(${ttl})`);
+      if (flags.once) return EXIT.done;
+    }
+    throw new CliError("TE0502", `lease ${id} expired or revoked`);
+  });
+
+export const timeToLive = (id: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
+  withStore(flags, async ({ api, context }) => {
+    const { ttl, grantedTtl, keys } = await api.leaseTimeToLive(context, { id: await parseId(id), keys: flags.keys === true });
+    const attached = flags.keys ? `, attached keys([${keys.map(latin1).join(" ")}])` : "";
+    const state = ttl < 0 ? "already expired" : `granted with TTL(${grantedTtl}s), remaining(${ttl}s)${attached}`;
+    return print(flags, out, { id, ttl, grantedTtl, ...(flags.keys && keysJson(keys)) }, `lease ${id} ${state}`);
+  });
+
+export const list = (flags: LeaseFlags, out: Out): Promise<ExitCode> =>
+  withStore(flags, async ({ api, context }) => {
+    const leases = (await api.leaseLeases(context)).leases.map(hexId);
+    return print(flags, out, { leases }, [`found ${leases.length} leases`, ...leases].join("\n"));
+  });

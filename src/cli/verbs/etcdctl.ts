@@ -1,0 +1,60 @@
+import { constants } from "node:os";
+import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.js";
+import { type ExitCode, toCliError } from "../errors.js";
+import { LOST_BYTES, LOST_BYTES_FIX } from "../kv/arguments.js";
+import { errorText, type Out } from "../out.js";
+import { PLAIN } from "../style.js";
+import { bytesOfArgument, isNamedEtcdctl, readHiddenLine } from "../terminal/index.js";
+import { directoryOf } from "../which-cluster.js";
+
+const STOP_SIGNALS = ["SIGINT", "SIGTERM"] as const;
+/** These are etcdctl's exit codes for a general error and for bad arguments. */
+const [FAILED, BAD_ARGUMENTS] = [1, 128];
+
+/** Runs etcdctl's command line. Under the name `etcdctl` it knows nothing of Trimast's clusters. */
+export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCode> {
+  const words = args.map(bytesOfArgument).filter((word) => word !== undefined);
+  if (words.length < args.length) {
+    out.complain(`Error: ${LOST_BYTES}; ${LOST_BYTES_FIX}`);
+    return BAD_ARGUMENTS as ExitCode;
+  }
+  const isLink = isNamedEtcdctl();
+  const environment: Environment = {
+    program: isLink ? "etcdctl" : "trimast etcdctl",
+    variables: process.env,
+    openInput: () => process.stdin,
+    get readHiddenLine() {
+      return process.stdin.isTTY ? readHiddenLine : undefined;
+    },
+    writeOutput: (bytes) => out.printData(bytes),
+    complain: (text) => out.complain(text),
+    listenForStop: handleStopSignals(),
+    findCluster: isLink ? undefined : (choice) => findCluster(choice, args),
+  };
+  return (await runEtcdctl(words, environment)) as ExitCode;
+}
+
+function handleStopSignals(): Environment["listenForStop"] {
+  const exit = (signal: NodeJS.Signals): never => process.exit(128 + constants.signals[signal]);
+  // The first process of a container gets only the signals that it handles.
+  if (process.pid === 1) for (const signal of STOP_SIGNALS) process.on(signal, exit);
+  return () => {
+    const stop = new AbortController();
+    for (const signal of STOP_SIGNALS) process.on(signal, () => stop.abort()).off(signal, exit);
+    return stop.signal;
+  };
+}
+
+type Choice = Parameters<NonNullable<Environment["findCluster"]>>[0];
+
+async function findCluster({ name, dataDir }: Choice, args: readonly string[]): Promise<LocalCluster | undefined> {
+  const { createClientOptionsFactory, hasNoTarget, resolveStoreEndpoints } = await import("../store-target.js");
+  try {
+    const directory = name === undefined ? dataDir : directoryOf(name);
+    const flags = directory === undefined ? {} : { dataDir: directory };
+    if (hasNoTarget(flags)) return undefined;
+    return { endpoints: resolveStoreEndpoints(flags), optionsFor: createClientOptionsFactory(flags) };
+  } catch (error) {
+    throw new CommandFailure(FAILED, errorText(PLAIN, toCliError(error), ["etcdctl", ...args]));
+  }
+}

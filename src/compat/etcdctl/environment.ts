@@ -1,0 +1,27 @@
+import type { Bytes } from "../../lib/base/index.js";
+import type { RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+
+export interface LocalCluster {
+  readonly endpoints: readonly string[];
+  /** Returns the certificates and guards for connections to some of the cluster's endpoints. */
+  optionsFor(endpoints: readonly string[]): RemoteOptions;
+}
+
+/** Everything that a command takes from its process. */
+export interface Environment {
+  /** The name of the program, for help and messages. */
+  readonly program: string;
+  readonly variables: NodeJS.ProcessEnv;
+  openInput(): AsyncIterable<Bytes>;
+  /** Reads a line without showing it. It is missing if standard input is not a terminal. */
+  readonly readHiddenLine?: (() => Promise<string>) | undefined;
+  writeOutput(bytes: Bytes): void;
+  /** Writes a line to standard error. */
+  complain(text: string): void;
+  /** From this call on, SIGINT and SIGTERM abort the returned signal instead of ending the process. */
+  listenForStop(): AbortSignal;
+  /** Finds the cluster for a command without endpoints. Without one, the command uses etcdctl's default endpoint. */
+  readonly findCluster?:
+    | ((choice: { readonly name: string | undefined; readonly dataDir: string | undefined }) => Promise<LocalCluster | undefined>)
+    | undefined;
+}

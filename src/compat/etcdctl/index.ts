@@ -1,0 +1,13 @@
+export type { Environment, LocalCluster } from "./environment.js";
+export { CommandFailure } from "./failure.js";
+export { Input } from "./input.js";
+export { isOutage, keepLeaseAlive } from "./keep-alive.js";
+export { Output } from "./print/output.js";
+export { runEtcdctl } from "./program.js";
+export { LAZY_RANGE, type LazyRange } from "./range-reader.js";
+export { type ByteString, encodeText, trimSpace } from "./syntax/byte-string.js";
+export { type FlagTable, ParsedLine } from "./syntax/flags.js";
+export { parseLeaseId } from "./syntax/numbers.js";
+export { DEL_FLAGS, GET_FLAGS, needsValueFromInput, PUT_FLAGS, parseDelete, parseGet, parsePut } from "./syntax/requests.js";
+export { parseCompare, parseOperation, readTxn } from "./syntax/txn.js";
+export { openWatcher } from "./watcher.js";
