@@ -5,6 +5,7 @@ import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
 import { compareLooks } from "./compare.js";
+import { etcdctlCommand } from "./etcdctl/compare.js";
 import type { Look } from "./facts.js";
 import { historiesCommand, judgeCommand } from "./histories.js";
 import { startKubernetes } from "./kubernetes.js";
@@ -77,6 +78,7 @@ function report(scenario: Scenario, original: readonly Look[] | undefined, ours:
 
 const COMMANDS = new Map(
   Object.entries({
+    etcdctl: etcdctlCommand,
     histories: historiesCommand,
     judge: judgeCommand,
     "stale-writes": recordStaleWritesCommand,
