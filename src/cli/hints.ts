@@ -8,7 +8,7 @@ export { shellQuote };
 
 /** Verbs that act on a data directory. */
 const COMMAND =
-  /\btrimast (?:up|master|start|restart|rejoin|resize \w+|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|logs|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
+  /\btrimast (?:up|master|start|restart|rejoin|resize \w+|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|logs|doctor|why|kubectl|etcdctl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
 /** Where a command in a hint ends and the next words begin. */
 const END = /[,;·)]| {2,}| or /;
 
@@ -46,6 +46,7 @@ function withDirectory(hint: string, dataDir: string): string {
   return hint.replace(COMMAND, (command, at: number) => {
     const rest = hint.slice(at + command.length).split(END)[0] ?? "";
     if (/--(data-dir|help)\b/.test(rest)) return command;
+    if (command === "trimast etcdctl" && /--endpoints\b/.test(rest)) return command;
     const isNamed = name !== undefined && !hasOtherName(command.replace("trimast ", ""));
     if (isNamed && /--name\b/.test(rest)) return command;
     return isNamed ? `${command} --name ${name}` : `${command} --data-dir ${shellQuote(dataDir)}`;

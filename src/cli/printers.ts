@@ -227,7 +227,7 @@ export interface ReadyFacts {
   readonly pids: readonly (readonly [string, number])[];
   readonly keys: boolean;
   readonly detached: boolean;
-  /** The container image has neither kubectl nor etcdctl, and its files are not those of the user's machine. */
+  /** The container image has no kubectl, and its files are not those of the user's machine. */
   readonly isInImage?: boolean;
 }
 
@@ -238,7 +238,6 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const arrow = paint(style, "green", sign(style, "arrow"));
   const title = paint(style, "bold", `trimast v${f.version}`);
   const endpoints = f.clientUrls.map(stripHttpScheme).join(",");
-  const first = f.clientUrls[0] === undefined ? "" : stripHttpScheme(f.clientUrls[0]);
   const apiNote = f.apiBindHost === undefined ? "" : `   also open on ${f.apiBindHost}; --listen 127.0.0.1 closes it`;
   const localStoreNote = f.isOpen ? "   open to every user of this machine: docs/security/access.md" : "";
   const storeNote = f.storeBindHost === undefined ? localStoreNote : `   also open on ${f.storeBindHost}`;
@@ -252,8 +251,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const apiHint = f.isInImage ? "trimast kubeconfig --for NAME --server PUBLISHED_URL" : `${kubectl} get namespaces`;
   const tries = [
     ...(f.api === undefined ? [] : [apiHint]),
-    // The image has no etcdctl. With TLS, etcdctl needs three more files, which `trimast kv` finds by itself.
-    f.isInImage || first.includes("://") ? "trimast kv put hello world" : `etcdctl --endpoints ${first} put hello world`,
+    "trimast kv put hello world",
     "trimast kill leader",
     f.detached ? "trimast down" : f.keys ? "press h + enter for help" : "ctrl-c stops",
   ];

@@ -66,6 +66,8 @@ describe("commands in hints", () => {
       says: "trimast up --data-dir OTHER, or trimast reset --data-dir D to start afresh",
     },
     { hint: "trimast kubectl get nodes", says: "trimast kubectl --data-dir D get nodes" },
+    { hint: "trimast etcdctl alarm disarm", says: "trimast etcdctl --data-dir D alarm disarm" },
+    { hint: "trimast etcdctl member remove ID --endpoints=M", says: "trimast etcdctl member remove ID --endpoints=M" },
     { hint: "trimast kv put hello world", says: "trimast kv put --data-dir D hello world" },
     { hint: "trimast kv lease list", says: "trimast kv lease list --data-dir D" },
     { hint: "trimast status      trimast down", says: "trimast status --data-dir D      trimast down --data-dir D" },

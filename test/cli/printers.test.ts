@@ -327,7 +327,7 @@ test("the ready block has at most twelve lines", () => {
       ➜  etcd     127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379
       ➜  leader   m1 in term 2   can lose 1 more
       ➜  pids     m1 1 · m2 2 · m3 3
-      try:  etcdctl --endpoints 127.0.0.1:2379 put hello world  ·  trimast kill leader  ·  press h + enter for help"
+      try:  trimast kv put hello world  ·  trimast kill leader  ·  press h + enter for help"
   `);
   expect(block.split("\n").length).toBeLessThanOrEqual(12);
 });

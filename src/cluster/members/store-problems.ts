@@ -17,7 +17,7 @@ export function findStoreProblems(
   if (status === undefined) return [];
   const noSpaceFix = isDiskFull
     ? "clears when disk space is freed"
-    : "raise spec.store.quota, or etcdctl compact REVISION and etcdctl defrag; then etcdctl alarm disarm";
+    : "raise spec.store.quota, or trimast etcdctl compact REVISION and trimast etcdctl defrag; then trimast etcdctl alarm disarm";
   const alarms = status.alarms.map((alarm) => ({
     what: `alarm ${alarm}`,
     fix: alarm.endsWith(":corrupt") ? "trimast verify" : noSpaceFix,

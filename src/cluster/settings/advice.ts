@@ -99,8 +99,8 @@ const ADVICE = {
   needsResize: () => ({
     up: "trimast resize N",
     ...forSystemdMachines("to add a master, run trimast token create on a master; to remove one, run trimast remove NAME there"),
-    master: "change the members with etcdctl or trimast rejoin (see docs/operations/masters-by-hand.md)",
-    etcd: "etcdctl member add, or etcdctl member remove",
+    master: "change the members with trimast etcdctl or trimast rejoin (see docs/operations/masters-by-hand.md)",
+    etcd: "trimast etcdctl member add NAME --peer-urls=URL --endpoints=MEMBER, or trimast etcdctl member remove ID --endpoints=MEMBER",
     other: "add or remove members with the store's membership API",
   }),
   /** cluster.json, which holds the cluster's settings, is missing or unreadable. */
@@ -120,12 +120,12 @@ const ADVICE = {
    */
   memberLost: ({ name = "NAME", dataDir, config, peerUrls = ["URL"] }) => {
     const rejoin = `trimast rejoin ${shellQuote(name)}${optionalFlag("config", config)}${optionalFlag("data-dir", dataDir)}`;
-    const add = `etcdctl member add ${name} --peer-urls=${peerUrls.join()}`;
+    const add = `trimast etcdctl member add ${name} --peer-urls=${peerUrls.join()} --endpoints=OTHER_MEMBER`;
     return {
       up: rejoin,
       master: rejoin,
       ...forSystemdMachines("run trimast token create on a master, and then the command that it prints on this machine"),
-      etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing and the --initial-cluster that etcdctl prints`,
+      etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; trimast etcdctl member remove ID --endpoints=OTHER_MEMBER, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing and the --initial-cluster that member add prints`,
       kv: "on a running member, call api.memberRemove (if this one is listed) and api.memberAdd; then open an empty directory with join: true",
       other: "remove the member from its cluster, and add it again",
     };

@@ -94,7 +94,7 @@ export async function toRejoinError(
   // This usually means that the cluster has a member with the same name at another address. The message then identifies that member.
   if (error instanceof JoinRejectedError)
     return new OperationError("wrongMasterState", error.message, {
-      fix: "if that member is permanently lost: etcdctl member remove ID, then repeat the command",
+      fix: "if that member is permanently lost: trimast etcdctl member remove ID, then repeat the command",
       cause: error,
     });
   if (!(error instanceof OperationError)) return error;

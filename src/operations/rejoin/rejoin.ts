@@ -82,7 +82,7 @@ async function promoteLearner(api: RemoteEtcd, id: string, report: Report<Rejoin
     if (learner !== undefined) await api.memberPromote(context, learner.id);
   }).catch((error: Error) => {
     if (error instanceof EtcdError && error.code === "notLearner") return;
-    const fix = `if it is not promoted automatically, run: etcdctl member promote ${id}`;
+    const fix = `if it is not promoted automatically, run: trimast etcdctl member promote ${id}`;
     report({ kind: "warning", text: `the master is still a non-voting learner: ${error.message}   fix: ${fix}` });
   });
 }

@@ -22,7 +22,7 @@ export function collectFacts(dataDir: string, view: ClusterView, members: readon
   const foreign = members.find((member) => !masters.some((m) => m.member === member));
   if (foreign !== undefined)
     throw new OperationError("wrongMasterState", `the member at ${foreign.peerUrls.join()} is not one of the masters of ${dataDir}`, {
-      fix: "etcdctl member remove ID, then repeat the command",
+      fix: "trimast etcdctl member remove ID, then repeat the command",
     });
   return masters.map(({ name, master, member }) => ({
     name,

@@ -108,7 +108,7 @@ function findDisagreeingMajority(pairs: readonly ComparedPair[], name: string, v
 }
 
 const rebuildFix = ({ name, directory = "DATA-DIR" }: Replica): string =>
-  `stop ${name}; move ${directory}/backend out of the data directory, and keep it: it may hold writes that the others lack; start ${name}: it rebuilds its state from its log or from the others; then etcdctl alarm disarm`;
+  `stop ${name}; move ${directory}/backend out of the data directory, and keep it: it may hold writes that the others lack; start ${name}: it rebuilds its state from its log or from the others; then trimast etcdctl alarm disarm`;
 const NO_MAJORITY_FIX =
   "bring all members up and verify again. If there is still no majority: stop writing, save a snapshot of each member, and restore the cluster from the one whose data is right";
 const COMPARE_FIX = "verify again while all members run";

@@ -156,7 +156,7 @@ function describeRepairs(plan: ResumePlan): readonly string[] {
 export function alarmFinding(alarm: string, memberName: string): Finding {
   const fix =
     alarm === "corrupt"
-      ? "repair the member whose data differs, if one does; then etcdctl alarm disarm"
-      : "free disk space, or compact and defragment, or raise the quota; then etcdctl alarm disarm";
+      ? "repair the member whose data differs, if one does; then trimast etcdctl alarm disarm"
+      : "free disk space, or compact and defragment, or raise the quota; then trimast etcdctl alarm disarm";
   return unsoundFinding("alarm", `${alarm.toUpperCase()} is raised for ${memberName}`, fix);
 }

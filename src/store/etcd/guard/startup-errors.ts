@@ -152,7 +152,7 @@ function cannotJoinError(
   lastPeerError: string | undefined,
 ): Error {
   const urls = flags.peerUrls.join();
-  const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
+  const add = `add it first (trimast etcdctl member add ${name} --peer-urls=${urls} --endpoints=OTHER_MEMBER)`;
   if (listFreshness === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
   if (listFreshness === "stale")
     return new CannotJoin(

@@ -29,7 +29,9 @@ export class CannotRecover extends Error {
 }
 
 function describeMemberReplacement({ id, name, advertisePeerUrls, rejoinFix }: AdviceContext): string {
-  const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
+  const commands = [`remove ${hexId(id)}`, `add ${name} --peer-urls=${advertisePeerUrls.join()}`]
+    .map((change) => `trimast etcdctl member ${change} --endpoints=OTHER_MEMBER`)
+    .join("; ");
   return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with --initial-cluster-state=existing`;
 }
 
