@@ -46,6 +46,7 @@ const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
 
 const FOREIGN_FLAGS = {
   etcd: "It takes [etcd's flags](../store/replacing-etcd.md), which `trimast etcd --help` lists.",
+  etcdctl: "It takes [etcdctl's commands and flags](../store/etcdctl.md).",
   "kube-apiserver": "It takes [kube-apiserver's flags](../testing/envtest.md#flags).",
 };
 const SHARED_FLAGS = [

@@ -13,7 +13,7 @@ const pages = {};
 async function say(...args) {
   let text = "";
   process.argv = [process.execPath, program, ...args];
-  process.stdout.removeAllListeners("error");
+  for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners("error");
   process.stdout.write = (chunk, ...more) => {
     text += chunk;
     more.find((one) => typeof one === "function")?.();

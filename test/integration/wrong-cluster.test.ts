@@ -93,6 +93,7 @@ describe.skipIf(lacks(missingProgram("etcd")))("with another store at the addres
       ["kv", "put", "owner", "late"],
       ["kv", "del", "", "--prefix"],
       ["kv", "get", "owner"],
+      ["etcdctl", "del", "", "--prefix", "--command-timeout=1s"],
       ["kv", "lease", "grant", "60"],
       ["snapshot", "save", "late.db"],
       ["finish-upgrade", "--yes"],
@@ -145,6 +146,7 @@ test.each([
 ])("a cluster that does not exist is an error: %j %j", async (flags, env, message) => {
   for (const command of [
     ["kv", "del", "jobs/", "--prefix"],
+    ["etcdctl", "del", "jobs/", "--prefix"],
     ["snapshot", "save", "typo.db"],
   ]) {
     const { code, stderr } = await at.run([...command, ...flags], { env });

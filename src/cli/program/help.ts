@@ -62,7 +62,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   Store: {
     etcd: ["run one member with etcd's own flags and ETCD_ variables", "etcd --data-dir default.etcd"],
-    etcdctl: ["etcdctl 3.7's own command line; without endpoints, it uses this cluster", "etcdctl endpoint status -w table"],
+    etcdctl: ["run a command of etcdctl 3.7; without endpoints, it uses this cluster", "etcdctl endpoint status -w table"],
     kv: ["read and write keys, with short flags and advice in errors"],
     "kv get": ["read a key or a range of keys", "kv get config/ --prefix"],
     "kv put": ["write a key; without a value, read it from standard input", "kv put hello world"],

@@ -16,7 +16,7 @@ import { type Command, Invocation } from "./invocation.js";
 import { type ByteString, displayText, encodeText } from "./syntax/byte-string.js";
 import { type FlagTable, findCommandWord, parseLine, resolveCommandName, toggle, UsageError } from "./syntax/flags.js";
 
-const refused = (refusal: string): Command => ({ summary: "(not supported)", refusal });
+const refused = (refusal: string): Command => ({ summary: `Not supported: ${refusal}`, refusal });
 const globalFlagsOf = ({ findCluster }: Environment): FlagTable => ({ ...GLOBAL_FLAGS, ...(findCluster && CLUSTER_FLAGS) });
 const HELP_FLAG: FlagTable = { help: { ...toggle("show the help"), short: "h" } };
 
@@ -86,7 +86,8 @@ async function dispatch(args: readonly ByteString[], environment: Environment): 
   const globalFlags = { ...globalFlagsOf(environment), ...HELP_FLAG };
   const selection = findCommand(args, globalFlags);
   const { command, path, groupFlags, words } = selection;
-  if (command.refusal !== undefined) throw new CommandFailure(EXIT.badFeature, `${path.join(" ")} is not supported: ${command.refusal}`);
+  if (command.refusal !== undefined && !words.includes("--help"))
+    throw new CommandFailure(EXIT.badFeature, `${path.join(" ")} is not supported: ${command.refusal}`);
   const line = parseLine(words, { ...globalFlags, ...groupFlags, ...command.flags });
   const invocation = new Invocation(line, environment, groupFlags);
   try {
