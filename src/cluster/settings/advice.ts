@@ -125,7 +125,7 @@ const ADVICE = {
       up: rejoin,
       master: rejoin,
       ...forSystemdMachines("run trimast token create on a master, and then the command that it prints on this machine"),
-      etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; trimast etcdctl member remove ID --endpoints=OTHER_MEMBER, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing and the --initial-cluster that member add prints`,
+      etcd: `move ${dataDir === undefined ? "its directory" : shellQuote(dataDir)} away; trimast etcdctl member remove ID --endpoints=OTHER_MEMBER, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing and the --initial-cluster that etcdctl prints`,
       kv: "on a running member, call api.memberRemove (if this one is listed) and api.memberAdd; then open an empty directory with join: true",
       other: "remove the member from its cluster, and add it again",
     };
