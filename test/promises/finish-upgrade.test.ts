@@ -126,6 +126,20 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
     await isSound();
   }, 240_000);
 
+  test("refuses a rolling upgrade, and both sides advise to upgrade all masters together", async () => {
+    await startAll(OLD, 8);
+    await put(0, "kept");
+    await stop(2);
+    launch(2, NEW, 8);
+    for (const member of ALL)
+      await until(`e${member} logs the advice`, () => logOf(member).includes("stop all masters and upgrade them together"));
+    await until("the old majority takes a write", () => put(0, "missed"));
+    expect((await ask(2, (api) => api.status(soon()))).leader).toBe(0n);
+
+    await startAll(NEW, 8);
+    expect(await at.done("kv", "get", "--prefix", "", "--keys-only", "--endpoints", client(2))).toMatch(/kept\s+missed/);
+  }, 240_000);
+
   test("only root finishes the upgrade where authentication is on", async () => {
     await startAll(OLD, 8);
     await ask(0, async ({ auth }) => {

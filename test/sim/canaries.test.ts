@@ -2,11 +2,11 @@
 import { expect, test } from "vitest";
 import { BUGS, type Bug } from "./bugs.js";
 import { sweep } from "./clean.js";
-import { earlierRelease, FIRST_FORMAT_VERSION } from "./earlier-releases.js";
+import { earlierRelease } from "./earlier-releases.js";
 import { WITHOUT_TAGS } from "./starts/lost-disks.js";
 
 const SEEDS_MAX = 1_500;
-const NEEDS_RELEASE: Partial<Record<Bug, string>> = { stampedTooNew: FIRST_FORMAT_VERSION, refusedStartCounts: WITHOUT_TAGS };
+const NEEDS_RELEASE: Partial<Record<Bug, string>> = { refusedStartCounts: WITHOUT_TAGS };
 
 for (const bug of Object.keys(BUGS).filter((name): name is Bug => name !== "none")) {
   const { says, seed, caughtAs = /./, scenario } = BUGS[bug];

@@ -10,21 +10,16 @@ const RECORDED = resolve("test/promises/releases");
 export const LAST_VERSION = readdirSync(RECORDED)
   .sort((a, b) => a.localeCompare(b, "en", { numeric: true }))
   .at(-1) as string;
-/** The newest release whose clusters have version 1. Only a mix with it raises a cluster's version. */
-export const FIRST_FORMAT_VERSION = "0.3.0";
 
-/** Returns the source of the bundle's entry point. Until 0.4.0, all modules were directly under src. */
-function entryOf(checkout: string): string {
-  const [store, lib] = existsSync(join(checkout, "src/store")) ? ["./src/store", "./src/lib"] : ["./src", "./src"];
-  return `
-export { MemberApi, StoreMember } from "${store}/etcd/member/index.js";
-export { DiskError } from "${lib}/host/index.js";
-export * from "${store}/backend/index.js";
-export { beginLoad } from "${store}/mvcc/index.js";
-export { createRaft } from "${store}/raft/index.js";
-export { createWal, openWal } from "${store}/wal/index.js";
+/** The source of the bundle's entry point. */
+const ENTRY = `
+export { MemberApi, StoreMember } from "./src/store/etcd/member/index.js";
+export { DiskError } from "./src/lib/host/index.js";
+export * from "./src/store/backend/index.js";
+export { beginLoad } from "./src/store/mvcc/index.js";
+export { createRaft } from "./src/store/raft/index.js";
+export { createWal, openWal } from "./src/store/wal/index.js";
 `;
-}
 
 const loaded = new Map<string, Release | undefined>();
 
@@ -59,7 +54,7 @@ function build(commit: string, bundle: string): void {
       input: execFileSync("git", ["archive", commit, "src", "tsconfig.json"], { maxBuffer: 2 ** 30 }),
     });
     symlinkSync(resolve("node_modules"), join(checkout, "node_modules"));
-    writeFileSync(join(checkout, "entry.ts"), entryOf(checkout));
+    writeFileSync(join(checkout, "entry.ts"), ENTRY);
     mkdirSync(join(bundle, ".."), { recursive: true });
     const flags = ["--bundle", "--platform=node", "--external:level", "--log-level=error", `--outfile=${bundle}.${process.pid}`];
     execFileSync(resolve("node_modules/.bin/esbuild"), ["entry.ts", ...flags], { cwd: checkout });

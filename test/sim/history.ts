@@ -45,7 +45,7 @@ export class Truth {
 
   constructor(log: readonly Entry[], founders: readonly Member[]) {
     const space = createMemoryBackend();
-    // Until the log sets limits, a cluster of release 0.3.0 goes by flags, which are the defaults then.
+    // Until the log sets limits, a cluster goes by flags, which are the defaults then.
     const minLeaseTtlSeconds = localLimits(DEFAULT_STORE).leaseTtlMinSeconds;
     const mvcc = createMvcc({ space, quotaBytes: 0, fragmentBytesMax: 1 << 30, txnOpsMax: 128, minLeaseTtlSeconds });
     const members = new ClusterMembers(clusterId(0xc1n), founders);

@@ -1,5 +1,4 @@
 import type { LeaseId } from "../../src/lib/base/index.js";
-import { hasFault } from "./known-faults.js";
 import { Violation } from "./record.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
@@ -11,11 +10,11 @@ export function checkStart({ name, member, store, faults }: Node): void {
   if (member?.repairing === "state" && isSound) throw new Violation(`${name} gave up a state that is sound`);
 }
 
-export function checkMember({ name, member, faults, release }: Node): void {
+export function checkMember({ name, member, faults }: Node): void {
   if (member === undefined) return;
   const corrupt = member.mvcc.alarms().find(({ alarm }) => alarm === "corrupt");
   if (corrupt !== undefined) throw new Violation(`the alarm CORRUPT is raised for member ${corrupt.memberId}`);
-  if (!hasFault(release, "losesDamagedData") && faults.wasNoticed && member.hasState && !member.stopped)
+  if (faults.wasNoticed && member.hasState && !member.stopped)
     throw new Violation(`${name} has read damaged data, and goes on with its state`);
 }
 

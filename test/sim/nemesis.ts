@@ -4,7 +4,6 @@ import type { Clients } from "./clients.js";
 import * as damage from "./damage.js";
 import { LAST_VERSION } from "./earlier-releases.js";
 import type { BackendStep } from "./faulty-backend.js";
-import { hasFault } from "./known-faults.js";
 import type { Operator } from "./operator.js";
 import type { Stage } from "./stage.js";
 import { pick } from "./weather.js";
@@ -65,7 +64,7 @@ export class Nemesis {
       damageOfTheOnlyCopy: () => this.#damageOnlyCopy(),
       olderCopy: (node) => this.#replaceDirectory(node),
       membership: () => this.#changeMembers(),
-      release: (node) => operator.changeRelease(node, this.#mayGoBack(node)),
+      release: (node) => operator.changeRelease(node),
     };
     // Each seed omits some faults and doubles others, because a constant fault would hide the bugs that need its absence.
     const drawn = Object.entries(table).flatMap((row) => Array(pick(random, [0, 1, 1, 2]) * (row[0] === "damage" ? 3 : 1)).fill(row));
@@ -223,16 +222,11 @@ export class Nemesis {
     if (change !== undefined && isBesideDamage) this.#count("membershipBesideDamage");
   }
 
-  #mayGoBack({ member }: Node): boolean {
-    return !hasFault(this.#operator.oldRelease, "losesDamagedData") || (!this.#isAnyHarmed() && member?.raft.floor?.() === undefined);
-  }
-
   /** Marks the node as damaged and returns true, if the damaged members would still be a minority. */
   #mayHarm(node: Node): boolean {
     const operator = this.#operator;
     this.#isAnyHarmed();
-    const isRecorded =
-      node.disk.peek("promise.1") !== undefined && node.member !== undefined && !hasFault(node.release, "losesDamagedData");
+    const isRecorded = node.disk.peek("promise.1") !== undefined && node.member !== undefined;
     if (this.#stage.isQuiet || operator.forgetful.size > 0 || !isRecorded) return false;
     const budget = Math.min((operator.voters.length - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
     if (!this.#harmed.has(node) && this.#harmed.size + 1 > budget) return false;
@@ -253,7 +247,6 @@ export class Nemesis {
   async #damage(node: Node, harm: damage.Harm, name = "damage"): Promise<void> {
     if (!this.#mayHarm(node)) return;
     const isClean = this.#random.chance(1, 3) && (await Promise.race([this.#stopCleanly(node), this.#stage.sleep(1_500)])) === true;
-    if (hasFault(node.release, "losesDamagedData")) return void this.#harmed.delete(node);
     this.#crash(node);
     this.#harm(node, harm, isClean, name);
     // A second fault strikes before the first is repaired.
@@ -305,8 +298,7 @@ export class Nemesis {
       return this.#crash(node);
     }
     if (this.#operator.isChanging) return;
-    const areStartsCompared = !hasFault(this.#operator.oldRelease, "losesDamagedData");
-    if (earlier === undefined || this.#isAnyHarmed() || !areStartsCompared || !this.#mayHarm(node)) return;
+    if (earlier === undefined || this.#isAnyHarmed() || !this.#mayHarm(node)) return;
     this.#crash(node);
     // Peers detect a stale copy only if they have recorded a later boot of this member, and have synced that record.
     const isKnown = records.every((record) => typeof record === "object" && (record.peerBoots.get(node.id)?.count ?? 0) > earlier.starts);

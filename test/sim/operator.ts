@@ -1,6 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
 import { changeMembers, PUBLISHED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.js";
-import { hasFault } from "./known-faults.js";
 import { Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
 import { AS_ROOT, type Stage } from "./stage.js";
@@ -56,10 +55,6 @@ export class Operator {
 
   /** Returns false for a refusal that the node's faults do not explain. */
   refused(node: Node, error: Error & { readonly refusal?: unknown }): boolean {
-    if (hasFault(node.release, "failsAfterCrash") && error.name === "Bug") {
-      node.release = TODAY;
-      return true;
-    }
     const hasLog = node.disk.paths().some((path) => path.endsWith(".wal"));
     if (error.message.includes("the log is missing")) return !hasLog;
     // A member may be removed before its first start.
@@ -185,7 +180,7 @@ export class Operator {
   }
 
   /** Upgrades or downgrades a node. Once all nodes run the current release, it may finish the upgrade instead. */
-  async changeRelease(node: Node, mayGoBack: boolean): Promise<void> {
+  async changeRelease(node: Node): Promise<void> {
     const stage = this.#stage;
     if (this.oldRelease !== undefined && stage.nodes.every((each) => each.release === TODAY) && this.#random.chance(1, 2))
       this.oldRelease = undefined;
@@ -195,7 +190,7 @@ export class Operator {
       return;
     }
     const targets = node.release === TODAY ? [node] : stage.nodes.filter((each) => each === node || this.#random.chance(1, 2));
-    const release = node.release === TODAY && mayGoBack ? this.oldRelease : TODAY;
+    const release = node.release === TODAY ? this.oldRelease : TODAY;
     for (const each of targets) {
       stage.world.crash(each, "kill");
       each.release = release;

@@ -69,7 +69,7 @@ export const RECOVERY_BUGS = {
   },
   unfinishedStartsAreDamage: {
     says: "starts that were interrupted are taken for damage",
-    seed: 5,
+    seed: 8,
     caughtAs: /gave up a state that is sound/,
     parts: (parts, node) => {
       const before = unfinishedStarts.get(node) ?? 0;
@@ -216,12 +216,6 @@ export const RECOVERY_BUGS = {
       return hiding({ ...parts, config: { ...parts.config, initialMembers } }, (path) => path === "wal/founders");
     },
   },
-  stampedTooNew: {
-    says: "entries are stamped with this release's version instead of the cluster's",
-    seed: 5,
-    caughtAs: /run the newer version/,
-    member: (member) => void Object.defineProperty(member.state.members, "version", { value: 2 }),
-  },
   forceDropsEntries: {
     says: "a member that is forced to go on alone drops the entries beyond its commit index",
     seed: 2,
@@ -264,7 +258,7 @@ export const RECOVERY_BUGS = {
         request: (url, call) => parts.peerRequests.request(parts.flags.initialState === "new" ? "" : url, call),
       },
     }),
-    parts: (parts) => rewritingHellos(parts, { start: undefined, denied: undefined }),
+    parts: (parts) => rewritingHellos(parts, { start: { count: 1, nonce: 1, earlierNonces: [], hasOneTag: false }, denied: undefined }),
   },
   lossesUnlimited: {
     says: "the votes of all voters win, however many of them have lost entries",
@@ -274,7 +268,7 @@ export const RECOVERY_BUGS = {
   },
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
-    seed: 85,
+    seed: 76,
     caughtAs: /votes twice/,
     skipsSyncCheck: true,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
@@ -322,7 +316,7 @@ export const RECOVERY_BUGS = {
   },
   absentLogReplaced: {
     says: "a log whose disk is not mounted is begun again",
-    seed: 25,
+    seed: 46,
     caughtAs: /did not settle after the accident/,
     guard: (parts) => ({
       ...parts,

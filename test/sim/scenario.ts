@@ -1,21 +1,19 @@
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { StoreMember } from "../../src/store/etcd/member/index.js";
-import { UNKNOWN_INDEX } from "../../src/store/raft/floor.js";
 import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
-import { earlierRelease, FIRST_FORMAT_VERSION, LAST_VERSION } from "./earlier-releases.js";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
 import { ENDINGS } from "./endings.js";
 import { Truth } from "./history.js";
 import { checkLeases, checkMember, checkStart, watchExpiries } from "./invariants.js";
-import { blockedCandidates, hasFault } from "./known-faults.js";
 import { healDisk, Nemesis } from "./nemesis.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
 import { TODAY } from "./release.js";
 import { type Scene, shuffled } from "./scene.js";
 import { Stage } from "./stage.js";
-import { CALM, drawWeather, pick } from "./weather.js";
+import { drawWeather, pick } from "./weather.js";
 import { type Node, World } from "./world.js";
 
 export interface ScenarioResult {
@@ -41,20 +39,31 @@ const SETTLE_MS_MAX = 40_000;
 const FAILOVER_MS_MAX = 10_000;
 const ACCIDENT_MS_MAX = 120_000;
 const RUN_DOWN_MS = 8_000;
-/** The release that a seed begins on, by its remainder. Undefined: today's. */
-const BEGINS_ON = [FIRST_FORMAT_VERSION, undefined, undefined, undefined, LAST_VERSION];
+/** How a seed's cluster begins, by the seed's remainder: with the cluster version of release 0.3.0, as a new one, or on the last release. */
+const BEGINNINGS: readonly { readonly foundingVersion?: number; readonly version?: string }[] = [
+  { foundingVersion: 1 },
+  {},
+  {},
+  {},
+  { version: LAST_VERSION },
+];
 
 /**
  * One seed's life of a cluster: clients write, read and watch while members die, hang, are damaged, cut off, upgraded and replaced. Then
  * everything heals, the cluster has to serve and to survive its leader again, then an accident, and the checkers look at what was said.
  */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
-  const version = BEGINS_ON[seed % BEGINS_ON.length];
+  const { foundingVersion, version } = BEGINNINGS[seed % BEGINNINGS.length] ?? {};
   const oldRelease = version === undefined ? undefined : earlierRelease(version);
-  const drawn = drawWeather(seededRandom(seed).fork("weather"));
-  const mixable = { ...drawn, settingsDiffer: false, tuning: { ...drawn.tuning, leaseCheckpointMs: CALM.tuning.leaseCheckpointMs } };
-  const weather = hasFault(oldRelease, "appliesByFlags") ? mixable : drawn;
-  const world = new World({ ...options, seed, members: options.members ?? (seed % 4 === 0 ? 5 : 3), weather, isGuarded: true });
+  const weather = drawWeather(seededRandom(seed).fork("weather"));
+  const world = new World({
+    ...options,
+    seed,
+    members: options.members ?? (seed % 4 === 0 ? 5 : 3),
+    weather,
+    foundingVersion,
+    isGuarded: true,
+  });
   const scenario = new Scenario(world, oldRelease);
   const played = { isOver: false };
   scenario.stage.spawn(() => scenario.play().finally(() => Object.assign(played, { isOver: true })));
@@ -111,7 +120,6 @@ class Scenario {
     this.#heal();
     await stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
     if (this.#isBeyondBudget()) return void this.nemesis.counts.set("beyondBudget", 1);
-    this.#excuseKnownFault();
     await this.#settle("after everything healed");
     await this.#demandService();
     await (this.#random.chance(1, 4) ? this.#demandRenewal() : this.#demandFailover());
@@ -156,19 +164,8 @@ class Scenario {
   }
 
   async #settle(when: string): Promise<void> {
-    const settles = () => this.stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
-    if ((await settles()) || (this.#upgradeLeaderThatKeepsFloor() && (await settles()))) return;
+    if (await this.stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled())) return;
     throw new Violation(`the cluster did not settle ${when}: ${this.#states()}`);
-  }
-
-  /** Under a leader before 0.4.0, a floor without an index stays until the next term. The changelog says to upgrade that leader then. */
-  #upgradeLeaderThatKeepsFloor(): boolean {
-    const { leader, nodes } = this.stage;
-    const floors = nodes.map(({ member }) => member?.raft.floor?.());
-    const isKept = floors.some((floor) => floor?.index === UNKNOWN_INDEX && floor.term === leader?.member?.status.term);
-    if (leader?.release.version !== FIRST_FORMAT_VERSION || !isKept) return false;
-    this.#upgrade([leader]);
-    return true;
   }
 
   #isSettled(): boolean {
@@ -254,24 +251,11 @@ class Scenario {
     }
   }
 
-  /** Upgrades the members whose release is known to be unable to win this election, and no others. */
-  #excuseKnownFault(): void {
-    const blocked = blockedCandidates(this.stage);
-    if (blocked === undefined) return;
-    this.#world.note(`known fault of ${blocked.nodes.map(({ name }) => name)}: ${blocked.fault}`);
-    this.nemesis.counts.set(`known fault ${blocked.fault}`, 1);
-    this.#upgrade(blocked.nodes);
-  }
-
-  #upgrade(nodes: readonly Node[]): void {
-    for (const node of nodes.filter(({ release }) => release !== TODAY)) {
+  async #upgradeAll(): Promise<void> {
+    for (const node of this.stage.nodes.filter(({ release }) => release !== TODAY)) {
       this.#world.crash(node, "kill");
       node.release = TODAY;
     }
-  }
-
-  async #upgradeAll(): Promise<void> {
-    this.#upgrade(this.stage.nodes);
     await this.#demand("no service after the upgrade", () => this.#writeAndRead(this.stage.leader));
     await this.#settle("after the upgrade");
   }

@@ -63,6 +63,8 @@ export interface WorldOptions {
   readonly members: number;
   readonly bug?: Bug | undefined;
   readonly weather?: Weather;
+  /** The cluster version with which the cluster is founded. It defaults to the newest. */
+  readonly foundingVersion?: number | undefined;
   /** Members start as `trimast etcd` does, by their units and their peers' answers. Otherwise they are told who they are. */
   readonly isGuarded?: boolean;
   /** The members' log lines go into the trace. */
@@ -325,6 +327,7 @@ export class World {
       host: { clock, random, disk: this.#watchedDisk(node), net: this.net.host(node.name, clock), log },
       config: this.#config(node, random.fork("config")),
       tuning: this.weather.tuning,
+      foundingVersion: this.#options.foundingVersion,
       walDirectory: "wal",
       walLimits: limits,
       openBackend: async () => this.#backend(node, life),

@@ -107,7 +107,5 @@ function canRecoverFrom({ repairing, outOfService }: SurvivorStatus): boolean {
 
 /** Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. */
 function newestFirst(statuses: readonly SurvivorStatus[]): readonly SurvivorStatus[] {
-  // Versions before 0.5.0 report only the index.
-  if (statuses.some(({ lastTerm }) => lastTerm === undefined)) return statuses.toSorted((a, b) => b.raftIndex - a.raftIndex);
   return statuses.toSorted((a, b) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || b.raftIndex - a.raftIndex);
 }

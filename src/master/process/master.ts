@@ -25,7 +25,7 @@ import { serveClients } from "./master-ports.js";
 import { Metrics } from "./metrics.js";
 import { PeerProber } from "./peer-prober.js";
 import { getServiceCommand, toLaunchMode } from "./start/launch-mode.js";
-import { OldMasterNotifier } from "./start/old-masters.js";
+import { PredecessorNotifier } from "./start/predecessor-notifier.js";
 import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
 
 // A master is one control-plane process: a Raft store member with its etcd client ports and, optionally, a Kubernetes API
@@ -79,7 +79,7 @@ interface StartResources {
 /** Returns undefined if this master has no API server or the cluster uses no virtual IP. */
 function createVipManager(
   { thread, vip }: StartResources,
-  oldMasterNotifier: OldMasterNotifier,
+  oldMasterNotifier: PredecessorNotifier,
   managerOptions: Omit<VipManagerOptions, "assignment" | "listeningFd" | "mayBeUsedByOtherCluster">,
 ): VipManager | undefined {
   // This master must not take the virtual IP while a cluster that this one has replaced may still be using it.
@@ -108,7 +108,7 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
   await guard.onMemberOpened(member);
   // A disaster recovery replaces a cluster with a new one. This tells the old cluster's masters that they were replaced, to prevent a
   // split brain.
-  const oldMasterNotifier = new OldMasterNotifier(startContext, member, guard);
+  const oldMasterNotifier = new PredecessorNotifier(startContext, member, guard);
   await options.inspect?.(member);
   // As with etcd's initial corruption check, compare this member's data with that of its peers.
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();

@@ -49,7 +49,6 @@ function describeProblem({ cannotConnect, isSilent, isSlow }: LinkState): string
  * close to the limit that this ping cannot tell, the previous result, `previousMs`, stays in effect.
  */
 export function estimateClockDrift({ roundTripMs, wallMs }: Ping, ownWallMs: number, previousMs: number | undefined): number | undefined {
-  if (wallMs === undefined) return undefined;
   // The peer read its clock at some point during the round trip. The midpoint is assumed, so the error is at most half of the trip.
   const halfTripMs = roundTripMs / 2;
   const aheadMs = Math.round(wallMs + halfTripMs - ownWallMs);

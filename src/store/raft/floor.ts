@@ -108,11 +108,12 @@ export function requestFloorIndex(state: State): void {
 
 /**
  * Lowers the floor to the leader's last index. The lower floor is not persisted, so after a restart the leader is asked again.
- * A leader before release 0.4.0 does not send `lastIndex`, so the floor then stays until the next term. Its commit index would not do,
- * because this member's acknowledgement of a later entry may still be counted.
+ * The leader's commit index would not do, because this member's acknowledgement of a later entry may still be counted.
  */
 export function onFloorIndexResponse(state: State, message: Extract<Message, { kind: "readIndexAnswer" }>): void {
-  if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term || message.lastIndex === undefined) return;
+  if (state.floor?.index !== UNKNOWN_INDEX || state.floor.term !== state.term) return;
+  // Only the response to an ordinary read lacks the index.
+  if (message.lastIndex === undefined) return;
   state.config.onRule?.("floorLowered");
   state.floor = { ...state.floor, index: message.lastIndex };
   state.floorRequest = { context: 0, notBefore: 0 };

@@ -7,7 +7,6 @@ test.each([
   { name: "behind", wallMs: 94_999, roundTripMs: 2, beforeMs: undefined, aheadMs: -5_000 },
   { name: "a late answer is no drift", wallMs: 91_000, roundTripMs: 9_000, beforeMs: undefined, aheadMs: undefined },
   { name: "nor does it end one", wallMs: 96_000, roundTripMs: 9_000, beforeMs: 2_000, aheadMs: 2_000 },
-  { name: "an earlier release", wallMs: undefined, roundTripMs: 2, beforeMs: undefined, aheadMs: undefined },
 ])("clocks: $name", ({ beforeMs, aheadMs, ...ping }) => {
   expect(estimateClockDrift(ping, 100_000, beforeMs)).toBe(aheadMs);
 });

@@ -11,7 +11,7 @@ import {
 import { createRaft } from "../../../src/store/raft/index.js";
 import { type BugHooks, delegate } from "../bug-hooks.js";
 
-/** Modifies the Hello frames that the member sends on outgoing connections. */
+/** Modifies the Hello frames that the member sends. */
 export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): MemberDeps {
   const { net } = parts.host;
   const rewriting = (link: Link): Link =>
@@ -21,7 +21,9 @@ export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): Memb
         return link.send(hello === undefined ? bytes : Frame.bytes({ hello: { ...hello, ...change } }));
       },
     });
-  return { ...parts, host: { ...parts.host, net: { ...net, dial: (url, handlers) => rewriting(net.dial(url, handlers)) } } };
+  const dial: typeof net.dial = (url, handlers) => rewriting(net.dial(url, handlers));
+  const listen: typeof net.listen = (url, accept) => net.listen(url, (link) => accept(rewriting(link)));
+  return { ...parts, host: { ...parts.host, net: { ...net, dial, listen } } };
 }
 
 /** Modifies the hard state file before each start. */

@@ -66,16 +66,3 @@ test("a floor outlives a crash between the arrival of the lost entry and its syn
   const answers = sent(restarted.hear("vote", 3, 2, { preVote: false, transfer: false, lastTerm: term(1), lastIndex: index(1) }));
   expect(answers, violation("a vote for a log without the committed entry 2")).toMatchObject([{ granted: false, objection: "loss" }]);
 });
-
-test("a leader before 0.4.0 does not name the end of its log, so a floor stays for its term", () => {
-  const stage = new Stage();
-  stage.rewrite = (message) => {
-    const newerField = { readIndexAnswer: "lastIndex", heartbeat: "acknowledged" }[message.kind as string];
-    return newerField === undefined ? message : { ...message, [newerField]: undefined };
-  };
-  const script = `
-    nodes 3 / timeout 1 / settle / hold 1 / drop append 1>3 / propose 1 w / settle
-    crash 2 / lose 2 1 / restart 2 / drop append 1>2 / tick 10 / sync 1 / settle / crash 1 / pass / tick 80
-    restart 1 / tick 80`;
-  expect(membersThatApply(after(play(script, stage), "restart 1"), "w")).toEqual(["1", "2", "3"]);
-});

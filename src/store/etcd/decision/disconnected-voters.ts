@@ -23,8 +23,8 @@ export interface DisconnectedVotersInput {
   /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly hasNoUniqueData: boolean;
   /**
-   * Enables the rule "removedByPeers", a startup check for peers before version 0.5.0. Newer peers announce --force-new-cluster in their
-   * handshake. After such an announcement this is false, and the `ReplacementDetector` decides whether to stop.
+   * Enables the rule "removedByPeers", a startup check for clusters that were forced under release 0.4.0 or earlier, which stored no
+   * lineage. A later --force-new-cluster is announced in the handshake. After such an announcement this is false, and the `ReplacementDetector` decides whether to stop.
    */
   readonly checksUnprovenRemoval: boolean;
   /** The replies so far. The caller has already sent "localMembers", which asks each disconnected voter for its own member list. */

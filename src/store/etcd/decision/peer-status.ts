@@ -16,7 +16,7 @@ export type DataLoss = "none" | "possible" | "proven";
 
 /**
  * A member's status report. It is exchanged outside of Raft, so the peer that asks for it may still be starting, or may belong to another
- * cluster. IDs are hexadecimal. Trimast versions before 0.5.0 send no report.
+ * cluster. IDs are hexadecimal.
  */
 export interface PeerStatus {
   readonly name: string;

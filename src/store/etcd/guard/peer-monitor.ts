@@ -179,7 +179,7 @@ export class PeerMonitor {
       // Stopping this member loses no data if it has never acknowledged a client's write, or if all its data is also in a backup.
       const { hasNoClientWrites } = member.handshakeRejections;
       const hasNoUniqueData = hasNoClientWrites || this.#isFreshlyRestored();
-      // A peer before version 0.5.0 does not announce its --force-new-cluster, and reports only that it has removed this member.
+      // A peer that was forced under release 0.4.0 or earlier has no lineage to announce, and reports only that it has removed this member.
       // So at startup, even an unproven removal stops this member, provided that the reporting peer has a leader.
       const checksUnprovenRemoval = isStarting && !hasSeenForceNewCluster;
       const decision = decideOnDisconnectedVoters({ ...removalReports, identity, hasNoUniqueData, checksUnprovenRemoval, replies });

@@ -1,12 +1,10 @@
 import { hexId } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
 import {
   classifyLoss,
   decodePeerStatus,
   encodeNextVoters,
   encodePeerStatus,
   formatPeerNames,
-  includesMember,
   isFromOwnCluster,
   isSuccessorOf,
   type PeerMemberList,
@@ -16,7 +14,7 @@ import {
 import type { StoreMember } from "../member/index.js";
 import type { GuardDepsWithIdentity } from "./dependencies.js";
 import { writeMarker } from "./markers.js";
-import { PEER_STATUS_TIMEOUT_MS, type PeerQueryClient } from "./peer-client.js";
+import type { PeerQueryClient } from "./peer-client.js";
 import { RivalClusters } from "./rival-clusters.js";
 import { replacedError } from "./startup-errors.js";
 
@@ -41,7 +39,7 @@ interface SuccessorCluster {
   readonly memberName: string;
   readonly createdBy: "force" | "recover";
   /**
-   * The time since the successor was created. Older Trimast versions do not report it. A decision without the age is only a guess, and
+   * The time since the successor was created. A recovery by release 0.4.0 did not record it. A decision without the age is only a guess, and
    * is not saved. Any other decision is saved as a marker file in the member's directory, so that it survives a restart.
    */
   readonly ageMs: number | undefined;
@@ -222,47 +220,15 @@ export class ReplacementDetector {
       );
     };
 
-    const quorumChecks = urls.map(provesQuorumWasKept);
-    // An unfinished rolling upgrade is another reason to keep running. It applies only to a successor that is new enough to report its age.
-    const isAgeKnown = ageMs !== undefined;
-    const upgradeCheck = isAgeKnown && this.#majorityRunsOlderVersion();
-    const reasonsToKeepRunning = await Promise.all([...quorumChecks, upgradeCheck]);
+    const reasonsToKeepRunning = await Promise.all(urls.map(provesQuorumWasKept));
     if (member.stopped) return;
     if (reasonsToKeepRunning.includes(true)) return this.#overruleSuccessor(successorCluster);
 
     const reason = describeReplacement(successorCluster, guardDeps.messageContext.name);
     guardDeps.onRule?.("replaced");
     // The marker file prevents this member from starting again.
-    if (isAgeKnown) await writeMarker(guardDeps.host, `replaced-${id}`, [reason, ...urls]);
+    if (ageMs !== undefined) await writeMarker(guardDeps.host, `replaced-${id}`, [reason, ...urls]);
     throw replacedError(guardDeps.messageContext, id, reason);
-  }
-
-  /**
-   * Whether a majority runs a version before 0.5.0 and has a leader. Those versions do not stop for a successor, so
-   * stopping this member would only block their rolling upgrade.
-   */
-  async #majorityRunsOlderVersion(): Promise<boolean> {
-    const { identity } = this.#guardDeps;
-    const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
-    const checkVoter = async ({ peerUrls }: Member): Promise<boolean> =>
-      (await Promise.all(peerUrls.map((url) => this.#isOlderVersionWithLeader(url)))).includes(true);
-    const results = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(checkVoter));
-    const olderVoterCount = results.filter(Boolean).length;
-    return olderVoterCount > voters.length / 2;
-  }
-
-  async #isOlderVersionWithLeader(url: string): Promise<boolean> {
-    const { identity } = this.#guardDeps;
-    // An older version serves its member list but no status report, whereas a current one serves the report whenever it serves the list.
-    // The list is requested first. Otherwise a current version that finished starting between the two requests would look like an old one.
-    const localList = await this.#peerClient.fetchMemberList(url, "localMembers", PEER_STATUS_TIMEOUT_MS);
-    if (localList === undefined) return false;
-    const status = await this.#peerClient.fetchStatus(url);
-    if (status !== undefined) return false;
-
-    // A linearizable read succeeds only with a leader.
-    const currentList = await this.#peerClient.fetchMemberList(url, "linearizableMembers");
-    return currentList?.clusterId === identity.clusterId && includesMember(currentList, identity.id);
   }
 
   /** Records that this member keeps running in spite of the successor. */

@@ -99,4 +99,6 @@ export interface MemberDeps {
   /** Called when an election or repair rule decides. */
   readonly onRule?: OnRule;
   readonly tuning?: Tuning;
+  /** The cluster version of a new cluster. The simulator lowers it, to cover clusters that an earlier release has founded. */
+  readonly foundingVersion?: number | undefined;
 }

@@ -37,7 +37,7 @@ export const OTHER_CLUSTER = "cluster ID mismatch";
 export const OTHER_MEMBER = "member ID mismatch";
 const TOO_OLD = "the cluster has been upgraded: run a newer release";
 const OTHER_INCARNATION = "the two members are no longer in the same cluster: --force-new-cluster removed one of them";
-const NO_INCARNATION = "--force-new-cluster was used with a newer version: upgrade this member";
+const EARLY_RELEASE = "release 0.4.0 and earlier ones cannot be peers of this release: stop all masters and upgrade them together";
 
 export interface BootRecords {
   /** Identifies this member's current boot. */
@@ -53,7 +53,7 @@ export interface IncarnationChecker {
   /** Returns the `lineage` field for a handshake to that member. */
   describeTo(id: MemberId): LineageInit;
   /** False if that member belongs to another incarnation of the cluster. As a side effect, this member learns of a newer incarnation. */
-  admit(id: MemberId, lineage: Lineage | undefined): boolean;
+  admit(id: MemberId, lineage: Lineage): boolean;
 }
 
 export interface HelloOptions {
@@ -89,9 +89,12 @@ export function encodeHelloFrame(
   return Frame.bytes({ hello: { ...ownFields, toId, lineage: incarnation.describeTo(toId), ...extraFields } });
 }
 
-/** Trimast versions before 0.4.0 do not identify their boots, so a missing one never counts as different. */
-export const areDifferentBoots = (a: Boot | undefined, b: Boot | undefined): boolean =>
-  a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
+export const areDifferentBoots = (a: Boot, b: Boot): boolean => a.count !== b.count || a.nonce !== b.nonce;
+
+/** A handshake with the fields that every release from 0.5.0 on sends. */
+export type CompleteHello = Hello & { readonly start: Boot; readonly lineage: Lineage };
+
+export const isComplete = (hello: Hello): hello is CompleteHello => hello.start !== undefined && hello.lineage !== undefined;
 
 export interface IncomingPeer {
   readonly isMember: boolean;
@@ -108,13 +111,14 @@ export function checkIncomingHello(options: HelloOptions, hello: Hello, { isMemb
   if (hello.clusterId !== options.clusterId) return OTHER_CLUSTER;
   if (hello.toId !== options.self) return OTHER_MEMBER;
   if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
+  if (!isComplete(hello)) return EARLY_RELEASE;
   // A peer that is not in the member list must send its URLs, or this member could not connect back to it.
   const acceptsNonMember = (): boolean => options.acceptsNonMembers() && hello.peerUrls.length > 0;
   if (!isMember && !acceptsNonMember()) return "unknown member";
 
   const reason = checkIncarnation(options, hello) || checkVersionAndBoot(options, hello);
   if (reason !== ACCEPTED) return reason;
-  return areDifferentBoots(connectedBoot, hello.start) ? SECOND_PROCESS : ACCEPTED;
+  return connectedBoot !== undefined && areDifferentBoots(connectedBoot, hello.start) ? SECOND_PROCESS : ACCEPTED;
 }
 
 /**
@@ -169,6 +173,7 @@ export function checkHelloResponse(options: HelloOptions, hello: Hello, expected
 
 function checkResponder(options: HelloOptions, hello: Hello, expected: MemberId): HelloResponseCheck {
   if (hello.clusterId !== options.clusterId) return { why: OTHER_CLUSTER };
+  if (!isComplete(hello)) return { why: EARLY_RELEASE };
   const incarnationReason = checkIncarnation(options, hello);
   if (incarnationReason !== ACCEPTED) return { why: incarnationReason };
   if (hello.memberId !== expected) return { why: "a different member responded at this address" };
@@ -177,13 +182,12 @@ function checkResponder(options: HelloOptions, hello: Hello, expected: MemberId)
   return { why, rejectedBoot: why === OLD_COPY ? hello.start : undefined };
 }
 
-function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {
-  if (incarnation.admit(memberId(id), lineage)) return ACCEPTED;
-  return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
+function checkIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: CompleteHello): string {
+  return incarnation.admit(memberId(id), lineage) ? ACCEPTED : OTHER_INCARNATION;
 }
 
-function checkVersionAndBoot({ clusterVersion, boots }: HelloOptions, hello: Hello): string {
+function checkVersionAndBoot({ clusterVersion, boots }: HelloOptions, hello: CompleteHello): string {
   const { speaks: peerMaxVersion, start: boot, memberId: id } = hello;
   if (peerMaxVersion < clusterVersion()) return TOO_OLD;
-  return boot === undefined || boots.isConsistent(memberId(id), boot) ? ACCEPTED : OLD_COPY;
+  return boots.isConsistent(memberId(id), boot) ? ACCEPTED : OLD_COPY;
 }

@@ -27,6 +27,7 @@ import {
   type HelloOptions,
   type HelloResponseCheck,
   type IncomingPeer,
+  isComplete,
   OLD_COPY,
   OTHER_CLUSTER,
   OTHER_DIRECTORY,
@@ -115,7 +116,7 @@ interface Peer {
   state: State;
   redialMs: number;
   /** The links that the peer dialled, each with the start of the process that dialled it. */
-  readonly incoming: Map<Link, Start | undefined>;
+  readonly incoming: Map<Link, Start>;
   readonly calls: Map<number, Waiting>;
   fault: PeerFault | undefined;
   /** Runs when an injected cut has lasted for `silenceMs`. */
@@ -356,7 +357,7 @@ export class Peers {
       // If the earlier process has lost power, sending on its link reveals that the link is dead.
       void this.call(id, { kind: CallKind.NONE });
     }
-    if (hello === undefined || why !== "") return void this.#refuse(link, why);
+    if (hello === undefined || !isComplete(hello) || why !== "") return void this.#refuse(link, why);
     const peer = existing ?? this.#add({ id, urls: hello.peerUrls });
     peer.incoming.set(link, hello.start);
     if (this.#options.followsMoves && hello.peerUrls.length > 0) peer.claimedUrls = hello.peerUrls;
@@ -459,10 +460,10 @@ export class Peers {
     if (peer.state.kind !== "dialling") return;
     peer.state.timer?.cancel();
     const answer = hello === undefined ? { why: "no hello" } : checkHelloResponse(this.#options, hello, peer.id);
-    if (answer.why !== "") return this.#turnedAway(peer, link, hello, answer);
+    if (hello === undefined || !isComplete(hello) || answer.why !== "") return this.#turnedAway(peer, link, hello, answer);
     peer.denied = undefined;
     peer.saysRemoved = false;
-    this.#confirmStart(peer, hello?.start);
+    this.#confirmStart(peer, hello.start);
     peer.hello = hello;
     peer.isUnreachable = false;
     peer.state = { kind: "up", link, timer: undefined };
@@ -492,8 +493,8 @@ export class Peers {
   }
 
   /** Records only the start of the process at the member's address. No other process receives Raft messages, so none can vote or acknowledge. */
-  #confirmStart(peer: Peer, start: Start | undefined): void {
-    if (start !== undefined) this.#options.boots.record(peer.id, start);
+  #confirmStart(peer: Peer, start: Start): void {
+    this.#options.boots.record(peer.id, start);
     for (const [link, caller] of [...peer.incoming]) if (areDifferentBoots(start, caller)) link.close();
   }
 

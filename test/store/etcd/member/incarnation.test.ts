@@ -29,9 +29,7 @@ function memberOf(lineage: Lineage, hasState = true) {
 describe("a member that is greeted", () => {
   test.each([
     { by: "the first incarnation, as it is itself", own: [], theirs: [], result: "links" },
-    { by: "an earlier release, before any force", own: [], theirs: undefined, result: "links" },
     { by: "its own incarnation", own: [A, B], theirs: [A, B], result: "links" },
-    { by: "an earlier release, after a force", own: [A], theirs: undefined, result: "refuses" },
     { by: "an ancestor", own: [A, B], theirs: [A], isListed: true, result: "refuses" },
     { by: "another survivor's incarnation", own: [A], theirs: [B], isListed: true, result: "refuses" },
     { by: "a descendant that has added it", own: [], theirs: [A, B], isListed: true, result: "adopts" },
@@ -40,7 +38,7 @@ describe("a member that is greeted", () => {
     { by: "a descendant that may not know of it yet", own: [], theirs: [A], hasState: false, result: "refuses" },
   ])("by $by $result", async ({ own, theirs, isListed = false, hasState, result }) => {
     const { incarnation, disk } = memberOf(own, hasState);
-    const greet = () => incarnation.admit(PEER, theirs && { incarnations: theirs, wallMs: 5_000, listsReceiver: isListed });
+    const greet = () => incarnation.admit(PEER, { incarnations: theirs, wallMs: 5_000, listsReceiver: isListed });
     expect(greet()).toBe(result === "links");
     await incarnation.idle();
     expect(greet()).toBe(result === "links" || result === "adopts");

@@ -2,7 +2,7 @@ import type { ClusterLimits } from "../../../mvcc/types.js";
 import type { MemberConfig } from "../options.js";
 import type { DecidePort } from "../ports.js";
 import { REPLICATED_LIMITS_VERSION } from "../versions.js";
-import { listOtherMembers, type OtherMember, runsCurrentVersion, type VersionDeps } from "./peer-versions.js";
+import { listOtherMembers, type OtherMember, type VersionDeps } from "./peer-versions.js";
 
 // All members must use the same storage quota and minimum lease TTL, because applying an entry must not depend on local settings. Members
 // exchange their settings when they connect, and the leader replicates the strictest through the Raft log.
@@ -43,18 +43,13 @@ export class LimitsReplicator {
 
     const { version, limits: effective } = member.state.members;
     const others = listOtherMembers(member);
-    // Older Trimast releases ignore replicated limits and use their own flags. While the cluster version still admits such releases,
-    // propose limits only if no member actually runs one.
-    const allowsOlderVersions = version < REPLICATED_LIMITS_VERSION;
-    if (allowsOlderVersions && !others.every(runsCurrentVersion)) return;
-
     const limits = computeClusterLimits(member, others);
     const areInEffect = limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds;
-    // A peer may have run an older release when it applied the last limits entry, and so ignored it. Its upgrade shows up here as a new
-    // connection, so the limits are proposed again whenever the start time of a connection, or the term, has changed.
+    // Data of cluster version 1 can still be opened by release 0.3.0, which drops the stored limits. A peer that returns from that release
+    // shows up here as a new connection, so the limits are proposed again whenever the start time of a connection, or the term, has changed.
     const connectionsKey = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
     const hasPeerReconnected = others.length > 0 && connectionsKey !== this.#lastConnectionsKey;
-    const peerMayHaveMissedLimits = allowsOlderVersions && hasPeerReconnected;
+    const peerMayHaveMissedLimits = version < REPLICATED_LIMITS_VERSION && hasPeerReconnected;
     if (!areInEffect || peerMayHaveMissedLimits) this.#propose(version, limits, connectionsKey);
   }
 
@@ -82,10 +77,9 @@ export class LimitsReplicator {
     if (effective === undefined || effective === this.#lastCheckedQuotaBytes) return;
     this.#lastCheckedQuotaBytes = effective;
     if (effective === own) return;
-    const allowsOlderVersions = state.members.version < REPLICATED_LIMITS_VERSION;
-    const until = allowsOlderVersions
-      ? "all members run this release and are configured with the same quota"
-      : "no member has a smaller quota";
-    parts.host.log.warn(`the cluster's quota overrides this member's quota until ${until}`, { cluster: effective, member: own });
+    parts.host.log.warn("the cluster's quota overrides this member's quota until no member has a smaller quota", {
+      cluster: effective,
+      member: own,
+    });
   }
 }

@@ -85,11 +85,11 @@ export class IncarnationTracker implements IncarnationChecker {
    * Accepts a peer only if it is in the same incarnation. A member that has just joined also rejects the first connection,
    * but stores the peer's lineage, so that a later attempt succeeds.
    */
-  admit(peer: MemberId, handshake: HandshakeLineage | undefined): boolean {
-    const comparison = compareLineages(handshake?.incarnations ?? [], this.#lineage);
+  admit(peer: MemberId, handshake: HandshakeLineage): boolean {
+    const comparison = compareLineages(handshake.incarnations, this.#lineage);
     if (comparison.kind === "same") return true;
 
-    if (handshake !== undefined && comparison.kind === "newer") this.#onNewerLineage(peer, handshake, comparison.newerIncarnations);
+    if (comparison.kind === "newer") this.#onNewerLineage(peer, handshake, comparison.newerIncarnations);
     else this.#member.parts.onRule?.("otherIncarnationRefused");
     return false;
   }

@@ -147,10 +147,7 @@ export class QuorumMonitor {
     this.#member.parts.host.log.warn(`no leader can be elected: ${describeDeadlock(deadlock)}`, fields);
   }
 
-  /**
-   * Requests a peer's quorum age and repair status, and returns undefined if the peer is unreachable. Trimast versions before 0.5.0 do not
-   * know this request. They respond with an error, which is treated as a quorum age of 0 and no repair in progress.
-   */
+  /** Requests a peer's quorum age and repair status, and returns undefined if the peer is unreachable. */
   async #queryPeer(id: MemberId): Promise<Answer | undefined> {
     const response = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
     return response === "unreachable" ? undefined : response;

@@ -130,7 +130,7 @@ class Startup {
     const start = isInitialMember ? BOOTSTRAP_SNAPSHOT : EMPTY_LOG_POSITION;
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
-    if (isInitialMember) members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
+    if (isInitialMember) members.clusterVersion = this.#deps.foundingVersion ?? SUPPORTED_CLUSTER_VERSION;
 
     await host.disk.makeDirectory(walDirectory);
     if (isInitialMember) await writeInitialMembers(host.disk, walDirectory, members);

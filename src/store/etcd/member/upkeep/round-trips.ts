@@ -16,15 +16,15 @@ export interface RoundTripDeps extends ClockPort, Pick<LeadershipPort, "id"> {
 
 export interface Ping {
   readonly roundTripMs: number;
-  /** The peer's wall clock at some moment during the round trip. Versions before 0.5.0 do not send it. */
-  readonly wallMs: number | undefined;
+  /** The peer's wall clock at some moment during the round trip. */
+  readonly wallMs: number;
 }
 
-/** Pings a peer with an empty call, which all versions support. Resolves with undefined if there is no response. */
+/** Pings a peer with an empty call. Resolves with undefined if there is no response. */
 export async function pingPeer(member: Pick<RoundTripDeps, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
   const startMs = member.nowMs();
   const response = await member.peers.call(to, { kind: CallKind.NONE });
-  return response === "unreachable" ? undefined : { roundTripMs: member.nowMs() - startMs, wallMs: response.wallMs || undefined };
+  return response === "unreachable" ? undefined : { roundTripMs: member.nowMs() - startMs, wallMs: response.wallMs };
 }
 
 /** Resolves with Infinity if there is no response. */

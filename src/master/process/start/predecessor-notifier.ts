@@ -22,7 +22,7 @@ import type { MasterStartContext } from "./start-context.js";
 const NOTIFY_INTERVAL_MS = 1_000;
 
 /** Notifies the old masters of the recovery that created this cluster, and decides whether this cluster may take the virtual IP. */
-export class OldMasterNotifier {
+export class PredecessorNotifier {
   readonly #context: MasterStartContext;
   readonly #member: StoreMember;
   /** Provides the client for querying peers, and the `replacementDetector`, which finds out which of two clusters replaces the other. */
