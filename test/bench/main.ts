@@ -100,6 +100,7 @@ async function main(): Promise<number> {
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],
     services: ["kube-proxy", "kube-proxy"],
+    etcdctl: ["etcdctl", "etcdctl"],
     names: ["CoreDNS", "CoreDNS"],
     ingress: ["nginx", "nginx"],
   };

@@ -171,8 +171,8 @@ export async function million(field: Field, options: BenchOptions): Promise<Row[
   ];
 }
 
-async function fillKeys(member: Member, keys: number): Promise<number> {
-  const value = Buffer.alloc(256, "v");
+export async function fillKeys(member: Member, keys: number, valueBytes = 256): Promise<number> {
+  const value = Buffer.alloc(valueBytes, "v");
   const began = performance.now();
   await withApi(member, async (api) => {
     let next = 0;

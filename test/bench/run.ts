@@ -1,6 +1,7 @@
 import { apiBench } from "./api.js";
 import { containersBench } from "./containers.js";
 import { etcdToolBench } from "./etcd-tool.js";
+import { etcdctlBench } from "./etcdctl.js";
 import { failover } from "./failover.js";
 import { ingressBench } from "./front.js";
 import { heldBench, idleNodesBench } from "./held.js";
@@ -30,6 +31,7 @@ type Bench = { readonly what: string; readonly needsH2load: boolean } & (
 export const BENCHES: Readonly<Record<string, Bench>> = {
   "etcd-tool": { what: "the workloads of etcd's own benchmark program", needsH2load: false, own: etcdToolBench },
   "large-calls": { what: "each call whose cost grows with the data", needsH2load: false, own: largeCallsBench },
+  etcdctl: { what: "trimast etcdctl reads one key and many from etcd", needsH2load: false, own: etcdctlBench },
   put: { what: "puts a second", needsH2load: false, run: (f, o) => throughput(f, putWorks(), o) },
   range: {
     what: "serializable reads a second, each of one key among many",

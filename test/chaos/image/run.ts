@@ -5,12 +5,14 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { buildImage } from "./build.js";
 import { type ComposeOptions, playCompose } from "./compose.js";
+import { playEtcdctl } from "./etcdctl.js";
 import { attempt, configurePodman, logsOf, podman, removeContainers } from "./podman.js";
 import { measureStarts, playEarlyStops, playEtcdStarts, playWholeCluster } from "./single.js";
 
 const PARTS: Readonly<Record<string, (options: ComposeOptions) => Promise<readonly string[]>>> = {
   starts: measureStarts,
   etcd: playEtcdStarts,
+  etcdctl: playEtcdctl,
   signals: playEarlyStops,
   whole: playWholeCluster,
   three: (options) => playCompose("three", options),
