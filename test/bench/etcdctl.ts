@@ -69,7 +69,8 @@ export async function etcdctlBench(options: BenchOptions): Promise<Row[]> {
         unit,
         better: "lower",
         ours: ours.map((one) => one[key]),
-        peer: peer.map((one) => one[key]),
+        // GNU time rounds a CPU time below 10 ms to zero, which gives no ratio.
+        peer: peer.every((one) => one[key] > 0) ? peer.map((one) => one[key]) : [],
       });
       rows.push(row(name, "ms", "ms"), row("- CPU time of the client", "ms", "cpuMs"), row("- its peak memory", "MiB", "peakMib"));
     }

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { KeyValue } from "../../../lib/wire/gen/etcd-kv.js";
 import { KVService, type RangeRequestInit } from "../../../lib/wire/gen/etcd-rpc.js";
 import { isUnavailable } from "../../../store/etcd/api/index.js";
 import { fromRange, fromTxn } from "../../../store/etcd/codec/index.js";
@@ -8,7 +7,7 @@ import { badArgs, CommandFailure, EXIT } from "../failure.js";
 import type { CommandTable, Invocation } from "../invocation.js";
 import { RANGE_DELETION_DELAY_MS } from "../limits.js";
 import { deleteReport, putReport, rangeReport, txnReport } from "../print/keys.js";
-import { LAZY_RANGE, type LazyRange } from "../range-reader.js";
+import { joinParts, LAZY_RANGE, LAZY_RANGE_STREAM, type LazyRange } from "../range-reader.js";
 import { displayText, quote } from "../syntax/byte-string.js";
 import { type ParsedLine, toggle } from "../syntax/flags.js";
 import { parseInt64, toCounter } from "../syntax/numbers.js";
@@ -27,17 +26,12 @@ async function get(invocation: Invocation): Promise<void> {
   printer.show(rangeReport(response));
 }
 
-/** The last part of a streamed range has the header and the count. */
 function readStreamed(client: Client, request: RangeRequestInit): Promise<LazyRange> {
   const context = client.timed();
   return client.retry(context, isUnavailable, async () => {
-    const kvs: KeyValue[] = [];
-    let last: LazyRange = { header: undefined, kvs, more: false, count: 0 };
-    for await (const { rangeResponse } of client.api.calls.serverStream(KVService.rangeStream, context, request)) {
-      for (const kv of rangeResponse?.kvs ?? []) kvs.push(kv);
-      last = rangeResponse ?? last;
-    }
-    return { ...last, kvs };
+    const parts: LazyRange[] = [];
+    for await (const part of client.api.calls.serverStream(LAZY_RANGE_STREAM, context, request)) if (part) parts.push(part);
+    return joinParts(parts);
   });
 }
 
