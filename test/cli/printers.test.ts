@@ -12,7 +12,7 @@ import { logLine } from "../../src/cli/up/report.js";
 import { explain } from "../../src/cli/verbs/explain.js";
 import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
 import { addRemoteStatuses, type ClusterView, computeQuorum, type MemberView } from "../../src/cluster/members/index.js";
-import { ConfigError, defaultClusterSpec, VERSION } from "../../src/cluster/settings/index.js";
+import { ConfigError, defaultClusterSpec } from "../../src/cluster/settings/index.js";
 import { EtcdError } from "../../src/store/etcd/api/index.js";
 
 const STATUS: MasterStatus = {
@@ -34,7 +34,7 @@ const STATUS: MasterStatus = {
   faults: [],
   peers: [],
   alarms: [],
-  version: VERSION,
+  version: "0.9.0",
   ownFaults: {},
   clientFaults: [],
   members: [],
@@ -83,6 +83,7 @@ describe("status", () => {
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:2379",
           peerUrl: "http://127.0.0.1:2380",
+          release: "0.9.0",
           rssBytes: 73400320,
           lag: 0,
         },
@@ -97,6 +98,7 @@ describe("status", () => {
           appliedIndex: 20,
           clientUrl: "http://127.0.0.1:22379",
           peerUrl: "http://127.0.0.1:22380",
+          release: "0.9.0",
           rssBytes: 73400320,
           lag: 0,
         },
@@ -129,9 +131,9 @@ describe("status", () => {
   test("wide", () => {
     expect(statusWide(PLAIN, HEALTHY)).toMatchInlineSnapshot(`
       "  MEMBER  STATE    ROLE      TERM  LOG TERM  INDEX  APPLIED  LAG  RSS    CPU   UP  PID  CLIENT           PEER             RELEASE
-        m1      running  follower  7     6         20     20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   -
-        m2      running  leader    7     6         20     20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  -
-        m3      running  follower  7     6         20     18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  -
+        m1      running  follower  7     6         20     20       0    70 MB  1.0%  2m  100  127.0.0.1:2379   127.0.0.1:2380   0.9.0
+        m2      running  leader    7     6         20     20       0    70 MB  1.0%  2m  101  127.0.0.1:22379  127.0.0.1:22380  0.9.0
+        m3      running  follower  7     6         20     18       2    70 MB  1.0%  2m  102  127.0.0.1:32379  127.0.0.1:32380  0.9.0
 
         ✓ 3 of 3 up, m2 leads in term 7: can lose 1 more"
     `);

@@ -252,7 +252,7 @@ describe("a file as people save it", () => {
     writeFileSync(at("config"), content);
     await add("shop");
     const written = parse(read().replace(/---\n$/, ""));
-    expect(names(written.contexts)).toEqual(["shop"]);
+    expect(names(written.contexts)).toEqual(["trimast-shop"]);
     expect(written.clusters[0]).toEqual(parse(yaml).clusters[0]);
   });
   test("JSON stays JSON, and later documents stay", async () => {
@@ -261,6 +261,6 @@ describe("a file as people save it", () => {
     expect(read()).toBe(`${JSON.stringify(JSON.parse(read()), undefined, 4)}\n`);
     write(`${yaml}---\n# notes\nkept: true\n`);
     await add("shop");
-    expect(read()).toMatch(/name: shop\n[\s\S]*\n---\n# notes\nkept: true\n$/);
+    expect(read()).toMatch(/current-context: trimast-shop[\s\S]*\n---\n# notes\nkept: true\n$/);
   });
 });

@@ -37,12 +37,11 @@ test.skipIf(lacks(missingForMachines() ?? ("missing" in old ? old.missing : unde
     cpSync(join(fleet.directory, "certs/m1"), fleet.dataDir("m1"), { recursive: true });
     start(...earlier);
     await until("0.3.0 takes a write", () => fleet.run("m1", ["kubectl", "create", "configmap", "before"]));
-    const line = await fleet.invite("m1");
 
     await stop();
     start(...fleet.command());
     await fleet.join("c", await fleet.invite("m1"));
-    await fleet.join("b", line);
+    await fleet.join("b", await fleet.invite("m1"));
     await fleet.expectMembers("m1", 3);
     await until("the upgrade is finished", () => fleet.trimast("b", "finish-upgrade", "--yes"));
     await fleet.trimast("m1", "remove", "m1");

@@ -21,11 +21,11 @@ export function textOf(bytes: Bytes): string {
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    const damaged = new TextDecoder(encoding).decode(bytes);
-    throw new NotText(
-      lineOf(damaged, "\ufffd"),
-      `it has a byte that is no ${encoding.toUpperCase()}, but perhaps a letter of an older code page`,
-    );
+    const damaged = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
+    const byte = bytes[new TextEncoder().encode(damaged.slice(0, damaged.indexOf("\ufffd"))).length]?.toString(16);
+    const what =
+      encoding === "utf-8" ? `the byte 0x${byte} is no UTF-8, but perhaps a letter of an older code page` : "it is damaged UTF-16";
+    throw new NotText(lineOf(damaged, "\ufffd"), what);
   }
   if (text.includes("\0")) throw new NotText(lineOf(text, "\0"), "it holds bytes of zero, as no text does");
   return text;

@@ -21,5 +21,5 @@ test.each(["api", "store"] as const)("every fault of the table for the %s is off
 
 test("a fault as arguments of the command line, where neither a user nor a key is taken for a flag", () => {
   const fault = { kind: "watch-late", side: "store", user: "-a b", target: "--k", delayMs: 1_500, forMs: 60_000 } as const;
-  expect(toFaultCliArguments(fault, [])).toEqual(["--user=-a b", "--for=60s", "--store", "--", "watch-late", "--k", "1500ms"]);
+  expect(toFaultCliArguments(fault, [])).toEqual(["--user=-a b", "--for=1m", "--store", "--", "watch-late", "--k", "1500ms"]);
 });

@@ -76,7 +76,7 @@ describe("header compression", () => {
 
   test("a small block that becomes a large one is refused", async () => {
     const [block] = await compressed([new Uint8Array(1_000_000)], 9);
-    expect(() => new Inflater({ bytesMax: 64 * 1024 }).push(block as Buffer)).toThrow(/more than/);
+    expect(() => new Inflater({ bytesMax: 64 * 1024 }).push(block as Buffer)).toThrow(/larger than 65536 bytes/);
     expect(new HeaderReader().read(block as Buffer)).toBeUndefined();
   });
 });

@@ -60,7 +60,8 @@ export function upgrade({ backends, direct }: Exchanges, { request, socket, head
     socket.write(first);
     backend.write(head);
     backend.allowHalfOpen = true;
-    joinSockets(socket, backend);
+    // As in Go's proxy, the other side is closed and not reset, because a reset would discard what it has not read yet.
+    joinSockets(socket, backend, (other) => other.destroy());
   });
   sent.end();
 }
