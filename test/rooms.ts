@@ -856,6 +856,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/processes",
       "cluster/settings",
       "node/lifecycle",
+      "kube/client",
+      "dashboard/server/seal",
     ],
     node: true,
   },

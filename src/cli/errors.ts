@@ -14,6 +14,7 @@ import {
   StartRefused,
 } from "../cluster/directory/index.js";
 import { RunsInOtherContainer } from "../cluster/lock/index.js";
+import { FaultRefused } from "../cluster/members/index.js";
 import { KeyDamaged } from "../cluster/pki/index.js";
 import type { Fix } from "../cluster/settings/index.js";
 import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.js";
@@ -149,6 +150,7 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof DirectoryLocked) return new CliError("TE0301", error.message, { fix: "end that process first", cause: error });
   if (error instanceof CommandLockTimeout)
     return new CliError("TE0301", error.message, { fix: "resume or end that command, then repeat this one", cause: error });
+  if (error instanceof FaultRefused) return new CliError(error.isMalformed ? "TE0002" : "TE0203", error.message, { fix: error.fix });
   if (error instanceof ControlUnreachable) return new CliError("TE0204", error.message, { cause: error });
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });
   if (error instanceof NotReadyInTime && error.waiting.length > 0)

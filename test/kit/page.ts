@@ -36,3 +36,7 @@ export function complaintsOf(page: Page): readonly string[] {
   });
   return complaints;
 }
+
+/** The dashboard may print these sentences only after a complete read. */
+export const CLAIMS_OF_NOTHING =
+  /No object is stuck|No pod waits|No write was refused|There was nothing|No config maps|No keys|No client yet|^None\.$/m;

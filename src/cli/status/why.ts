@@ -36,7 +36,8 @@ function refusalText({ plugin, reasons, shortages }: PodExplanation["nodes"][num
 }
 
 function lines(style: Style, pod: string, explanation: PodExplanation): readonly string[] {
-  const head = explanation.node === "" ? bad(style, `${pod} has no node`) : ok(style, `${pod} is on ${explanation.node}`);
+  const head =
+    explanation.node === "" || explanation.isNodeMissing ? bad(style, `${pod} has no node`) : ok(style, `${pod} is on ${explanation.node}`);
   const notes = [explanation.message, explanation.caveat].flatMap((note) => (note ? `    ${note}` : []));
   const first = [head, ...notes];
   if (explanation.everywhere)

@@ -1,15 +1,14 @@
-import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests } from "../../cluster/control/index.js";
-import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
+import type { DiskFault } from "../../cluster/control/index.js";
+import { type ClusterView, hasQuorum, healMasters, type InjectedFault, injectFault, pollUntil } from "../../cluster/members/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { FAULT_MS_MAX } from "../../faults/table/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { observeLocalCluster, parseMasterNames, requireLocalProcess } from "../../operations/observe/index.js";
+import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { warn } from "../style.js";
-import { chosen, reportFault, resolveName, signalAndWait } from "./kill.js";
+import { chosen, reportFault, resolveName } from "./kill.js";
 
 export interface FaultFlags {
   readonly dataDir?: string;
@@ -20,13 +19,9 @@ export interface FaultFlags {
 export async function partition(names: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
   const { view, dataDir } = await observeRunningCluster(flags);
   const cut = namesOrLeader(view, names);
-  const rest = view.members.map((m) => m.name).filter((n) => !cut.includes(n));
-  if (cut.length === 0 || rest.length === 0)
-    throw new CliError("TE0002", "a partition has masters on both sides", { fix: "trimast partition m1" });
-  const forMs = parseDurationFlag(flags.for, "--for");
-  const ends = forMs === undefined ? {} : { forMs };
-  await Promise.all([...tell(view, cut, { peers: rest, drop: true, ...ends }), ...tell(view, rest, { peers: cut, drop: true, ...ends })]);
-  const until = forMs === undefined ? "" : `, for ${flags.for}`;
+  const rest = view.members.filter(({ name, state }) => state !== "removed" && !cut.includes(name)).map(({ name }) => name);
+  await inject(view, { kind: "partition", names: cut }, flags);
+  const until = untilText(flags);
   return reportFault(
     `cut ${cut.join(",")} off from ${rest.join(",")}${until}: nothing passes`,
     "trimast heal",
@@ -39,11 +34,8 @@ export async function partition(names: readonly string[], flags: FaultFlags, out
 export async function slow(names: readonly string[], delay: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
   const { view, dataDir } = await observeRunningCluster(flags);
   const slowed = namesOrLeader(view, names);
-  const delayMs = parseDurationFlag(delay, "the delay");
-  const forMs = parseDurationFlag(flags.for, "--for");
-  await Promise.all(
-    tell(view, slowed, { peers: "all", ...(delayMs === undefined ? {} : { delayMs }), ...(forMs === undefined ? {} : { forMs }) }),
-  );
+  const delayMs = timerOf(delay, "the delay") ?? 0;
+  await inject(view, { kind: "slow", names: slowed, delayMs }, flags);
   return reportFault(
     `${slowed.join(",")} hears and says everything ${delayMs} ms late`,
     "trimast heal",
@@ -57,14 +49,7 @@ export async function cut(ends: readonly [string, string], flags: FaultFlags & {
   const { view, dataDir } = await observeRunningCluster(flags);
   const from = resolveName(view, ends[0], ends);
   const to = resolveName(view, ends[1], [from]);
-  if (from === to) throw new CliError("TE0002", `a link joins two masters, and both are ${from}`, { fix: "trimast cut m1 m2" });
-  const end = endOf(flags);
-  if (flags.oneWay) await inject(chosen(view, from), "/faults/one-way", { peer: to, ...end });
-  else {
-    const told = [...tell(view, [from], { peers: [to], drop: true, ...end }), ...tell(view, [to], { peers: [from], drop: true, ...end })];
-    if (told.length === 0) throw new CliError("TE0203", `neither ${from} nor ${to} runs on this machine`, { fix: "trimast status" });
-    await Promise.all(told);
-  }
+  await inject(view, { kind: "cut", from, to, isOneWay: flags.oneWay === true }, flags);
   const what = flags.oneWay ? `what ${from} sends to ${to} is lost` : `nothing passes between ${from} and ${to}`;
   return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
@@ -82,7 +67,7 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   const { view, dataDir } = await observeRunningCluster(flags);
   const member = chosen(view, who);
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
-  await inject(member, "/faults/disk", { fault, ...endOf(flags) });
+  await inject(view, { kind: "disk", name: member.name, disk: fault }, flags);
   const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
   return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
@@ -96,12 +81,11 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   const isBack = offset.startsWith("-");
   const { view, dataDir } = await observeRunningCluster(flags);
   const member = chosen(view, who);
-  await inject(member, "/faults/clock", { offsetMs: Math.round(isBack ? -ms : ms), ...endOf(flags) });
+  await inject(view, { kind: "clock", name: member.name, offsetMs: Math.round(isBack ? -ms : ms) }, flags);
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
   return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
-const endOf = (flags: FaultFlags): { readonly forMs?: number } => omitUndefined({ forMs: timerOf(flags.for, "--for") });
 const untilText = (flags: FaultFlags): string => (flags.for === undefined ? "" : `, for ${flags.for}`);
 
 function timerOf(text: string | undefined, what: string): number | undefined {
@@ -110,18 +94,14 @@ function timerOf(text: string | undefined, what: string): number | undefined {
   return ms;
 }
 
-async function inject<Path extends keyof FaultRequests>(member: MemberView, path: Path, request: FaultRequests[Path]): Promise<void> {
-  if (member.state !== "running") throw new CliError("TE0203", `${member.name} is ${member.state}`, { fix: "trimast status" });
-  await controlPost(requireLocalProcess(member).socket, path, request).catch((error: unknown) => {
-    throw error instanceof ControlRefused ? new CliError("TE0203", error.message, { fix: "trimast status" }) : error;
-  });
-}
+const inject = (view: ClusterView, fault: InjectedFault, flags: FaultFlags): Promise<void> =>
+  injectFault(view, fault, timerOf(flags.for, "--for"));
 
 /** Ends every injected fault, including pauses. Dead masters are started by `start`. */
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
-  await resumeAll(dataDirOf(flags.dataDir, process.env));
-  const { view, dataDir } = await observeRunningCluster(flags);
-  const unhealed = await clearFaults(view);
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const unhealed = await healMasters(() => observeLocalCluster(dataDir));
+  await observeRunningCluster(flags);
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
     const now = await observeLocalCluster(dataDir);
     // Masters report a hanging disk or a closed link for a moment after its repair, so the quorum is no measure yet.
@@ -132,22 +112,6 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   const after = recovered ?? (await observeLocalCluster(dataDir));
   if (unhealed.length === 0) return reportFault("no injected faults any more", "trimast status", after, out);
   return reportFault(`ended the injected faults of all masters but ${unhealed.join(", ")}`, "trimast status", after, out, warn);
-}
-
-/** Returns the local masters that have a process, but did not confirm the end of their faults. */
-async function clearFaults(view: ClusterView): Promise<readonly string[]> {
-  const local = view.members.filter(({ state, process }) => process !== undefined && state !== "removed");
-  const results = await Promise.allSettled(local.map(({ name }) => Promise.all(tell(view, [name], { clear: true }))));
-  return local.filter(({ state }, i) => state !== "running" || results[i]?.status === "rejected").map(({ name }) => name);
-}
-
-async function resumeAll(dataDir: string): Promise<void> {
-  const paused = (await observeLocalCluster(dataDir)).members.filter(({ state }) => state === "paused");
-  if (paused.length === 0) return;
-  await signalAndWait(dataDir, paused, { signal: "SIGCONT", to: "running" }).catch((error: unknown) => {
-    // The others must still be healed if a master exits or stays silent. The report that follows names that master.
-    if (!(error instanceof CliError)) throw error;
-  });
 }
 
 export async function observeRunningCluster(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {
@@ -161,11 +125,6 @@ export async function observeRunningCluster(flags: FaultFlags): Promise<{ readon
 const namesOrLeader = (view: ClusterView, names: readonly string[]): readonly string[] => [
   ...new Set(names.flatMap((n) => (n === "leader" || n === "follower" ? [chosen(view, n).name] : parseMasterNames(view.file.spec, [n])))),
 ];
-
-function tell(view: ClusterView, names: readonly string[], request: FaultRequest): Promise<unknown>[] {
-  const answering = (m: MemberView): boolean => names.includes(m.name) && m.state === "running";
-  return view.members.filter(answering).map((m) => controlPost(m.process?.socket ?? "", "/faults", request));
-}
 
 export function parseDurationFlag(text: string | undefined, what: string): number | undefined {
   if (text === undefined) return undefined;

@@ -1,5 +1,5 @@
 import { findLiveSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { type ClusterView, computeQuorum, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
+import { type ClusterView, checkPauseOrResume, computeQuorum, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.js";
 import {
@@ -89,36 +89,30 @@ function autoRestart(dataDir: string): boolean {
 // ---------------------------------------------------------------- pause and resume
 
 export async function pauseMaster(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
-  return signalMaster(names, flags, out, { from: "running", signal: "SIGSTOP", to: "paused", undo: "resume" });
+  return signalMaster(names, flags, out, { signal: "SIGSTOP", to: "paused", undo: "resume" });
 }
 export async function resumeMaster(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
-  return signalMaster(names, flags, out, { from: "paused", signal: "SIGCONT", to: "running", undo: "pause" });
+  return signalMaster(names, flags, out, { signal: "SIGCONT", to: "running", undo: "pause" });
 }
 
 interface Move {
-  readonly from: "running" | "paused";
   readonly signal: "SIGSTOP" | "SIGCONT";
   readonly to: "running" | "paused";
   readonly undo: string;
 }
 
 async function signalMaster(names: readonly string[], flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
-  if (process.platform === "win32")
-    throw new CliError("TE0203", "Windows cannot pause a process", { fix: `trimast partition ${names.join(" ")}` });
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const masters = chooseAll(await observeLocalCluster(dataDir), names);
-  for (const { name, state } of masters) if (state !== move.from) throw new CliError("TE0203", `${name} is ${state}, not ${move.from}`);
+  const view = await observeLocalCluster(dataDir);
+  const masters = chooseAll(view, names);
+  for (const { name } of masters) checkPauseOrResume(view, name, move.to === "paused" ? "pause" : "resume");
   const now = await signalAndWait(dataDir, masters, move);
   const what = `${masters.map(({ name }) => name).join(", ")} ${masters.length === 1 ? "is" : "are"} ${move.to} (${move.signal})`;
   return reportFault(what, `trimast ${move.undo} ${namesOf(masters)}`, now, out);
 }
 
 /** Returns the cluster's state once the signal has taken effect on all of these masters. */
-export async function signalAndWait(
-  dataDir: string,
-  masters: readonly MemberView[],
-  move: Pick<Move, "signal" | "to">,
-): Promise<ClusterView> {
+async function signalAndWait(dataDir: string, masters: readonly MemberView[], move: Pick<Move, "signal" | "to">): Promise<ClusterView> {
   for (const each of masters.map(requireLocalProcess)) signal(each, move.signal);
   let pending = masters;
   const now = await pollUntil(FAILOVER_TIMEOUT_MS, async () => {

@@ -43,10 +43,17 @@ const runningMembers = ({ members }: ClusterView): readonly MemberView[] => memb
 export const listClientFaults = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
   mergeFaults(members.flatMap(({ status }) => status?.clientFaults ?? []));
 
+/** Returns the running masters that do not apply a fault, because they started after it was set. */
+export const listMastersWithout = (view: ClusterView, fault: FaultView): readonly string[] =>
+  listMastersFor(view, fault)
+    .filter(({ status }) => !status?.clientFaults?.some(({ id }) => id === fault.id))
+    .map(({ name }) => name);
+
 /** Formats a fault for the CLI, with its "hits", which is the number of requests or watches that it has affected so far. */
-export function describeClientFault(fault: FaultView): string {
+export function describeClientFault(fault: FaultView, missingOn: readonly string[] = []): string {
   const remaining = fault.leftMs === undefined ? "" : `, ${Math.ceil(fault.leftMs / 1_000)} s left`;
-  return `fault for ${fault.user}: ${formatFault(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${remaining})`;
+  const gaps = missingOn.length === 0 ? "" : `, not set on ${missingOn.join(", ")}`;
+  return `fault for ${fault.user}: ${formatFault(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${remaining}${gaps})`;
 }
 
 /** Sets the fault on all masters that run on this machine. If that fails for any of them, removes it from the others and throws. */
@@ -91,10 +98,14 @@ function completeAndValidate(view: ClusterView, requested: ClientFault): ClientF
 }
 
 /** Every master serves the store, but only some may serve the Kubernetes API. */
-function selectMasters(view: ClusterView, fault: ClientFault): readonly MemberView[] {
+function listMastersFor(view: ClusterView, fault: ClientFault): readonly MemberView[] {
   const servesApi = ({ name }: MemberView): boolean =>
     view.file.spec.masters.some((spec) => spec.name === name && spec.apiUrl !== undefined);
-  const masters = runningMembers(view).filter((master) => fault.side === "store" || servesApi(master));
+  return runningMembers(view).filter((master) => fault.side === "store" || servesApi(master));
+}
+
+function selectMasters(view: ClusterView, fault: ClientFault): readonly MemberView[] {
+  const masters = listMastersFor(view, fault);
   if (masters.length > 0) return masters;
   throw new ClientFaultError(
     "no master on this machine is running the Kubernetes API; to target clients of the store, use a store fault (--store)",

@@ -4,6 +4,7 @@ export {
   describeClientFault,
   endClientFault,
   listClientFaults,
+  listMastersWithout,
   observeClients,
   setClientFault,
 } from "./client-faults.js";
@@ -19,6 +20,16 @@ export {
 } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
+export {
+  checkFault,
+  checkPauseOrResume,
+  FaultRefused,
+  healMasters,
+  type InjectedFault,
+  injectFault,
+  type MasterFault,
+  stopsWrites,
+} from "./master-faults.js";
 export { brokenNow, type Fault, faultsIn, findComponentProblems, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
 export {

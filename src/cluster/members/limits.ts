@@ -14,3 +14,5 @@ export const POLL_MS = 10;
 export const LAG_ENTRIES_MAX = 5_000;
 /** A disk is reported if its syncs take longer. This is etcd's limit for a slow request; a good disk needs less than 10 ms. */
 export const SLOW_SYNC_MS = 100;
+/** How long a master may take to respond again after SIGCONT. */
+export const RESUME_MS_MAX = 30_000;

@@ -22,7 +22,7 @@ import { containerNodes, getNodeView, processPlans } from "../processes/index.js
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
 import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
 import { findBackupProblems } from "./backup-problems.js";
-import { describeClientFault, listClientFaults } from "./client-faults.js";
+import { describeClientFault, listClientFaults, listMastersWithout } from "./client-faults.js";
 import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
@@ -218,7 +218,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   for (const what of [
     ...faultsIn(view).map(describeFault),
     ...view.members.flatMap(describeOwnFaults),
-    ...listClientFaults(view).map(describeClientFault),
+    ...listClientFaults(view).map((fault) => describeClientFault(fault, listMastersWithout(view, fault))),
   ])
     broken.push({ what, fix: "trimast heal" });
   const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));

@@ -5,6 +5,7 @@ export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./ad
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
 export { isEverywhere, toApiBindUrl, toClientBindUrls, withBindUrls, withHost, withoutBindHosts } from "./bind.js";
+export { nameClusterInHint, rewriteOwnWords } from "./command-hints.js";
 export { AUTO_COMPACTION } from "./compaction.js";
 export {
   type ChildProcessComponent,

@@ -1,4 +1,4 @@
-import { RESOURCES } from "../../kube/api/index.js";
+import { type Pod, RESOURCES } from "../../kube/api/index.js";
 import { type ApiObject, InformerFactory, type RestClient } from "../../kube/client/index.js";
 import type { Random } from "../../lib/base/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
@@ -30,6 +30,8 @@ export interface PodExplanation extends Explanation {
   readonly schedulerName: string;
   /** Says what the verdicts leave out, or why there are none. It is absent if they are complete. */
   readonly caveat?: string;
+  /** True if the pod is assigned to a node that does not exist. */
+  readonly isNodeMissing?: true;
 }
 
 /** Reads the cluster like the scheduler, and returns each plugin's verdict on each node for this pod. Rejects if the pod does not exist. */
@@ -43,10 +45,16 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
     message: condition?.status === "False" ? (condition.message ?? "") : "",
     schedulerName: pod.spec.schedulerName ?? "",
   };
+  const withoutVerdicts = (caveat: string): PodExplanation => ({ everywhere: undefined, nodes: [], ...facts, caveat });
+  if (facts.node !== "" && !(await hasNode(client, facts.node, signal)))
+    return { ...withoutVerdicts(`it is assigned to ${facts.node}, but no node has that name`), isNodeMissing: true };
+  const gates = (object as Pod).spec?.schedulingGates?.map((gate) => gate.name) ?? [];
+  if (gates.length > 0) return withoutVerdicts(`no scheduler considers it until its scheduling gates are removed: ${gates.join(", ")}`);
   const profile = profiles.of(pod.spec.schedulerName);
   if (profile === undefined) {
-    const caveat = `its scheduler "${facts.schedulerName}" is not a profile of this cluster's scheduler, so another program must place it`;
-    return { everywhere: undefined, nodes: [], ...facts, caveat };
+    return withoutVerdicts(
+      `its scheduler "${facts.schedulerName}" is not a profile of this cluster's scheduler, so another program must place it`,
+    );
   }
 
   const informers = new InformerFactory({ client, clock, random, log });
@@ -73,6 +81,13 @@ export async function explainPod(options: ExplainOptions): Promise<PodExplanatio
   } finally {
     await informers.stop();
   }
+}
+
+async function hasNode(client: RestClient, name: string, signal: AbortSignal | undefined): Promise<boolean> {
+  const { items } = await client
+    .resource<ApiObject>(RESOURCES.nodes)
+    .list({ fieldSelector: `metadata.name=${name}`, ...(signal && { signal }) });
+  return items.length > 0;
 }
 
 const rejectOnAbort = (signal: AbortSignal | undefined): Promise<never> =>

@@ -1,10 +1,11 @@
 import type { ApiRequest, ApiResponse } from "../../control-plane/apiserver/index.js";
 import type { HttpResponse, IncomingRequest } from "../../lib/http/types.js";
 import { judgePage } from "../../lib/wire/http/index.js";
-import { refusal } from "./answers.js";
+import { jsonAnswer, refusal } from "./answers.js";
 import { Door, type DoorParts } from "./door/index.js";
 import { type FeedParts, Feeds } from "./feeds/index.js";
 import { Pages } from "./pages.js";
+import { endWithSession } from "./session-streams.js";
 
 export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, "ask"> {
   /** The files of the built page, by their relative paths. */
@@ -38,19 +39,24 @@ export class Dashboard {
     );
     if (verdict.kind === "refused") return refusal(verdict.status, verdict.message);
     const path = request.url.split("?", 1)[0] as string;
-    if (path === "/session") return this.#session(request);
+    if (path === "/session" && request.method !== "GET") return this.#session(request);
     const page = request.method === "GET" || request.method === "HEAD" ? this.#pages.get(path) : undefined;
     if (page !== undefined) return page;
-    const pass = this.#door.pass(request, this.#parts.port);
+    const { port } = this.#parts;
+    const pass = await this.#door.pass(request, port).catch((error: Error) => error);
+    if (pass instanceof Error) return refusal(503, `this master cannot check the session now: ${pass.message}`);
     if (pass === undefined) return refusal(401, "open the dashboard with a new link: trimast dashboard");
-    if (path === "/feed") return this.#feeds.open(request, pass);
-    return OF_API.test(path) ? this.#parts.ask(pass(request)) : refusal(404, "there is no such page");
+    if (path === "/session") return jsonAnswer(200, {});
+    if (path !== "/feed" && !OF_API.test(path)) return refusal(404, "there is no such page");
+    const response = path === "/feed" ? this.#feeds.open(request, pass) : await this.#parts.ask(pass(request));
+    const isValid = async (): Promise<boolean> => (await this.#door.pass(request, port).catch(() => undefined)) !== undefined;
+    return response.kind === "stream" ? endWithSession(request, response, isValid) : response;
   };
 
   async #session(request: IncomingRequest): Promise<HttpResponse> {
     if (request.method === "POST") return this.#door.signIn(request, this.#parts.port);
-    if (request.method === "DELETE") return this.#door.signOut(this.#parts.port);
-    return refusal(405, "POST signs in, DELETE signs out");
+    if (request.method === "DELETE") return this.#door.signOut(request, this.#parts.port);
+    return refusal(405, "GET checks the session, POST signs in, DELETE signs out");
   }
 
   close(): void {

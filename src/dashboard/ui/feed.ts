@@ -1,11 +1,13 @@
 import { signal } from "@preact/signals";
 import { FEED_LIMITS, FEED_PROTOCOL, packed, type ToMaster, type ToPage, type Topic, type Topics, unpacked } from "../server/feed/index.js";
-import { secret } from "./session.js";
+import { checkSession, secret } from "./session.js";
 
 export interface Follower<T extends Topic> {
   readonly data: (data: Topics[T]["data"]) => void;
   /** Nothing more comes: complete (200), or refused. */
   readonly end?: (code: number, message: string) => void;
+  /** No master has answered for a while. */
+  readonly lost?: () => void;
   /** The page moved to another master: what follows begins anew. Default: the topic is opened again. */
   readonly moved?: () => void;
 }
@@ -26,17 +28,26 @@ class Feed {
   #next = 1;
   #pauseMs = PAUSE_MS_MIN;
   #heardMs = 0;
+  #isStarted = false;
 
-  /** Begins, and goes on until the page closes. */
-  start(): void {
+  /** Begins, and goes on until the returned function is called. */
+  start(): () => void {
+    this.#isStarted = true;
     this.#connect();
     // A hidden page costs the masters nothing.
-    document.addEventListener("visibilitychange", () => (document.hidden ? this.#close() : this.#socket === undefined && this.#connect()));
-    setInterval(() => {
+    const onVisibility = (): void => (document.hidden ? this.#close() : this.#connectIfNeeded());
+    document.addEventListener("visibilitychange", onVisibility);
+    const timer = setInterval(() => {
       // A paused master keeps its connections open and says nothing.
       const isSilent = performance.now() - this.#heardMs > FEED_LIMITS.SILENCE_MS;
       if (this.#socket !== undefined && isSilent) this.#lost();
     }, FEED_LIMITS.SILENCE_MS / 4);
+    return () => {
+      this.#isStarted = false;
+      clearInterval(timer);
+      document.removeEventListener("visibilitychange", onVisibility);
+      this.#close();
+    };
   }
 
   follow<T extends Topic>(topic: T, args: Topics[T]["args"], follower: Follower<T>): () => void {
@@ -49,6 +60,9 @@ class Feed {
     };
   }
 
+  #connectIfNeeded(): void {
+    if (this.#isStarted && this.#socket === undefined && !document.hidden) this.#connect();
+  }
   #connect(): void {
     this.#heardMs = performance.now();
     const socket = new WebSocket(new URL("/feed", location.href.replace(/^http/, "ws")), [FEED_PROTOCOL, `page.${secret()}`]);
@@ -66,13 +80,20 @@ class Feed {
     this.master.value = "";
   }
   #lost(): void {
+    // The death of one master is not reported, because the next attempt usually reaches another.
+    if (this.master.value === "") {
+      for (const { follower } of this.#topics.values()) follower.lost?.();
+      // A browser does not say why a WebSocket was refused.
+      void checkSession();
+    }
     this.#close();
-    setTimeout(() => this.#socket === undefined && !document.hidden && this.#connect(), this.#pauseMs);
+    setTimeout(() => this.#connectIfNeeded(), this.#pauseMs);
     this.#pauseMs = Math.min(PAUSE_MS_MAX, this.#pauseMs * 2);
   }
 
   #message(message: ToPage): void {
     this.#heardMs = performance.now();
+    if (message.op === "alive") return;
     if (message.op === "hello") return this.#greeted(message.master);
     const following = this.#topics.get(message.id);
     if (message.op === "data") following?.follower.data(message.data);

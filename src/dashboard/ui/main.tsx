@@ -1,7 +1,7 @@
 import { render } from "preact";
-import { enter } from "./session.js";
+import { startSession } from "./session.js";
 import { Shell } from "./shell/shell.jsx";
 import "./style.css";
 
-void enter();
+startSession();
 render(<Shell />, document.getElementById("page") as HTMLElement);

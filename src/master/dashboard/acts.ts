@@ -1,15 +1,33 @@
-import { controlPost, type FaultRequest, type FaultRequests } from "../../cluster/control/index.js";
-import { type ClusterFile, listLiveMasters, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { restartMasters, startMasters } from "../../cluster/members/index.js";
+import { resolve } from "node:path";
+import { detectClusterKind, readClusterFile, signal } from "../../cluster/directory/index.js";
+import {
+  type ClusterView,
+  checkFault,
+  checkPauseOrResume,
+  healMasters,
+  type InjectedFault,
+  injectFault,
+  type MasterFault,
+  type MemberView,
+  restartMasters,
+  startMasters,
+  stopsWrites,
+} from "../../cluster/members/index.js";
 import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
+import { advise, nameClusterInHint } from "../../cluster/settings/index.js";
 import type { MasterActionName } from "../../dashboard/server/feed/index.js";
 import { killNode, restartNode, startNode } from "../../node/lifecycle/index.js";
 import { runDetachedCli } from "./command.js";
 import { ANSWER_LEAVES_MS } from "./limits.js";
+import { observeCluster } from "./quorum.js";
 
 /** What cannot be done, in words for the page. */
 export class ActionRejectedError extends Error {
   override readonly name = "ActRefused";
+}
+/** Nothing was done, because the action would stop writes or end the page, and the request did not allow that. */
+export class ConfirmationNeededError extends Error {
+  override readonly name = "ConfirmationNeeded";
 }
 export interface Asked {
   readonly act: MasterActionName;
@@ -18,62 +36,90 @@ export interface Asked {
   readonly delayMs?: number;
   /** The other end of the link, for `cutLink` and `cutOneWay`. */
   readonly peer?: string;
+  /** If true, an action that would stop writes or end the page is refused with that warning. */
+  readonly onlyIfHarmless?: boolean;
 }
 
-/** Does to one master what the command line's verb of that name does. */
-export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, peer }: Asked): Promise<void> {
-  const file = readClusterFile(dataDir);
-  if (file?.spec.masters.some((m) => m.name === name) !== true) throw new ActionRejectedError(`no master named ${name}`);
-  const others = file.spec.masters.map((m) => m.name).filter((n) => n !== name);
-  switch (act) {
-    case "kill":
-      return send(file, name, "SIGKILL");
-    case "pause":
-      return send(file, name, "SIGSTOP");
-    case "resume":
-      return send(file, name, "SIGCONT");
-    case "cut":
-      return bothWays(file, { name, others, fault: { drop: true } });
-    case "slow":
-      return inject(file, [name], { peers: "all", delayMs });
-    case "cutLink":
-      return bothWays(file, { name, others: [otherEnd(others, peer)], fault: { drop: true } });
-    case "cutOneWay":
-      return injectInto(file, name, "/faults/one-way", { peer: otherEnd(others, peer) });
-    case "slowDisk":
-      return injectInto(file, name, "/faults/disk", { fault: { kind: "slow", delayMs } });
-    case "hangDisk":
-      return injectInto(file, name, "/faults/disk", { fault: { kind: "hang" } });
-    case "jumpClock":
-      return injectInto(file, name, "/faults/clock", { offsetMs: JUMP_MS });
-    case "heal":
-      return inject(file, [name, ...others], { clear: true });
-    case "start":
-      return startMasters(dataDir, { file, spec: file.spec }, [name]);
-    case "restart":
-      // This master could stop itself but not start itself again, so a separate process restarts it.
-      if (listLiveMasters(file).some((m) => m.name === name && m.pid === process.pid))
-        return void runDetachedCli(["restart", name, `--data-dir=${dataDir}`]);
-      return restartMasters(dataDir, { file, spec: file.spec }, [name]);
-  }
-}
 const SLOW_MS = 200;
 const JUMP_MS = 5 * 60_000;
 
-function otherEnd(others: readonly string[], peer: string | undefined): string {
-  if (peer === undefined || !others.includes(peer)) throw new ActionRejectedError(`"peer" must be one of ${others.join(", ")}`);
-  return peer;
+/** Does to one master what the command of that name does. */
+export async function actOn(dataDir: string, asked: Asked): Promise<void> {
+  const { act, name } = asked;
+  const view = await observeCluster(dataDir);
+  const member = view.members.find((m) => m.name === name);
+  if (member === undefined) throw new ActionRejectedError(`no master named ${name}`);
+  const cluster = { file: view.file, spec: view.file.spec };
+  const confirm = (fault: MasterFault): void => (asked.onlyIfHarmless ? throwIfHarmful(dataDir, view, act, fault) : undefined);
+  switch (act) {
+    case "kill":
+      confirm({ kind: act, name });
+      return send(member, "SIGKILL");
+    case "pause":
+      checkPauseOrResume(view, name, act);
+      confirm({ kind: act, name });
+      return send(member, "SIGSTOP");
+    case "resume":
+      checkPauseOrResume(view, name, act);
+      return send(member, "SIGCONT");
+    case "heal": {
+      const unhealed = await healMasters(() => observeCluster(dataDir));
+      if (unhealed.length > 0) throw new ActionRejectedError(`ended the injected faults of all masters but ${unhealed.join(", ")}`);
+      return;
+    }
+    case "start":
+      return startMasters(dataDir, cluster, [name]);
+    case "restart":
+      confirm({ kind: "kill", name });
+      // This master could stop itself but not start itself again, so a separate process restarts it.
+      if (member.process?.pid === process.pid) return void runDetachedCli(["restart", name, `--data-dir=${dataDir}`]);
+      return restartMasters(dataDir, cluster, [name]);
+    default: {
+      const fault = toFault(view, { ...asked, act });
+      checkFault(view, fault);
+      confirm(fault);
+      return injectFault(view, fault);
+    }
+  }
 }
 
-async function injectInto<Path extends keyof FaultRequests>(
-  file: ClusterFile,
-  name: string,
-  path: Path,
-  request: FaultRequests[Path],
-): Promise<void> {
-  const master = listLiveMasters(file).find((m) => m.name === name);
-  if (master === undefined) throw new ActionRejectedError(`${name} does not run on this machine`);
-  await controlPost(master.socket, path, request);
+type FaultAction = Exclude<MasterActionName, "kill" | "pause" | "resume" | "heal" | "start" | "restart">;
+
+function toFault(view: ClusterView, { act, name, delayMs = SLOW_MS, peer }: Asked & { readonly act: FaultAction }): InjectedFault {
+  switch (act) {
+    case "cut":
+      return { kind: "partition", names: [name] };
+    case "slow":
+      return { kind: "slow", names: [name], delayMs };
+    case "cutLink":
+    case "cutOneWay": {
+      const others = view.members.map((m) => m.name).filter((other) => other !== name);
+      if (peer === undefined || !others.includes(peer)) throw new ActionRejectedError(`"peer" must be one of ${others.join(", ")}`);
+      return { kind: "cut", from: name, to: peer, isOneWay: act === "cutOneWay" };
+    }
+    case "slowDisk":
+      return { kind: "disk", name, disk: { kind: "slow", delayMs } };
+    case "hangDisk":
+      return { kind: "disk", name, disk: { kind: "hang" } };
+    case "jumpClock":
+      return { kind: "clock", name, offsetMs: JUMP_MS };
+  }
+}
+
+function throwIfHarmful(dataDir: string, view: ClusterView, act: MasterActionName, fault: MasterFault): void {
+  const running = view.members.filter(({ state }) => state === "running").map(({ name }) => name);
+  const endsLastMaster = (act === "kill" || act === "pause") && "name" in fault && running.join() === fault.name;
+  if (endsLastMaster) {
+    const command = nameClusterInHint(
+      act === "kill" ? advise("down", detectClusterKind(dataDir), fault) : `trimast resume ${fault.name}`,
+      resolve(dataDir),
+    );
+    throw new ConfirmationNeededError(`No other master serves this page, so it ends too. To get back, run: ${command}`);
+  }
+  if (stopsWrites(view, fault))
+    throw new ConfirmationNeededError(
+      `The other masters have no quorum, so this stops all writes${act === "restart" ? " until it is back" : ""}.`,
+    );
 }
 
 /** The same for a node that runs containers. */
@@ -95,23 +141,8 @@ export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<
   }
 }
 
-function send(file: ClusterFile, name: string, how: NodeJS.Signals): void {
-  const master = listLiveMasters(file).find((m) => m.name === name);
+function send({ name, process: master }: MemberView, how: NodeJS.Signals): void {
   if (master === undefined) throw new ActionRejectedError(`${name} does not run on this machine`);
-  if (process.platform === "win32" && how !== "SIGKILL")
-    throw new ActionRejectedError("Windows cannot pause a process: cut it off instead");
   if (master.pid === process.pid) setTimeout(() => signal(master, how), ANSWER_LEAVES_MS);
   else signal(master, how);
-}
-
-async function bothWays(
-  file: ClusterFile,
-  { name, others, fault }: { readonly name: string; readonly others: readonly string[]; readonly fault: { readonly drop: boolean } },
-): Promise<void> {
-  await Promise.all([inject(file, [name], { peers: others, ...fault }), inject(file, others, { peers: [name], ...fault })]);
-}
-/** A master that is down or paused gets nothing: it has no connections that could be cut. */
-async function inject(file: ClusterFile, names: readonly string[], request: FaultRequest): Promise<void> {
-  const living = listLiveMasters(file).filter((m) => names.includes(m.name));
-  await Promise.all(living.map((m) => controlPost(m.socket, "/faults", request).catch(() => undefined)));
 }

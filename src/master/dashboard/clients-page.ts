@@ -3,6 +3,7 @@ import {
   type ClusterView,
   endClientFault,
   listClientFaults,
+  listMastersWithout,
   observeClients,
   pollUntil,
   setClientFault,
@@ -27,7 +28,8 @@ const isReplay = (view: ClusterView): boolean => view.file.recording !== undefin
  */
 export async function buildClientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
-  return { ...(await observeClients(view)), atMs: nowMs(), isReplay: isReplay(view) };
+  const missingOn = Object.fromEntries(listClientFaults(view).map((fault) => [fault.id, listMastersWithout(view, fault)]));
+  return { ...(await observeClients(view)), missingOn, atMs: nowMs(), isReplay: isReplay(view) };
 }
 
 /** The fields of a fault that the page may set. The command line has more. */

@@ -1,19 +1,20 @@
-import { controlPost, type ProbeAnswer } from "../../cluster/control/index.js";
-import { controlSocketPath } from "../../cluster/directory/index.js";
+import { FaultRefused } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { PathHandler } from "../../control-plane/apiserver/index.js";
-import { ACTS, CLIENT_FAULTS_PATH, isAct } from "../../dashboard/server/feed/index.js";
+import { ACTS, CLIENT_FAULTS_PATH, isAct, NEEDS_CONFIRMATION, NO_WRITE, type RequestsFrame } from "../../dashboard/server/feed/index.js";
 import type { Sources } from "../../dashboard/server/index.js";
 import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 import type { BytesResponse } from "../../lib/http/types.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { whyPod } from "../loops/index.js";
 import { aboutCluster } from "./about.js";
-import { ActionRejectedError, actOn, actOnNode } from "./acts.js";
+import { ActionRejectedError, actOn, actOnNode, ConfirmationNeededError } from "./acts.js";
 import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients-page.js";
 import { historyFrom } from "./history.js";
 import { keyHistory, keyLevel, leasesIn } from "./keys.js";
+import { createPulse, type PulseResult } from "./pulse.js";
 import { recordedStates } from "./recorded.js";
+import { OWN_REQUESTS_PARAMETER } from "./requests.js";
 
 const json = (code: number, value: object): BytesResponse => ({
   kind: "bytes",
@@ -21,21 +22,22 @@ const json = (code: number, value: object): BytesResponse => ({
   headers: new Map([["content-type", "application/json"]]),
   body: [utf8(encodeJson(value))],
 });
-const refused = (code: number, message: string): BytesResponse =>
-  json(code, { kind: "Status", apiVersion: "v1", status: "Failure", code, message });
+const refused = (code: number, message: string, reason?: string): BytesResponse =>
+  json(code, { kind: "Status", apiVersion: "v1", status: "Failure", code, message, reason });
 
 interface PathParts {
   readonly dataDir: string;
   /** This master's name. */
   readonly name: string;
   readonly etcd: EtcdApi;
+  readonly readOwnRequests: () => RequestsFrame;
 }
 
 /** What can be read besides the states that are followed; the query's values by name, "" where one is missing. */
 const READS: Readonly<Record<string, (at: PathParts, value: (name: string) => string) => object | Promise<object>>> = {
   "/trimast/about": ({ dataDir }) => aboutCluster(dataDir),
   "/trimast/history": ({ etcd }, value) => historyFrom(etcd, Number(value("from")) || 1),
-  "/trimast/keys": ({ etcd }, value) => keyLevel(etcd, value("below"), value("after")),
+  "/trimast/keys": ({ etcd }, value) => keyLevel(etcd, value("below"), value("from")),
   "/trimast/key": ({ etcd }, value) => keyHistory(etcd, value("name")),
   "/trimast/leases": ({ etcd }) => leasesIn(etcd),
   "/trimast/recorded": ({ dataDir }, value) => recordedStates(dataDir, value("topic")),
@@ -50,8 +52,11 @@ const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;
  */
 export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
   const states = new Map(Object.values(sources).map((source) => [source.path, source]));
+  const pulse = createPulse(at.dataDir, at.name);
   const read = (path: string, query: URLSearchParams): object | Promise<object> | undefined =>
-    states.get(path)?.read() ?? (Object.hasOwn(READS, path) ? READS[path]?.(at, (name) => query.get(name) ?? "") : undefined);
+    path === sources.requests.path && query.has(OWN_REQUESTS_PARAMETER)
+      ? at.readOwnRequests()
+      : (states.get(path)?.read() ?? (Object.hasOwn(READS, path) ? READS[path]?.(at, (name) => query.get(name) ?? "") : undefined));
   return async (request, { path, query }) => {
     try {
       if (request.method === "GET") {
@@ -59,7 +64,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
         return found && json(200, found);
       }
       if (request.method !== "POST") return undefined;
-      if (path === "/trimast/pulse") return await pulse(at);
+      if (path === "/trimast/pulse") return toPulseResponse(await pulse());
       if (path === CLIENT_FAULTS_PATH) {
         const order = parseFaultCommand(utf8Text(await request.body()));
         return order === undefined ? refused(400, FAULT_COMMAND_USAGE) : json(200, await applyFaultCommand(at.dataDir, order));
@@ -68,18 +73,17 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
       if (master !== undefined) return await order(actOn, at, master, utf8Text(await request.body()));
       return node === undefined ? undefined : await order(actOnNode, at, node, utf8Text(await request.body()));
     } catch (error) {
-      return refused(error instanceof ActionRejectedError ? 409 : 500, (error as Error).message);
+      if (error instanceof ConfirmationNeededError) return refused(409, error.message, NEEDS_CONFIRMATION);
+      return refused(error instanceof ActionRejectedError || error instanceof FaultRefused ? 409 : 500, (error as Error).message);
     }
   };
 }
 
-/** One entry through the whole log, which changes nothing: how long writes take, or that there are none. */
-const pulse = ({ dataDir, name }: PathParts): Promise<BytesResponse> =>
-  controlPost<ProbeAnswer>(controlSocketPath(dataDir, name), "/probe", {}, { timeoutMs: PULSE_MS_MAX }).then(
-    (answer) => json(200, answer),
-    (error: Error) => refused(503, error.message),
-  );
-const PULSE_MS_MAX = 2_000;
+function toPulseResponse(result: PulseResult): BytesResponse {
+  if (result === "noWrite") return refused(503, "no master acknowledged a write", NO_WRITE);
+  if (result === "unknown") return refused(503, "this machine cannot write, and whether the others can is unknown from here");
+  return json(200, result);
+}
 
 async function order(act: typeof actOn, { dataDir }: PathParts, name: string, body: string): Promise<BytesResponse> {
   const asked = askedIn(body);
@@ -89,9 +93,14 @@ async function order(act: typeof actOn, { dataDir }: PathParts, name: string, bo
 }
 function askedIn(text: string): Omit<Parameters<typeof actOn>[1], "name"> | undefined {
   try {
-    const { act, delayMs, peer } = parseJson(text) as Readonly<Partial<Record<"act" | "delayMs" | "peer", unknown>>>;
+    const { act, delayMs, peer, onlyIfHarmless } = parseJson(text) as Readonly<Record<string, unknown>>;
     if (typeof act !== "string" || !isAct(act)) return undefined;
-    return { act, ...(typeof delayMs === "number" && delayMs > 0 ? { delayMs } : {}), ...(typeof peer === "string" ? { peer } : {}) };
+    return {
+      act,
+      onlyIfHarmless: onlyIfHarmless === true,
+      ...(typeof delayMs === "number" && delayMs > 0 ? { delayMs } : {}),
+      ...(typeof peer === "string" ? { peer } : {}),
+    };
   } catch {
     return undefined;
   }

@@ -1,14 +1,18 @@
+import { resolve } from "node:path";
 import type { MasterStatus } from "../../cluster/control/index.js";
 import { readClusterFile, withProcessStates } from "../../cluster/directory/index.js";
 import {
   brokenNow,
   type ClusterView,
+  clusterMembers,
   describeClientFault,
   isUnreachableRemote,
   listClientFaults,
+  listMastersWithout,
   type MemberView,
   observeMembers,
 } from "../../cluster/members/index.js";
+import { nameClusterInHint } from "../../cluster/settings/index.js";
 import type { LinkFrame, MemberFrame, MemberNow, QuorumFrame, Remedy } from "../../dashboard/server/feed/index.js";
 
 /** All masters of this machine, as they are now. */
@@ -29,11 +33,20 @@ export function frameOf(view: ClusterView, atMs: number): QuorumFrame {
     const remedy = remedyOf(view, one);
     return remedy === undefined ? one : { ...one, remedy };
   });
-  return { atMs, leader, term, voters, up, canLose, members: view.members.map(memberOf), ...nodesOf(view), broken };
+  const learners = (clusterMembers(view.members) ?? []).filter(({ isLearner }) => isLearner);
+  const isLearner = ({ name, peerUrl }: MemberView): boolean => learners.some((m) => m.name === name || m.peerUrls.includes(peerUrl));
+  const members = view.members.map((member) => memberOf(member, isLearner(member)));
+  return { atMs, leader, term, voters, up, canLose, members, ...nodesOf(view), broken };
 }
 
+/** The page does not know the directory of its user's shell, so each command names the cluster. */
+export const withPastableFixes = (frame: QuorumFrame, dataDir: string): QuorumFrame => ({
+  ...frame,
+  broken: frame.broken.map((problem) => ({ ...problem, fix: nameClusterInHint(problem.fix, resolve(dataDir)) })),
+});
+
 function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; readonly fix: string }): Remedy | undefined {
-  const fault = listClientFaults(view).find((one) => describeClientFault(one) === what);
+  const fault = listClientFaults(view).find((one) => describeClientFault(one, listMastersWithout(view, one)) === what);
   if (fault !== undefined) return { kind: "client", id: fault.id, user: fault.user };
   // Healing applies to all masters, whichever one is named.
   if (fix === "trimast heal") return { kind: "masters", act: "heal", name: view.members[0]?.name ?? "" };
@@ -47,9 +60,11 @@ function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; rea
 const nodesOf = ({ nodes = [] }: ClusterView): Pick<QuorumFrame, "nodes"> =>
   nodes.length === 0 ? {} : { nodes: nodes.map(({ name, state }) => ({ name, state })) };
 
-function memberOf(member: MemberView): MemberFrame {
+function memberOf(member: MemberView, isLearner: boolean): MemberFrame {
   const { name, state, status, rssBytes } = member;
-  if (status !== undefined) return { name, state, now: nowOf(status, rssBytes) };
+  // A learner that is still catching up cannot serve yet, but nothing is wrong with it.
+  if (status !== undefined)
+    return { name, state, now: { ...nowOf(status, rssBytes), ...(isLearner && { role: "learner", isSick: false }) } };
   return state === "connected" || isUnreachableRemote(member) ? { name, state, isElsewhere: true } : { name, state };
 }
 

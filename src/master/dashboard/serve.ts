@@ -3,17 +3,19 @@ import { controlSocketPath } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { readBundledFolder } from "../../cluster/processes/index.js";
 import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
-import type { StoreFrame } from "../../dashboard/server/feed/index.js";
+import type { RequestsFrame, StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { Dashboard, Sources } from "../../dashboard/server/index.js";
 import { endpointOf, type Host } from "../../lib/host/index.js";
 import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import { serveRoutes } from "../routes/index.js";
 import { buildClientsFrame } from "./clients-page.js";
-import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
+import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS, REQUESTS_FRAME_MS } from "./limits.js";
 import { onceIn } from "./once.js";
 import { dashboardPaths } from "./paths.js";
-import { quorumFrame } from "./quorum.js";
+import { quorumFrame, withPastableFixes } from "./quorum.js";
+import { readAllRequests } from "./requests.js";
+import { createEndedSessions } from "./sessions.js";
 
 export interface ServeDashboard {
   readonly api: Pick<RunningApiServer, "server" | "serve" | "recent">;
@@ -33,8 +35,9 @@ export interface ServeDashboard {
 /** The dashboard of one master. Its program is loaded by the first request: until then a master pays for an open port only. */
 export function serveDashboard(parts: ServeDashboard): { stop(): Promise<void> } {
   const { api, host, url, fd } = parts;
-  const sources = sourcesOf(parts);
-  serveRoutes(api, "/trimast/", dashboardPaths(sources, parts));
+  const readOwnRequests = (): RequestsFrame => ({ atMs: host.clock.wallMs(), ...api.recent() });
+  const sources = sourcesOf(parts, readOwnRequests);
+  serveRoutes(api, "/trimast/", dashboardPaths(sources, { ...parts, readOwnRequests }));
   const at = endpointOf(url);
   if (!("port" in at)) throw new Error(`${url}: the dashboard listens on host and port`);
   let loading: Promise<Dashboard> | undefined;
@@ -77,7 +80,11 @@ export function serveDashboard(parts: ServeDashboard): { stop(): Promise<void> }
   };
 }
 
-async function loaded({ api, etcd, host, key, name, version }: ServeDashboard, sources: Sources, port: number): Promise<Dashboard> {
+async function loaded(
+  { api, etcd, host, key, name, version, dataDir }: ServeDashboard,
+  sources: Sources,
+  port: number,
+): Promise<Dashboard> {
   const { Dashboard } = await import("../../dashboard/server/index.js");
   const { clock } = host;
   return new Dashboard({
@@ -89,16 +96,21 @@ async function loaded({ api, etcd, host, key, name, version }: ServeDashboard, s
     version,
     nowMs: () => clock.wallMs(),
     useOnce: onceIn(etcd, clock),
+    endedSessions: createEndedSessions(dataDir, etcd, clock),
     ask: (request) => api.server.handle(request),
   });
 }
 
-function sourcesOf({ api, host, name, dataDir }: ServeDashboard): Sources {
+function sourcesOf({ host, name, dataDir }: ServeDashboard, readOwn: () => RequestsFrame): Sources {
   const nowMs = (): number => host.clock.wallMs();
   return {
-    quorum: { path: "/trimast/quorum", read: () => quorumFrame(dataDir, nowMs) },
+    quorum: { path: "/trimast/quorum", read: async () => withPastableFixes(await quorumFrame(dataDir, nowMs), dataDir) },
     store: { path: "/trimast/store", read: () => controlGet<StoreFrame>(controlSocketPath(dataDir, name), "/store") },
-    requests: { path: "/trimast/requests", read: () => ({ atMs: nowMs(), ...api.recent() }) },
+    requests: {
+      path: "/trimast/requests",
+      read: () => readAllRequests({ dataDir, name, clock: host.clock, readOwn }),
+      frameMs: REQUESTS_FRAME_MS,
+    },
     clients: { path: "/trimast/clients", read: () => buildClientsFrame(dataDir, nowMs), frameMs: CLIENTS_FRAME_MS },
   };
 }

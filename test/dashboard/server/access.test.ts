@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { TestApi } from "../../kit/api.js";
 import { TestDashboard } from "../../kit/dashboard.js";
@@ -82,4 +82,16 @@ test("a fault of a disk or a clock is ordered, shown and healed; a link needs it
   expect(await shown()).toMatch(/"hasOwnFault":true.*the disk of m1 is slowed by 200 ms.*the clock of m1 is 300 s ahead/);
   await order("heal");
   expect(await shown()).not.toContain("hasOwnFault");
+});
+
+test("Sign out ends the session on every master, also on one that is cut off, and ends its streams", async () => {
+  const [headers, other] = [await dashboard.signIn({ link: newLink() }), await dashboard.signIn({ link: newLink() })];
+  const watch = await fetch(new URL("/api/v1/namespaces?watch=1", dashboard.url), { headers });
+  await api.trimast("partition", "follower");
+  onTestFinished(() => api.trimast("heal").then(() => {}));
+  expect((await dashboard.ask("/session", { method: "DELETE", headers })).code).toBe(200);
+  // Each connection goes to whichever master accepts it first.
+  for (let i = 0; i < 12; i++) expect((await dashboard.ask("/trimast/quorum", { headers })).code).toBe(401);
+  expect(await watch.text()).toContain("ADDED");
+  expect((await dashboard.ask("/session", { headers: other })).code).toBe(200);
 });

@@ -28,39 +28,36 @@ describe("differences", () => {
 });
 
 describe("a write", () => {
-  const pod = (fields: Readonly<Record<string, Value>>, status: Value = {}): Value => ({
+  const at = (second: number) => `2026-01-01T00:00:0${second}Z`;
+  const entry = (manager: string, second: number, ...labels: string[]) => ({
+    manager,
+    operation: "Update",
+    time: at(second),
+    fieldsV1: { "f:metadata": { "f:labels": Object.fromEntries(labels.map((label) => [`f:${label}`, {}])) } },
+  });
+  const pod = (managedFields: Value[], spec: Value = {}): Value => ({
     kind: "Pod",
     apiVersion: "v1",
-    metadata: {
-      name: "a",
-      namespace: "default",
-      creationTimestamp: "2026-01-01T00:00:00Z",
-      managedFields: [
-        { manager: "kubectl", time: "2026-01-01T00:00:00Z", fieldsV1: { "f:spec": { "f:containers": {} } } },
-        { manager: "kubelet", time: "2026-01-01T00:00:05Z", fieldsV1: { "f:status": { "f:phase": {} } } },
-      ],
-    },
-    spec: fields,
-    status,
+    metadata: { name: "a", namespace: "default", creationTimestamp: at(0), managedFields },
+    spec,
   });
+  const [ann, bob] = [entry("ann", 1, "a"), entry("bob", 2, "b")];
 
-  test("names who owns what changed", () => {
-    const change = changeOf(7, pod({}, { phase: "Pending" }), pod({}, { phase: "Running" }));
-    expect(change).toMatchObject({
-      revision: 7,
-      how: "changed",
-      kind: "Pod",
-      name: "a",
-      by: "kubelet",
-      atMs: Date.UTC(2026, 0, 1, 0, 0, 5),
-    });
-  });
-  test("names nobody where the API wrote by itself", () => {
-    expect(changeOf(8, pod({}), pod({ nodeName: "n1" }))).toMatchObject({ by: "", what: [{ path: "spec.nodeName", after: "n1" }] });
+  test.each([
+    ["adds a field", [ann], [ann, bob], "bob", 2],
+    ["changes its field again", [ann, bob], [entry("ann", 3, "a"), bob], "ann", 3],
+    ["adds a field within the same second", [ann, bob], [entry("ann", 1, "a", "c"), bob], "ann", 1],
+    ["takes a field over", [entry("ann", 1, "a", "b")], [ann, bob], "bob", 2],
+    ["removes another manager's field", [entry("ann", 1, "a", "c"), bob], [ann, bob], "", undefined],
+    ["removes a manager's last field", [ann, bob], [bob], "", undefined],
+    ["changes no entry, as a binding does", [ann], [ann], "", undefined],
+  ])("that %s has only the author and time that its managed fields prove", (_, before, after, by, second) => {
+    const atMs = second === undefined ? 0 : Date.parse(at(second));
+    expect(changeOf(7, pod(before), pod(after, { nodeName: "n1" }))).toMatchObject({ revision: 7, how: "changed", kind: "Pod", by, atMs });
   });
   test("is a creation or a deletion where one side is missing, and nothing where the store has no object", () => {
-    expect(changeOf(9, undefined, pod({}))).toMatchObject({ how: "created", by: "kubelet" });
-    expect(changeOf(9, pod({}), undefined)).toMatchObject({ how: "deleted", name: "a", atMs: 0 });
+    expect(changeOf(9, undefined, pod([ann]))).toMatchObject({ how: "created", by: "ann" });
+    expect(changeOf(9, pod([ann]), undefined)).toMatchObject({ how: "deleted", name: "a", atMs: 0, by: "" });
     expect(changeOf(9, undefined, 5)).toBeUndefined();
   });
 });

@@ -27,7 +27,7 @@ test("no changed character of a link opens anything", () => {
 
 test("a session needs its cookie and the page's secret", () => {
   const { cookie, page } = seal.session(OWNER, NOW_MS);
-  expect(seal.openSession(cookie, page, NOW_MS)).toEqual(OWNER);
+  expect(seal.openSession(cookie, page, NOW_MS)).toMatchObject({ holder: OWNER, untilMs: NOW_MS + 7 * DAY_MS });
   const other = seal.session(OWNER, NOW_MS);
   expect(seal.openSession(cookie, other.page, NOW_MS)).toBeUndefined();
   expect(seal.openSession(cookie, "", NOW_MS)).toBeUndefined();

@@ -80,3 +80,19 @@ test("a log's colours are shown, and all other controls as signs", () => {
     { text: "␛[2J", style: {} },
   ]);
 });
+
+describe("lists of named items", () => {
+  const [web, side] = [
+    { name: "web", image: "1" },
+    { name: "side", image: "1" },
+  ];
+  const env = [{ name: "A", value: "b" }];
+  test.each([
+    ["two fields of one item", [{ ...web, env }], [{ ...web, image: "2" }], [{ ...web, image: "2", env }], []],
+    ["an item in front, and a changed one", [side, web], [{ ...web, image: "2" }], [side, { ...web, image: "2" }], []],
+    ["the same field", [{ ...web, image: "3" }], [{ ...web, image: "2" }], [{ ...web, image: "3" }], ["[web].image"]],
+    ["an item that the other one removed", [{ ...web, env }], [side], [side, { ...web, env }], ["[web]"]],
+  ])("keep or report the changes of %s", (_, mine, theirs, value, conflicts) => {
+    expect(merge({ base: [web], mine, theirs })).toEqual({ value, conflicts });
+  });
+});

@@ -15,9 +15,7 @@ import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
 import { until } from "../../kit/until.js";
 
 const MARKUP = "<img src=x onerror=document.title='run'>";
-const MANY = 2_500;
-/** So long a deletion can be taken back. */
-const TAKE_BACK_MS = 6_000;
+const MANY = IS_LONG_RUN ? 10_000 : 1_000;
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
 describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a browser", () => {
@@ -142,13 +140,69 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     const text = page.getByRole("textbox", { name: "YAML" });
     const map = (name: string, field: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${field}:\n  a: b\n`;
     await text.fill(`${map("pasted-1", "data")}---\n${map("pasted-2", "datum")}`);
-    await page.getByRole("button", { name: "Apply" }).click();
+    await page.getByRole("button", { name: "Create" }).click();
     await page.getByRole("button", { name: "Line 12" }).waitFor();
     await row("Config maps", "pasted-1").waitFor();
     await text.fill(`${map("pasted-1", "data")}---\n${map("pasted-2", "data")}`);
-    await page.getByRole("button", { name: "Apply" }).click();
-    await page.getByText("Applied: ConfigMap pasted-1, ConfigMap pasted-2").waitFor();
+    await page.getByRole("button", { name: "Create" }).click();
+    await page.getByText("Created: ConfigMap pasted-2").waitFor();
     await row("Config maps", "pasted-2").waitFor();
+    const managers = ["get", "configmap", "pasted-2", "--show-managed-fields", "-o", "jsonpath={.metadata.managedFields[*].manager}"];
+    expect(await api.kubectl(...managers)).toBe("trimast-dashboard");
+  });
+
+  test("New overwrites nothing, and its draft outlasts Escape and an unwanted reload", async () => {
+    const draft = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: pasted-1\ndata:\n  other: key\n";
+    const text = page.getByRole("textbox", { name: "YAML" });
+    await page.getByRole("link", { name: "New", exact: true }).click();
+    await text.fill(draft);
+    await page.getByRole("button", { name: "Create" }).click();
+    await page.getByText('configmaps "pasted-1" already exists').waitFor();
+    expect(await api.kubectl("get", "configmap", "pasted-1", "-o", "jsonpath={.data}")).toBe('{"a":"b"}');
+    await page.getByRole("heading", { name: "New ConfigMap" }).press("Escape");
+    await text.waitFor({ state: "detached" });
+    const question = page.waitForEvent("dialog");
+    await page.evaluate("setTimeout(() => location.reload())");
+    await (await question).dismiss();
+    await page.getByRole("link", { name: "New", exact: true }).click();
+    expect(await text.inputValue()).toBe(draft);
+    await text.fill("");
+  });
+
+  test("a save that another write has overtaken says that it saved nothing", async () => {
+    await go("#/objects/configmaps/default/pasted-1/yaml");
+    const text = page.getByRole("textbox", { name: "YAML" });
+    await until("the text is there", async () => (await text.inputValue()).includes("a: b"));
+    await text.fill((await text.inputValue()).replace("a: b", "a: c"));
+    await page.getByRole("button", { name: "Review changes" }).click();
+    await page.getByRole("button", { name: "Save" }).waitFor();
+    await api.kubectl("label", "configmap", "pasted-1", "faster=yes");
+    await page.getByRole("button", { name: "Save" }).click();
+    const notice = page.getByRole("paragraph").filter({ hasText: "Nothing was saved" });
+    await notice.getByRole("button", { name: "Close" }).click();
+    await page.getByRole("button", { name: "Save" }).click();
+    await page.getByText("pasted-1 is saved").waitFor();
+    expect(await api.kubectl("get", "configmap", "pasted-1", "-o", "jsonpath={.data.a} {.metadata.labels.faster}")).toBe("c yes");
+  });
+
+  test("Scale begins with the number of the scale subresource, and a deleted kind leaves the menu", async () => {
+    const scale = { specReplicasPath: ".spec.size", statusReplicasPath: ".status.size" };
+    await api.kubectl(
+      "patch",
+      "crd",
+      "widgets.example.com",
+      "--type=json",
+      "-p",
+      JSON.stringify([{ op: "add", path: "/spec/versions/0/subresources", value: { scale } }]),
+    );
+    await api.kubectl("patch", "widget", "one", "--type=merge", "-p", '{"spec":{"size":7}}');
+    await go("#/objects/widgets.example.com/default/one");
+    await page.getByRole("button", { name: "Scale" }).click();
+    expect(await page.getByLabel("Replicas").inputValue()).toBe("7");
+    await api.kubectl("delete", "widget", "one");
+    await api.kubectl("delete", "crd", "widgets.example.com");
+    await page.getByText("There is no such kind here.").waitFor();
+    await page.getByRole("navigation", { name: "Kinds" }).getByRole("link", { name: "Pods" }).waitFor();
   });
 
   test("it scales and restarts", async () => {
@@ -221,7 +275,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     expect(await api.kubectl("get", "node", "old", "-o", "jsonpath={.spec.unschedulable}")).toBe("true");
   });
 
-  test("a deletion can be taken back for a few seconds", async () => {
+  test("a confirmed deletion happens at once, in the chosen way", async () => {
     await go("#/objects/configmaps/default/first");
     const remove = async (how = "now, and what it owns afterwards"): Promise<void> => {
       await page.getByRole("button", { name: "Delete", exact: true }).click();
@@ -229,15 +283,10 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
       await page.getByRole("button", { name: "Delete it" }).click();
     };
     await remove();
-    await page.getByRole("button", { name: "Cancel" }).click();
-    await page.getByText("ConfigMap first is deleted").waitFor({ state: "detached" });
-    await remove();
-    await page.clock.fastForward(TAKE_BACK_MS);
     await page.getByText("It was deleted. This is what it was.").waitFor();
     expect(await api.kubectl("get", "configmap", "first", "--ignore-not-found")).toBe("");
     await go("#/objects/configmaps/default/second");
     await remove("alone, and keep what it owns");
-    await page.clock.fastForward(TAKE_BACK_MS);
     const finalizers = ["get", "configmap", "second", "-o", "jsonpath={.metadata.finalizers}"] as const;
     await until("the garbage collector is told", async () => (await api.kubectl(...finalizers)) === '["orphan"]');
   });
@@ -345,29 +394,37 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
   });
 
   // Behind the others: their lists would be as long.
-  if (IS_LONG_RUN)
-    test("thousands of objects: only those in sight are made, and keys reach all of them", async () => {
-      const names = Array.from({ length: MANY }, (_, i) => `many-${String(i).padStart(5, "0")}`);
-      const rest = [...names];
-      const make = async (): Promise<void> => {
-        for (let name = rest.pop(); name !== undefined; name = rest.pop()) await put(name);
-      };
-      await Promise.all(Array.from({ length: 16 }, make));
-      await go("#/objects/configmaps?text=many-");
-      await page.getByText(`${MANY.toLocaleString("en")} of `).waitFor();
-      await row("Config maps", names[0] as string).focus();
-      await page.keyboard.press("ArrowDown");
-      await until("the second has the focus", async () => (await focused()) === names[1]);
-      await page.keyboard.press("End");
-      await until("the last has the focus", async () => (await focused()) === names.at(-1));
-      expect(await table("Config maps").getByRole("row").count()).toBeLessThan(120);
-      await page.keyboard.press("Enter");
-      await pane(`ConfigMap ${names.at(-1)}`)
-        .getByText(MARKUP)
-        .waitFor();
-      await page.keyboard.press("Escape");
-      await pane(`ConfigMap ${names.at(-1)}`).waitFor({ state: "detached" });
-    });
+  test("thousands of objects: only those in sight are made, and keys reach all of them", async () => {
+    const names = Array.from({ length: MANY }, (_, i) => `many-${String(i).padStart(5, "0")}`);
+    const rest = [...names];
+    const make = async (): Promise<void> => {
+      for (let name = rest.pop(); name !== undefined; name = rest.pop()) await put(name);
+    };
+    await Promise.all(Array.from({ length: 16 }, make));
+    await go("#/objects/configmaps");
+    await page.getByLabel("Filter", { exact: true }).pressSequentially("many-");
+    await page.getByText(`${MANY.toLocaleString("en")} of `).waitFor();
+    expect(await page.getByLabel("Filter", { exact: true }).inputValue()).toBe("many-");
+    const isInSight = (name: string) =>
+      page.evaluate(`(() => { const { left, top } = [...document.querySelectorAll(".grid a")].find((a) => a.textContent === "${name}")?.getBoundingClientRect() ?? {};
+          return top !== undefined && document.elementFromPoint(left + 2, top + 4)?.textContent === "${name}"; })()`);
+    await page.evaluate('document.querySelector(".grid").scrollTop = 16_000');
+    await until("the rows after a jump are shown", () => isInSight(names[505] as string));
+    await page.evaluate('document.querySelector(".grid").scrollTop = 0');
+    await row("Config maps", names[0] as string).focus();
+    await page.keyboard.press("ArrowDown");
+    await until("the second has the focus", async () => (await focused()) === names[1]);
+    await page.keyboard.press("End");
+    await until("the last has the focus", async () => (await focused()) === names.at(-1));
+    expect(await isInSight(names.at(-1) as string)).toBe(true);
+    expect(await table("Config maps").getByRole("row").count()).toBeLessThan(120);
+    await page.keyboard.press("Enter");
+    await pane(`ConfigMap ${names.at(-1)}`)
+      .getByText(MARKUP)
+      .waitFor();
+    await page.keyboard.press("Escape");
+    await pane(`ConfigMap ${names.at(-1)}`).waitFor({ state: "detached" });
+  });
   const focused = () => page.evaluate("document.activeElement?.textContent");
 
   test("the page had nothing to complain of, and ran nobody's text", async () => {

@@ -2,6 +2,7 @@
 
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { readClusterFile } from "../../../src/cluster/directory/index.js";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { barriersIn } from "../../kit/accessibility.js";
 import { TestApi } from "../../kit/api.js";
@@ -77,18 +78,80 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     const data = { text: "x".repeat(300_000) };
     await api.request("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name: "long" }, data });
     await page.evaluate('location.hash = "#/store?key=/registry/configmaps/default/long"');
-    await page.getByText(/Only the beginning is shown. The value has 300\d+ bytes/).waitFor();
+    await page.getByText("Only the beginning is shown.").waitFor();
+    await page.getByText(/^300,\d+ bytes/).waitFor();
   });
 
-  test("requests, the refused one as a command to repeat it", async () => {
+  test("Store lists each key once, whatever its bytes, follows changes, and has a raw form", async () => {
+    const keys = ["k/dir/", "k/dir/child", "k/é", "k/日本", Buffer.from("k/\xff", "latin1"), Buffer.from("k/\x80", "latin1")];
+    const value = '{"n":1799097000123456789, "v":1.10}';
+    await page.evaluate('location.hash = "#/store"');
+    const { advertiseClientUrls } = readClusterFile(api.directory)?.spec.masters[0] ?? {};
+    const base64 = (data: string | Buffer) => Buffer.from(data).toString("base64");
+    for (const key of keys)
+      await fetch(`${advertiseClientUrls?.[0]}/v3/kv/put`, {
+        method: "POST",
+        body: JSON.stringify({ key: base64(key), value: base64(value) }),
+      });
+    const tree = page.getByRole("region", { name: "Keys" });
+    for (const folder of ["k/", "dir/"]) await tree.getByText(folder, { exact: true }).click();
+    const listed = tree.locator("details", { has: page.getByText("k/", { exact: true }) }).getByRole("button");
+    await expect
+      .poll(() => listed.allTextContents(), { timeout: 60_000 })
+      .toEqual(["k/dir/ itself", "child", "\\x80", "é", "日本", "\\xff"]);
+    await listed.last().click();
+    const key = page.getByRole("region", { name: "Key", exact: true });
+    await key.getByText(`${value.length} bytes`).waitFor();
+    expect(await key.locator("pre").textContent()).toMatch(/1799097000123456789,\n.*1\.10/);
+    await key.getByLabel("Raw").check();
+    await expect.poll(() => key.locator("pre").textContent()).toBe(value);
+  });
+
+  test.each([
+    ["gated", { schedulingGates: [{ name: "example.com/wait" }] }, "until its scheduling gates are removed: example.com/wait"],
+    ["pinned", { nodeName: "node-9" }, "assigned to node-9, but no node has that name"],
+    ["foreign", { schedulerName: "other" }, 'its scheduler "other" is not a profile'],
+  ])("Why gives the reason of the %s pod, as the command does", async (name, spec, reason) => {
+    await api.request("POST", "/api/v1/namespaces/default/pods", { metadata: { name }, spec: { containers: WAITING.containers, ...spec } });
+    expect(await api.trimast("why", `pod/${name}`)).toContain(reason);
+    await page.evaluate(`location.hash = "#/why?pod=default/${name}"`);
+    await page.getByText(reason).waitFor();
+    expect(await page.getByRole("region", { name: "Where a pod may run" }).innerText()).not.toMatch(/fits|is on/);
+  });
+
+  test("an object that a finalizer keeps is marked", async () => {
+    await page.evaluate('location.hash = "#/objects/configmaps/default/held"');
+    await page.getByRole("link", { name: "See why", exact: true }).click();
+    await page.getByRole("region", { name: "Objects that are ending" }).getByText("ConfigMap default/held").waitFor();
+  });
+
+  test("a fault that the command refuses is refused", async () => {
+    await page.getByRole("link", { name: "Quorum", exact: true }).click();
+    for (const [button, reason, ...command] of [
+      ["Cut off", "a partition has masters on both sides", "partition", "m1"],
+      ["Slow down", "a single master has no peers", "slow", "m1", "200ms"],
+    ] as const) {
+      await expect(api.trimast(...command)).rejects.toThrow(reason);
+      await page.getByRole("button", { name: button }).click();
+      await page.getByText(reason).waitFor();
+      await page.getByRole("button", { name: "Close" }).click();
+    }
+  });
+
+  test("requests, with the reason of a refusal", async () => {
     await page.getByRole("link", { name: "Requests" }).click();
     const refused = page.getByRole("region", { name: "Refused" }).getByRole("listitem").filter({ hasText: "Not A Name" });
     await refused.getByText("POST /api/v1/namespaces/default/configmaps").waitFor();
-    await refused.getByRole("button", { name: "kubectl" }).click();
-    await refused.getByText(/kubectl copied|kubectl create -f FILE --raw \/api\/v1\/namespaces\/default\/configmaps/).waitFor();
   });
 
   test("a report of a fault holds no values of config maps and secrets, not even in refusals", async () => {
+    for (let batch = 0; batch < 6; batch++)
+      await Promise.all(
+        Array.from({ length: 100 }, (_, i) =>
+          api.request("POST", "/api/v1/namespaces/kube-public/configmaps", { metadata: { name: `many-${batch}-${i}` } }),
+        ),
+      );
+    await api.kubectl("patch", "secret", "db", "--patch", '{"metadata":{"labels":{"newest":"change"}}}');
     await page.getByRole("link", { name: "Doctor" }).click();
     const saved = page.waitForEvent("download");
     await page.getByRole("button", { name: "Save the report" }).click();
@@ -97,6 +160,8 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     const text = Buffer.concat(parts).toString("utf8");
     const report = JSON.parse(text) as Readonly<Record<string, unknown>>;
     expect(Object.keys(report)).toEqual(["at", "about", "quorum", "store", "requests", "nodes", "events", "history"]);
+    expect(report["history"]).toMatchObject({ items: expect.arrayContaining([expect.objectContaining({ name: "db", how: "changed" })]) });
+    expect(text).toContain("many-5-99");
     expect(JSON.stringify(report)).not.toContain("unreadable");
     expect(text).not.toContain("users' text");
     expect(findMarkers(text)).toEqual([]);
@@ -186,6 +251,40 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("pages of the dash
     });
 
     test("nobody is kept out of it", async () => expect(await barriersIn(page)).toEqual([]));
+
+    test("it names no author for a removal, and does not hide that as a controller's", async () => {
+      for (const [manager, label] of [
+        ["ann", "a=1"],
+        ["bob", "b=1"],
+        ["eve", "a-"],
+      ])
+        await api.kubectl("label", "configmap", "settings", label as string, `--field-manager=${manager}`);
+      await page.getByRole("searchbox").fill("settings");
+      await page.getByLabel("Hide changes by controllers").check();
+      const removal = changes().getByRole("listitem").filter({ hasText: "metadata.labels.a: 1 → nothing" });
+      expect(await removal.innerText()).toMatch(/^rev\. \d+\s+changed ConfigMap settings\s+metadata/);
+    });
+
+    test("after a compaction it says that the history is gone, and the other views go on", async () => {
+      const revision = await api.kubectl("get", "configmap", "settings", "--output=jsonpath={.metadata.resourceVersion}");
+      const { advertiseClientUrls } = readClusterFile(api.directory)?.spec.masters[0] ?? {};
+      await fetch(`${advertiseClientUrls?.[0]}/v3/kv/compaction`, { method: "POST", body: JSON.stringify({ revision }) });
+      const earlier = String(Number(revision) - 1);
+      await page.getByRole("slider").fill(earlier);
+      await then().getByText("That history is gone").waitFor();
+      for (const [view, text] of [
+        ["store?key=/registry/configmaps/default/held", "<b>users' text</b>"],
+        ["objects/configmaps?ns=default", "settings"],
+        ["why", "ConfigMap default/held"],
+      ]) {
+        await page.evaluate(`location.hash = "#/${view}"`);
+        await page
+          .locator("main")
+          .getByText(text as string)
+          .first()
+          .waitFor();
+      }
+    });
   });
   test("the pages had nothing to complain of", () => expect(complaints).toEqual([]));
 });

@@ -5,6 +5,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { readClusterFile } from "../../../src/cluster/directory/index.js";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { CLIENT_FAULTS_PATH } from "../../../src/dashboard/server/feed/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
@@ -17,7 +18,7 @@ import { registerFakeNode, startFakeNode } from "../../kit/fake-node.js";
 import { IS_LONG_RUN } from "../../kit/long.js";
 import { missingUnless } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
-import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
+import { CLAIMS_OF_NOTHING, complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
 import { until } from "../../kit/until.js";
 
 /** TRIMAST_CLI: another build of the same. */
@@ -66,7 +67,6 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByRole("img", { name: new RegExp(`${first} killed.*; ${await leader()} elected`) }).waitFor();
     // The card stays with the master that was killed.
     const card = page.getByRole("region", { name: `What can be done to ${first}` });
-    expect(await card.getByRole("status").textContent()).toBe(`${first} killed`);
     await card.getByRole("button", { name: "Start" }).click();
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });
@@ -79,23 +79,75 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByRole("button", { name: "Pause" }).click();
     await page.getByText("2 of 3 masters, the next failure stops writes").waitFor();
     await page.getByRole("button", { name: / leader$/ }).click();
-    await page.getByRole("button", { name: "Kill" }).click();
-    await page.getByText("The quorum cannot tolerate another failure, so this stops all writes.").waitFor();
+    const kill = page.getByRole("button", { name: "Kill" });
+    const place = await kill.boundingBox();
+    await kill.click();
+    await page.getByText("The other masters have no quorum, so this stops all writes.").waitFor();
+    expect(await kill.boundingBox()).toEqual(place);
     expect(await page.getByText("2 of 3 masters, the next failure stops writes").isVisible()).toBe(true);
     await page.getByRole("button", { name: / paused$/ }).click();
     await page.getByRole("button", { name: "Resume", exact: true }).click();
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });
 
-  test("the card forgets an act that was undone elsewhere", async () => {
-    await page.getByRole("button", { name: /^m2 / }).click();
-    await page.getByRole("button", { name: "Pause" }).click();
-    const report = page.getByRole("region", { name: "What can be done to m2" }).getByRole("status").filter({ hasText: "m2 paused" });
-    await report.waitFor();
-    await page.getByRole("button", { name: "m2 paused" }).waitFor();
-    await api.trimast("resume", "m2");
-    await report.waitFor({ state: "detached" });
+  const acts = () => page.getByRole("region", { name: /^What can be done to/ });
+  const states = async () => JSON.parse(await api.trimast("status", "-o", "json")).members.map(({ state }: { state: string }) => state);
+
+  test("a cut-off follower is no outage, its death needs no warning, and a restart without it does", async () => {
+    const follower = page.getByRole("button", { name: / follower$/ }).first();
+    const name = (await follower.getAttribute("aria-label"))?.split(" ")[0] as string;
+    await follower.click();
+    await acts().getByRole("button", { name: "Cut off" }).click();
+    await page.getByRole("button", { name: `${name} sick` }).waitFor();
+    // The master that is cut off reports the cluster's writes too.
+    const { masters } = readClusterFile(api.directory)?.spec ?? {};
+    const server = masters?.find((master) => master.name === name)?.apiUrl as string;
+    expect(JSON.parse(await api.kubectl("--server", server, "create", "--raw", "/trimast/pulse", "-f", "/dev/null"))).toHaveProperty(
+      "term",
+    );
+    await page.reload();
+    for (let i = 0; i < 5; i++) await api.trimast("kv", "put", "during-the-cut", String(i));
+    await page.getByText(/^median/).waitFor();
+    expect(await page.locator("path.outage").count()).toBe(0);
+
+    await page.getByRole("button", { name: `${name} sick` }).click();
+    await acts().getByRole("button", { name: "Kill" }).click();
+    await page.getByRole("button", { name: `${name} down` }).waitFor();
+    await page.getByRole("button", { name: / leader$/ }).click();
+    await acts().getByRole("button", { name: "Restart" }).click();
+    await acts().getByText("this stops all writes until it is back").waitFor();
+    await api.trimast("heal");
+    await api.trimast("start", name);
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
+  });
+
+  test("Heal all resumes a paused master, as the command does", async () => {
+    await api.trimast("clock", "m1", "+1s");
+    await api.trimast("pause", "m2");
+    await page.getByText("Further faults of m2 are unknown").waitFor();
+    await page.getByRole("button", { name: "Heal all" }).click();
+    await page.getByRole("region", { name: "What is broken now" }).waitFor({ state: "detached" });
+    expect(await states()).toEqual(["running", "running", "running"]);
+  });
+
+  test("a client's fault says which master lacks it", async () => {
+    await api.trimast("kill", "m2");
+    await api.trimast("fault", "--user", "app", "write-error", "--for", "10m");
+    await api.trimast("start", "m2");
+    await page.getByText(/fault for app.*not set on m2/).waitFor();
+    await api.trimast("heal");
+    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+  });
+
+  test("Requests lists the refusals of all masters", async () => {
+    for (const { apiUrl } of readClusterFile(api.directory)?.spec.masters ?? [])
+      await expect(api.kubectl("--server", apiUrl as string, "--as", "mallory", "get", "--raw", "/api/v1/secrets")).rejects.toThrow(
+        "Forbidden",
+      );
+    await page.getByRole("link", { name: "Requests" }).click();
+    const refused = page.getByRole("region", { name: "Refused" }).getByRole("listitem").filter({ hasText: "mallory" });
+    await expect.poll(() => refused.count(), { timeout: 60_000 }).toBe(3);
+    await page.getByRole("link", { name: "Quorum", exact: true }).click();
   });
 
   test("Why claims nothing about pods while it loads them", async () => {
@@ -234,15 +286,35 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     expect(itsComplaints).toEqual([]);
   });
 
-  test("without any master, the page greys what it last knew", async () => {
+  test("without a quorum no view says that there is nothing, and without any master the page says how to get back", async () => {
     await api.trimast("start", "--all");
     await api.trimast("wait", "--for=leader", "--timeout", "60s");
     const other = await browser.newPage();
+    other.setDefaultTimeout(60_000);
     await other.goto(dashboardLink(api.directory) as string);
-    await other.getByText("3 of 3 masters, can lose 1").waitFor({ timeout: 60_000 });
-    await api.trimast("kill", "m1", "m2", "m3");
+    await other.getByText("3 of 3 masters, can lose 1").waitFor();
+    await api.trimast("kill", "m1", "m2");
+    await other.getByText(/No write was acknowledged/).waitFor();
+    const views = { why: "why", "objects/configmaps": "explorer", time: "time", store: "store", clients: "clients", requests: "requests" };
+    for (const [view, css] of Object.entries(views)) {
+      await other.evaluate(`location.hash = "#/${view}"`);
+      await other.locator(`main > .${css} .notice.warn`).first().waitFor();
+      expect(await other.locator("main").innerText(), view).not.toMatch(CLAIMS_OF_NOTHING);
+    }
+
+    await other.evaluate('location.hash = "#/quorum"');
+    await other.getByRole("button", { name: /^m3 / }).click();
+    await other.getByRole("button", { name: "Kill" }).click();
+    await other.getByText(`so it ends too. To get back, run: trimast start --data-dir ${api.directory} m3`).waitFor();
+    await other.getByRole("button", { name: "Kill" }).click();
+    await other.getByText(`trimast status --data-dir ${api.directory}`).waitFor();
     await other.getByText("This is the last known state").waitFor();
     expect(await other.evaluate('getComputedStyle(document.querySelector(".quorum > .stack")).filter')).toBe("grayscale(1)");
     expect(await other.getByText("Kill a master and see").count()).toBe(0);
+
+    await other.getByRole("link", { name: "Doctor" }).click();
+    await other.getByText("This part of the page could not be loaded").waitFor();
+    await api.trimast("start", "--all");
+    await other.getByRole("button", { name: "Save the report" }).waitFor();
   });
 });

@@ -2,11 +2,19 @@ import { type ApiRequest, type ApiResponse, requestWith, userOf } from "../../..
 import { parseJson, utf8Text } from "../../../lib/base/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { jsonAnswer, refusal } from "../answers.js";
-import { type Holder, SESSION_MS, Seal } from "../seal/index.js";
+import { type Holder, type OpenSession, SESSION_MS, Seal } from "../seal/index.js";
 import { isOwnHeader, setCookie, shownBy, withoutPage } from "./credentials.js";
 import { COOKIE_BYTES_MAX, SIGN_IN_BYTES_MAX } from "./limits.js";
 
+/** The sessions whose users have signed out. All masters share them. */
+export interface EndedSessions {
+  /** Rejects if some master may not learn of it. */
+  add(id: string, untilMs: number): Promise<void>;
+  has(id: string): Promise<boolean>;
+}
+
 export interface DoorParts {
+  readonly endedSessions: EndedSessions;
   /** The key that signs service accounts' tokens: all masters have it. */
   readonly key: string;
   readonly nowMs: () => number;
@@ -29,11 +37,16 @@ export class Door {
     this.#seal = new Seal(parts.key);
   }
 
-  /** Undefined: the request has no valid session. */
-  pass(request: IncomingRequest, port: number): Pass | undefined {
+  /** Resolves to undefined if the request has no valid session, and rejects if that cannot be determined. */
+  async pass(request: IncomingRequest, port: number): Promise<Pass | undefined> {
+    const session = this.#sessionOf(request, port);
+    if (session === undefined || (await this.#parts.endedSessions.has(session.id))) return undefined;
+    return (inner) => asHolder(inner, session.holder);
+  }
+
+  #sessionOf(request: IncomingRequest, port: number): OpenSession | undefined {
     const shown = shownBy(request, port);
-    const holder = shown && this.#seal.openSession(shown.cookie, shown.page, this.#parts.nowMs());
-    return holder && ((inner) => asHolder(inner, holder));
+    return shown && this.#seal.openSession(shown.cookie, shown.page, this.#parts.nowMs());
   }
 
   /** POST /session: {"link": the text behind # in a printed link} or {"token": a bearer token of the API}. */
@@ -47,7 +60,13 @@ export class Door {
     return jsonAnswer(200, { page }, [["set-cookie", setCookie(port, cookie, SESSION_MS)]]);
   }
 
-  signOut(port: number): HttpResponse {
+  async signOut(request: IncomingRequest, port: number): Promise<HttpResponse> {
+    const session = this.#sessionOf(request, port);
+    try {
+      if (session !== undefined) await this.#parts.endedSessions.add(session.id, session.untilMs);
+    } catch (error) {
+      return refusal(503, `not every master has learned that the session has ended: ${(error as Error).message}`);
+    }
     return jsonAnswer(200, {}, [["set-cookie", setCookie(port, "", 0)]]);
   }
 
@@ -63,6 +82,7 @@ export class Door {
   }
 
   async #ofToken(request: IncomingRequest, token: string): Promise<Holder | Refused> {
+    if (!/^[\x21-\x7e]+$/.test(token)) return { why: "this is no token. One for a service account: kubectl create token NAME" };
     const holder: Holder = { kind: "token", token };
     const url = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
     const body = Buffer.from('{"kind":"SelfSubjectReview","apiVersion":"authentication.k8s.io/v1"}');
@@ -90,17 +110,22 @@ async function wantedBy(request: IncomingRequest): Promise<{ readonly link: stri
   try {
     const { link, token } = parseJson(utf8Text(body)) as { readonly link?: unknown; readonly token?: unknown };
     if (typeof link === "string") return { link };
-    return typeof token === "string" && /^[\x21-\x7e]+$/.test(token) ? { token } : undefined;
+    // People copy a token together with the word that precedes it in a header.
+    return typeof token === "string" ? { token: token.trim().replace(/^bearer\s+/i, "") } : undefined;
   } catch {
     return undefined;
   }
 }
+
+/** The API derives the field manager of a write from this, and would otherwise name the browser. */
+const USER_AGENT = "trimast-dashboard";
 
 /** The request as the API gets it: with the user, and without what only concerns the page. */
 function asHolder(request: IncomingRequest, holder: Holder): ApiRequest {
   const authorization = holder.kind === "token" ? `Bearer ${holder.token}` : undefined;
   const header = (name: string): string | undefined => {
     if (name === "authorization") return authorization;
+    if (name === "user-agent") return USER_AGENT;
     const value = isOwnHeader(name) ? undefined : request.header(name);
     return name === "sec-websocket-protocol" && value !== undefined ? withoutPage(value) : value;
   };

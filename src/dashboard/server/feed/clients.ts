@@ -10,6 +10,8 @@ export interface ClientsFrame extends ClientsView {
   readonly atMs: number;
   /** True if the cluster is replaying a recording, in which case no faults can be injected. */
   readonly isReplay: boolean;
+  /** The running masters that do not apply a fault, by the ID of the fault. */
+  readonly missingOn?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The path is below `/trimast/masters/`, so that injecting faults needs the same RBAC permission as killing a master. */

@@ -11,6 +11,8 @@ export {
   type MasterActionName,
   type MemberFrame,
   type MemberNow,
+  NEEDS_CONFIRMATION,
+  NO_WRITE,
   type NodeAct,
   type NodeFrame,
   type QuorumFrame,

@@ -1,8 +1,8 @@
-/** GET /trimast/keys?below=PREFIX: one level of the store's keys, as folders that end with "/" and keys. */
+/** GET /trimast/keys?below=PREFIX: one level of the store's keys, as folders that end with "/" and keys. Names have \xNN for bytes that are no visible text. */
 export interface KeyLevel {
   readonly below: string;
   readonly entries: readonly KeyEntry[];
-  /** Where the next page begins (after=); absent: this was the last one. */
+  /** Where the next page begins (from=); absent: this was the last one. */
   readonly next?: string;
 }
 export interface KeyEntry {
@@ -16,6 +16,8 @@ export interface KeyEntry {
 export interface KeyHistory {
   readonly name: string;
   readonly states: readonly KeyState[];
+  /** The number of older states that the store has, but that are not listed. */
+  readonly earlierStates: number;
 }
 export interface KeyState {
   readonly revision: number;
@@ -26,8 +28,12 @@ export interface KeyState {
   readonly value?: string;
   /** The value is no text: it is in base64. */
   readonly isBinary?: boolean;
-  /** The size of the whole value. It is present only if `value` was cut. */
-  readonly totalBytes?: number;
+  /** The size of the whole stored value. */
+  readonly bytes?: number;
+  /** `value` is only the beginning. */
+  readonly isCut?: boolean;
+  /** `value` names the key that encrypts the stored value. */
+  readonly isEncrypted?: boolean;
 }
 
 /** GET /trimast/leases. */

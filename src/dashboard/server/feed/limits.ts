@@ -10,3 +10,7 @@ export const PAGES_MAX = 64;
 export const FRAME_MS = 250;
 /** A page that hears nothing for this long connects again, to whichever master answers. */
 export const SILENCE_MS = 3_000;
+/** A master sends a sign of life this often, and checks that the session of each open stream is still valid. */
+export const HEARTBEAT_MS = 1_000;
+/** Leases in one response. */
+export const LEASES_MAX = 200;

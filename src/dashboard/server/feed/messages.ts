@@ -30,6 +30,8 @@ export type ToMaster =
 export type ToPage =
   /** The first message: which master answers. */
   | { readonly op: "hello"; readonly master: string; readonly version: string; readonly atMs: number }
+  /** The master is alive, although there may be nothing that this page follows or may read. */
+  | { readonly op: "alive" }
   | { readonly op: "data"; readonly id: number; readonly data: Topics[Topic]["data"] }
   /** Nothing more comes: the answer is complete (200), or was refused with this code and text. */
   | { readonly op: "end"; readonly id: number; readonly code: number; readonly message: string };

@@ -77,3 +77,7 @@ export const ACTS = [
 export type MasterActionName = (typeof ACTS)[number];
 export type NodeAct = Extract<MasterActionName, "kill" | "start" | "restart">;
 export const isAct = (text: string): text is MasterActionName => (ACTS as readonly string[]).includes(text);
+
+/** These are the reasons in a Status that the page acts on. */
+export const NEEDS_CONFIRMATION = "NeedsConfirmation";
+export const NO_WRITE = "NoWriteAcknowledged";

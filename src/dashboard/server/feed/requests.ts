@@ -1,10 +1,12 @@
-/** The last requests to the API of one master. */
+/** The last requests to the API. */
 export interface RequestsFrame {
   readonly atMs: number;
   readonly rows: readonly RequestRow[];
   readonly slowest: readonly SeenRequest[];
   /** Newest first. */
   readonly refused: readonly SeenRequest[];
+  /** The masters that did not report, and whose requests are missing. */
+  readonly unknown?: readonly string[];
 }
 /** Counts since the master's start; times of the last few hundred requests. */
 export interface RequestRow {

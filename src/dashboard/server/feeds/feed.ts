@@ -20,6 +20,7 @@ type Open = Extract<ToMaster, { readonly op: "open" }>;
 export class Feed {
   readonly #parts: OneFeed;
   readonly #topics = new Map<number, Reading>();
+  readonly #heartbeat = setInterval(() => this.#parts.socket.writableLength === 0 && this.#send({ op: "alive" }), FEED_LIMITS.HEARTBEAT_MS);
 
   constructor(parts: OneFeed) {
     this.#parts = parts;
@@ -33,6 +34,7 @@ export class Feed {
   }
 
   close(): void {
+    clearInterval(this.#heartbeat);
     for (const id of [...this.#topics.keys()]) this.#stop(id);
     this.#parts.socket.destroy();
   }

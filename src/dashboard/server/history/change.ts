@@ -10,7 +10,7 @@ export interface Change {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
-  /** Who wrote it, as the object's managed fields name it: kubectl-client-side-apply, kube-controller-manager ... */
+  /** The field manager that wrote it, such as kubectl-client-side-apply. It is empty unless the object's managed fields prove it. */
   readonly by: string;
   /** The first things that differ. */
   readonly what: readonly Difference[];
@@ -28,6 +28,9 @@ export interface HistoryPage {
 
 interface Writer {
   readonly manager?: string;
+  readonly operation?: string;
+  readonly subresource?: string;
+  readonly apiVersion?: string;
   readonly time?: string;
   readonly fieldsV1?: FieldSet;
 }
@@ -55,7 +58,8 @@ export function changeOf(revision: number, before: Value | undefined, after: Val
   const { metadata } = object ?? {};
   if (metadata?.name === undefined) return undefined;
   const all = before === undefined || after === undefined ? [] : differences(before, after, COUNTED_MAX);
-  const writer = after === undefined ? undefined : writerOf(all[0]?.path, metadata.managedFields);
+  const writer =
+    after === undefined ? undefined : writerOf((before as Stored | undefined)?.metadata?.managedFields, metadata.managedFields);
   const time = writer?.time ?? (before === undefined ? metadata.creationTimestamp : undefined);
   return {
     revision,
@@ -71,13 +75,20 @@ export function changeOf(revision: number, before: Value | undefined, after: Val
   };
 }
 
-/** The last one that wrote the field, or anything. What the API sets by itself, as the node of a pod, has no writer. */
-function writerOf(path: string | undefined, writers: readonly Writer[] = []): Writer | undefined {
-  const [first, second] = (path ?? "").split(/[.[]/);
-  const owns = ({ fieldsV1 }: Writer): boolean => {
-    const fields = fieldsV1?.[`f:${first}`];
-    return second === undefined ? fields !== undefined : fields?.[`f:${second}`] !== undefined;
-  };
-  const able = path === undefined ? writers : writers.filter(owns);
-  return able.reduce<Writer | undefined>((last, w) => ((w.time ?? "") >= (last?.time ?? "") ? w : last), undefined);
+/**
+ * The API updates only the writer's entry in the managed fields: it adds the entry, advances its time, or gives it further fields. A write
+ * that only removes fields, or that goes through a subresource such as `binding`, changes no entry in that way, and has no known writer.
+ */
+function writerOf(before: readonly Writer[] = [], after: readonly Writer[] = []): Writer | undefined {
+  const writers = after.filter(({ manager, operation, subresource, apiVersion, time, fieldsV1 }) => {
+    const earlier = before.find(
+      (other) =>
+        other.manager === manager && other.operation === operation && other.subresource === subresource && other.apiVersion === apiVersion,
+    );
+    return earlier === undefined || earlier.time !== time || hasFurtherFields(fieldsV1, earlier.fieldsV1);
+  });
+  return writers.length === 1 ? writers[0] : undefined;
 }
+
+const hasFurtherFields = (fields: FieldSet = {}, earlier: FieldSet = {}): boolean =>
+  Object.entries(fields).some(([name, inner]) => name !== "." && (earlier[name] === undefined || hasFurtherFields(inner, earlier[name])));

@@ -15,6 +15,12 @@ export interface OpenLink {
   /** Milliseconds since 1970. */
   readonly untilMs: number;
 }
+export interface OpenSession {
+  readonly holder: Holder;
+  /** This identifies the session, and is no credential. */
+  readonly id: string;
+  readonly untilMs: number;
+}
 interface Session {
   readonly holder: Holder;
   readonly untilMs: number;
@@ -63,11 +69,13 @@ export class Seal {
     const text = jwtText({ alg: "HS256" }, content);
     return { page, cookie: signedJwt(text, this.#signer.sign?.(utf8(text)) as Uint8Array) };
   }
-  openSession(cookie: string, page: string, nowMs: number): Holder | undefined {
+  openSession(cookie: string, page: string, nowMs: number): OpenSession | undefined {
     const jwt = readJwt(cookie, { spelling: "canonical" });
     if (jwt === undefined || !this.#signer.verify(utf8(jwt.signed), jwt.signature)) return undefined;
     const session = jwt.claims() as Session | undefined;
-    return session !== undefined && session.untilMs > nowMs && session.page === hashOf(page) ? session.holder : undefined;
+    return session !== undefined && session.untilMs > nowMs && session.page === hashOf(page)
+      ? { holder: session.holder, id: session.page, untilMs: session.untilMs }
+      : undefined;
   }
 }
 const hashOf = (secret: string): string => createHash("sha256").update(secret).digest("hex");

@@ -53,7 +53,7 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
       {faults.length > 0 && (
         <ul class="rows set" aria-label="Faults that are set">
           {faults.map((fault) => (
-            <ActiveFault key={fault.id} fault={fault} mayHeal={mayHealFaults} />
+            <ActiveFault key={fault.id} fault={fault} missingOn={frame.missingOn?.[fault.id] ?? []} mayHeal={mayHealFaults} />
           ))}
         </ul>
       )}
@@ -64,7 +64,15 @@ export function Client({ client, frame, mayHealFaults }: ClientProps) {
 }
 
 /** Shows one injected fault, the number of requests that it has hit, and a "Heal" button that removes the fault. */
-function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly mayHeal: boolean }) {
+function ActiveFault({
+  fault,
+  missingOn,
+  mayHeal,
+}: {
+  readonly fault: FaultView;
+  readonly missingOn: readonly string[];
+  readonly mayHeal: boolean;
+}) {
   const { id, kind, side, hits, leftMs } = fault;
   // Each kind of fault has a separate description for each API.
   const description = getFaultDefinition(kind)[side];
@@ -77,6 +85,7 @@ function ActiveFault({ fault, mayHeal }: { readonly fault: FaultView; readonly m
           <Icon name="fault" /> {formatFault(fault)}
         </b>
         : {description}
+        {missingOn.length > 0 && <b class="warn"> It is not set on {missingOn.join(", ")}: inject it again.</b>}
       </span>
       <span class="faint">
         {pluralize(hits, "hit")}, {remainingTime}

@@ -4,9 +4,12 @@ import { formatShortDuration } from "../../../faults/table/index.js";
 import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { useFrame } from "../parts/follow.js";
+import { knownUnless, readValue } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { useRights } from "../parts/rights.js";
 import { formatAge, pluralize } from "../parts/text.js";
 import { linkToClient, query, setQuery } from "../route.js";
+import { commandFor } from "../shell/about.js";
 import { FaultForm } from "./aim.jsx";
 import { Client, maxWatchLagMs } from "./client.jsx";
 import "./clients.css";
@@ -31,43 +34,59 @@ const emptyClientView = (user: string): ClientView => ({
  */
 export function Page() {
   // The server pushes frames to the page. Each frame holds the current data of all clients, and replaces the previous frame.
-  const { frame, why: errorMessage } = useFrame("clients");
-  const permissions = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
-  const user = query.value.get("user") ?? "";
-  const firstUser = frame?.clients[0]?.user;
-  // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
-  useEffect(() => {
-    if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
-  }, [user, firstUser]);
-  if (frame === undefined || errorMessage !== "") return <p role="status">{errorMessage || "Waiting for data from the masters …"}</p>;
-  const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
-  const unresponsiveMasters = frame.unknown;
-  const maySetFaults = permissions.has("injectFaults") && !frame.isReplay;
+  const read = useFrame("clients");
+  const unknown = readValue(read)?.unknown ?? [];
+  const lacks =
+    unknown.length > 0 && `No report from ${unknown.join(", ")}: their watches and counts are unknown, and client behavior is not checked.`;
   return (
     <div class="clients">
       <header>
         <h1>Clients</h1>
-        <p class="faint">
-          {frame.sinceMs === undefined ? "Requests are not counted yet" : `Requests counted for ${formatAge(frame.atMs - frame.sinceMs)}`}
-          {frame.watchesLeftOut > 0 && `; ${frame.watchesLeftOut} more watches are not shown`}
-        </p>
+        {"value" in read && <Period frame={read.value} />}
       </header>
-      {unresponsiveMasters.length > 0 && (
-        <p class="notice warn">
-          No report from {unresponsiveMasters.join(", ")}: their watches and counts are unknown, and client behavior is not checked.
-        </p>
-      )}
+      <Reading read={read.kind === "known" ? knownUnless(read.value, lacks) : read}>{(frame) => <Clients frame={frame} />}</Reading>
+    </div>
+  );
+}
+
+const Period = ({ frame }: { readonly frame: ClientsFrame }) => (
+  <p class="faint">
+    {frame.sinceMs === undefined ? "Requests are not counted yet" : `Requests counted for ${formatAge(frame.atMs - frame.sinceMs)}`}
+    {frame.watchesLeftOut > 0 && `; ${frame.watchesLeftOut} more watches are not shown`}
+  </p>
+);
+
+function Clients({ frame }: { readonly frame: ClientsFrame }) {
+  const permissions = useRights({ injectFaults: { verb: "post", path: CLIENT_FAULTS_PATH } });
+  const user = query.value.get("user") ?? "";
+  const firstUser = frame.clients[0]?.user;
+  // Pin the selection in the URL, so that a client that appears later does not become the target of the buttons.
+  useEffect(() => {
+    if (user === "" && firstUser !== undefined) setQuery({ user: firstUser });
+  }, [user, firstUser]);
+  const client = user === "" ? undefined : (frame.clients.find((candidate) => candidate.user === user) ?? emptyClientView(user));
+  const maySetFaults = permissions.has("injectFaults") && !frame.isReplay;
+  return (
+    <>
       <Users frame={frame} selectedUser={user} />
       <div class="stack">
-        {client === undefined ? <NoClients /> : <Client client={client} frame={frame} mayHealFaults={maySetFaults} />}
+        {client === undefined ? (
+          frame.unknown.length === 0 && <NoClients />
+        ) : (
+          <Client client={client} frame={frame} mayHealFaults={maySetFaults} />
+        )}
         {client && maySetFaults && <FaultForm key={user} client={client} />}
         {client && !maySetFaults && (
-          <p class="faint">
-            {frame.isReplay ? "Faults cannot be injected during a replay." : "Injecting faults requires permission to kill masters."}
-          </p>
+          <Reading read={permissions.read}>
+            {() => (
+              <p class="faint">
+                {frame.isReplay ? "Faults cannot be injected during a replay." : "Injecting faults requires permission to kill masters."}
+              </p>
+            )}
+          </Reading>
         )}
       </div>
-    </div>
+    </>
   );
 }
 
@@ -110,7 +129,7 @@ const NoClients = () => (
   <section aria-label="No clients">
     <h2>No client yet</h2>
     <p>A program appears here as soon as it watches, reads or writes. Clients are identified by user name, so give your program its own:</p>
-    <Command text="kubectl --as my-app --as-group system:masters get pods --watch" />
+    <Command text={commandFor("kubectl", "--as", "my-app", "--as-group", "system:masters", "get", "pods", "--watch")} />
     <p class="faint">A service account also counts as a user. etcd clients without credentials appear as system:anonymous.</p>
   </section>
 );

@@ -1,6 +1,7 @@
 import type { About } from "../../server/feed/index.js";
-import { useFetchedJson } from "../parts/asked.js";
-import { formatAge } from "../parts/text.js";
+import { useJson } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { formatAge, shellQuote } from "../parts/text.js";
 import { saveReport } from "./report.js";
 import "./doctor.css";
 
@@ -8,11 +9,18 @@ const SOON_MS = 30 * 86_400_000;
 
 /** What this cluster is made of, and one file for whoever looks for a fault in it. */
 export function Page() {
-  const { value: about, why } = useFetchedJson<About>("/trimast/about");
-  if (about === undefined) return <p role="status">{why}</p>;
+  const [read] = useJson<About>("/trimast/about");
   return (
     <div class="doctor">
       <h1>Doctor</h1>
+      <Reading read={read}>{(about) => <Sections about={about} />}</Reading>
+    </div>
+  );
+}
+
+function Sections({ about }: { readonly about: About }) {
+  return (
+    <>
       <section aria-label="Report">
         <h2>Report a fault</h2>
         <p>
@@ -50,7 +58,8 @@ export function Page() {
       <section aria-label="Configuration">
         <h2>Configuration</h2>
         <p class="faint">
-          From {about.origin}. Bold: other than the default. The same: <code>trimast config print --show-origin</code>
+          From {about.origin}. Bold: other than the default. The same:{" "}
+          <code>trimast config print --show-origin --data-dir {shellQuote(about.dataDir)}</code>
         </p>
         <div class="scroll">
           <table>
@@ -67,6 +76,6 @@ export function Page() {
           </table>
         </div>
       </section>
-    </div>
+    </>
   );
 }

@@ -9,6 +9,40 @@ const withoutMessage = (request: SeenRequest): SeenRequest =>
   request.resource === undefined || isPrivateResource(request.resource) ? { ...request, message: "" } : request;
 const withoutValues = (change: Change): Change => (isPrivateKind(change.kind) ? { ...change, what: [] } : change);
 
+const NEWEST_MAX = 500;
+
+interface Newest<T> {
+  /** The number of older items that the report leaves out. */
+  readonly omitted: number;
+  readonly items: readonly T[];
+}
+const keepNewest = <T>({ omitted, items }: Newest<T>): Newest<T> => ({
+  omitted: omitted + Math.max(0, items.length - NEWEST_MAX),
+  items: items.slice(-NEWEST_MAX),
+});
+
+async function readNewestChanges(): Promise<Newest<Change>> {
+  let newest: Newest<Change> = { omitted: 0, items: [] };
+  for (let from: number | undefined = 1; from !== undefined; ) {
+    const page: HistoryPage = await fetchJson<HistoryPage>(`/trimast/history?from=${from}`);
+    newest = keepNewest({ ...newest, items: [...newest.items, ...page.changes.map(withoutValues)] });
+    from = page.next;
+  }
+  return newest;
+}
+
+interface StoredEvent {
+  readonly metadata: { readonly resourceVersion: string };
+}
+
+async function readNewestEvents(): Promise<Newest<StoredEvent>> {
+  const { items } = await fetchJson<{ readonly items: readonly StoredEvent[] }>("/api/v1/events?pretty=false");
+  return keepNewest({
+    omitted: 0,
+    items: items.toSorted((a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion)),
+  });
+}
+
 /** Everything that the dashboard shows, as one file of JSON. What cannot be read says why. */
 export async function saveReport(about: About): Promise<void> {
   const read = (path: string): Promise<unknown> => fetchJson(path).catch((error: Error) => ({ unreadable: error.message }));
@@ -20,11 +54,8 @@ export async function saveReport(about: About): Promise<void> {
       (error: Error) => ({ unreadable: error.message }),
     ),
     read("/api/v1/nodes"),
-    read("/api/v1/events?limit=500"),
-    fetchJson<HistoryPage>("/trimast/history").then(
-      (page) => page.changes.map(withoutValues),
-      (error: Error) => ({ unreadable: error.message }),
-    ),
+    readNewestEvents().catch((error: Error) => ({ unreadable: error.message })),
+    readNewestChanges().catch((error: Error) => ({ unreadable: error.message })),
   ]);
   // Programs copy error messages into Events, and those can quote a Secret.
   const secrets = new SecretValues();

@@ -1,6 +1,8 @@
 import { fetchJson } from "../api.js";
-import { discover, type Kind, kinds, pathOf } from "../parts/kinds.js";
+import { type KindResult, readEachKind } from "../parts/each-kind.js";
+import { type Kind, kinds, knownKinds, pathOf } from "../parts/kinds.js";
 import { type Listed, withQuery } from "../parts/live.js";
+import type { Read } from "../parts/read.js";
 import { linkTo } from "../route.js";
 import { menuOf, titleOf } from "./menu.js";
 
@@ -18,7 +20,6 @@ const METADATA = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.
 const PIECE = 500;
 /** Objects of one kind that are searched. Later ones are found by their whole name. */
 const LOOKED_AT_MAX = 5_000;
-const AT_ONCE = 4;
 const FRESH_MS = 20_000;
 
 interface Named {
@@ -30,13 +31,8 @@ interface MetadataList extends Listed {
 }
 const known = new Map<string, { readonly atMs: number; readonly objects: readonly Named[]; readonly isCut: boolean }>();
 
-/** Pages without objects do not follow them. */
-export async function knowKinds(): Promise<void> {
-  if (kinds.value.length === 0) await discover();
-}
-
-export function findKinds(): readonly Found[] {
-  return menuOf(kinds.value).flatMap((section) =>
+export async function findKinds(): Promise<readonly Found[]> {
+  return menuOf(await knownKinds()).flatMap((section) =>
     section.kinds.map((kind) => ({
       title: titleOf(kind),
       about: [kind.id, ...kind.shortNames].join(" "),
@@ -45,19 +41,13 @@ export function findKinds(): readonly Found[] {
   );
 }
 
-/** Calls `found` as the answers come, in the order of the menu. */
-export async function findObjects(text: string, signal: AbortSignal, found: (objects: readonly Found[]) => void): Promise<void> {
-  const rest = menuOf(kinds.value).flatMap((section) => section.kinds.filter(({ id }) => !PASSED_OVER.has(id)));
-  const look = async (): Promise<void> => {
-    for (let kind = rest.shift(); kind !== undefined && !signal.aborted; kind = rest.shift()) {
-      const of = kind;
-      // What one may not list is not found.
-      const objects = await named(of, text, signal).catch((): readonly Named[] => []);
-      const matching = objects.filter(({ name }) => name.includes(text));
-      if (matching.length > 0 && !signal.aborted) found(matching.map((object) => foundOf(of, object)));
-    }
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, look));
+/** Returns the objects in the order of the menu. */
+export function findObjects(text: string, signal: AbortSignal): Promise<Read<readonly Found[]>> {
+  const searched = menuOf(kinds.value).flatMap((section) => section.kinds.filter(({ id }) => !PASSED_OVER.has(id)));
+  return readEachKind(searched, async (kind) => {
+    const { items, ...rest } = await named(kind, text, signal);
+    return { ...rest, items: items.filter(({ name }) => name.includes(text)).map((object) => foundOf(kind, object)) };
+  });
 }
 
 const foundOf = (kind: Kind, { name, namespace }: Named): Found => ({
@@ -69,13 +59,14 @@ const foundOf = (kind: Kind, { name, namespace }: Named): Found => ({
       : linkTo("objects", kind.id, namespace || "-", name),
 });
 
-async function named(kind: Kind, text: string, signal: AbortSignal): Promise<readonly Named[]> {
+async function named(kind: Kind, text: string, signal: AbortSignal): Promise<KindResult<Named>> {
   const old = known.get(kind.id);
   const all = old !== undefined && performance.now() - old.atMs < FRESH_MS ? old : await list(kind, signal);
   known.set(kind.id, all);
-  if (!all.isCut) return all.objects;
+  if (!all.isCut) return { items: all.objects };
   const exact = withQuery(pathOf(kind), { fieldSelector: `metadata.name=${text}`, pretty: "false" });
-  return [...all.objects, ...namesIn(await fetchJson<MetadataList>(exact, { accept: METADATA, signal }))];
+  const later = namesIn(await fetchJson<MetadataList>(exact, { accept: METADATA, signal }));
+  return { items: [...all.objects.filter(({ name }) => name !== text), ...later], isCut: true };
 }
 
 async function list(kind: Kind, signal: AbortSignal) {

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Kind, pathOf } from "../parts/kinds.js";
 import { type Change, followList, type Listed } from "../parts/live.js";
+import { failedRead, known, LOADING, type Read, readValue } from "../parts/read.js";
 
 /** An object of any kind, as lists of the API have it: without its kind. */
 export interface KubeObject extends Listed {
@@ -31,36 +32,28 @@ interface ObjectList extends Listed {
   readonly items?: readonly KubeObject[];
 }
 
-export type Followed =
-  | { readonly kind: "asked" }
-  | { readonly kind: "here" | "gone"; readonly object: KubeObject }
-  | { readonly kind: "absent" }
-  | { readonly kind: "refused"; readonly message: string };
+/** An object that is deleted while it is shown stays, as it was last. */
+export interface Followed {
+  readonly object: KubeObject;
+  readonly isGone: boolean;
+}
 
-/** One object as it is now. */
-export function useObject(kind: Kind, namespace: string, name: string): Followed {
-  const [state, set] = useState<Followed>({ kind: "asked" });
+/** Returns the object as it is now, in a list that is empty if there is none. */
+export function useObject(kind: Kind, namespace: string, name: string): Read<readonly Followed[]> {
+  const [state, set] = useState<Read<readonly Followed[]>>(LOADING);
   useEffect(() => {
-    set({ kind: "asked" });
+    set(LOADING);
     return followList<ObjectList, KubeObject>(
       pathOf(kind, namespace),
       { fieldSelector: `metadata.name=${name}` },
       {
-        listed: ({ items = [] }) => {
-          const [object] = items;
-          set((old) =>
-            object !== undefined
-              ? { kind: "here", object }
-              : old.kind === "here"
-                ? { kind: "gone", object: old.object }
-                : { kind: "absent" },
-          );
-        },
+        listed: ({ items: [object] = [] }) =>
+          set((old) => known(object ? [{ object, isGone: false }] : (readValue(old) ?? []).map((last) => ({ ...last, isGone: true })))),
         changed: (changes) => {
           const { type, object } = changes.at(-1) as Change<KubeObject>;
-          set({ kind: type === "DELETED" ? "gone" : "here", object });
+          set(known([{ object, isGone: type === "DELETED" }]));
         },
-        failed: ({ message }) => set((old) => (old.kind === "here" ? old : { kind: "refused", message })),
+        failed: (error) => set((old) => failedRead(error, old)),
       },
     );
   }, [kind, namespace, name]);

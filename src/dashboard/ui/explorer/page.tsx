@@ -1,5 +1,7 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { followKinds, type Kind, kinds, kindsRefused } from "../parts/kinds.js";
+import { discovery, followKinds, type Kind, kinds } from "../parts/kinds.js";
+import { mapRead } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { useFill } from "../parts/windowed.js";
 import { isNewShown, kindShown, linkToKind, objectShown } from "./address.js";
 import { NewPane, Pane } from "./detail/pane.jsx";
@@ -19,11 +21,14 @@ export function Page() {
   const open = isNew ? undefined : objectShown.value;
   return (
     <div class={open || isNew ? "explorer open" : "explorer"} ref={box}>
+      <Menu menu={menu} chosen={kind} />
       {kind === undefined ? (
-        <p role="status">{kindsRefused.value || (kinds.value.length > 0 && "There is no such kind here.")}</p>
+        <section class="list" aria-label="Objects">
+          <h1>Objects</h1>
+          <Reading read={mapRead(discovery.value, () => [])} none="There is no such kind here." />
+        </section>
       ) : (
         <>
-          <Menu menu={menu} chosen={kind} />
           <section class="list" aria-label={titleOf(kind)}>
             <List kind={kind}>
               <Filters kind={kind} menu={menu} />
@@ -37,11 +42,11 @@ export function Page() {
   );
 }
 
-function Menu({ menu, chosen }: { readonly menu: readonly Section[]; readonly chosen: Kind }) {
+function Menu({ menu, chosen }: { readonly menu: readonly Section[]; readonly chosen: Kind | undefined }) {
   return (
     <nav class="kinds" aria-label="Kinds">
       {menu.map(({ title, kinds: inside }) => (
-        <details key={title} open={title !== "More" || inside.includes(chosen)}>
+        <details key={title} open={title !== "More" || inside.some((kind) => kind === chosen)}>
           <summary>{title}</summary>
           {inside.map((kind) => (
             <a key={kind.id} href={linkToKind(kind.id)} aria-current={kind === chosen ? "true" : undefined} title={kind.id}>

@@ -1,13 +1,42 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Topic, Topics } from "../../server/feed/index.js";
+import { NO_MASTER, Refused } from "../api.js";
 import { feed } from "../feed.js";
+import { failedRead, isTemporary, known, LOADING, RETRY_MS, type Read } from "./read.js";
 
 type State = Exclude<Topic, "get">;
 
-/** The newest frame of a state, while the component is there. */
-export function useFrame<T extends State>(topic: T): { readonly frame: Topics[T]["data"] | undefined; readonly why: string } {
-  const [frame, setFrame] = useState<Topics[T]["data"]>();
-  const [why, setWhy] = useState("");
-  useEffect(() => feed.follow(topic, {} as Topics[T]["args"], { data: setFrame, end: (_code, message) => setWhy(message) }), [topic]);
-  return { frame, why };
+/** Passes on each change of a state, until the returned function is called. */
+export function followState<T extends State>(topic: T, show: (read: Read<Topics[T]["data"]>) => void): () => void {
+  let read: Read<Topics[T]["data"]> = LOADING;
+  let timer = 0;
+  const update = (next: typeof read): void => {
+    read = next;
+    show(next);
+  };
+  const open = (): (() => void) =>
+    feed.follow(topic, {} as Topics[T]["args"], {
+      data: (frame) => update(known(frame)),
+      lost: () => update(failedRead(new Error(NO_MASTER), read)),
+      end: (code, message) => {
+        const error = new Refused(code, message);
+        update(failedRead(error, read));
+        if (!isTemporary(error)) return;
+        timer = window.setTimeout(() => {
+          close = open();
+        }, RETRY_MS);
+      },
+    });
+  let close = open();
+  return () => {
+    clearTimeout(timer);
+    close();
+  };
+}
+
+/** Returns the newest frame of a state, while the component is shown. */
+export function useFrame<T extends State>(topic: T): Read<Topics[T]["data"]> {
+  const [read, setRead] = useState<Read<Topics[T]["data"]>>(LOADING);
+  useEffect(() => followState(topic, setRead), [topic]);
+  return read;
 }

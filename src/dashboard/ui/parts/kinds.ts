@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { encodeJson } from "../../../lib/base/json/index.js";
 import { fetchJson } from "../api.js";
 import { followList } from "./live.js";
+import { failedRead, known, LOADING, type Read } from "./read.js";
 
 /** A kind that the API can list, as discovery tells of it. */
 export interface Kind {
@@ -18,7 +19,8 @@ export interface Kind {
 }
 /** Kinds of all groups, in the preferred version of each. */
 export const kinds = signal<readonly Kind[]>([]);
-export const kindsRefused = signal("");
+/** Says whether `kinds` is current. */
+export const discovery = signal<Read<readonly Kind[]>>(LOADING);
 
 interface Discovered {
   readonly items: readonly {
@@ -40,17 +42,20 @@ const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 /** A chart brings many definitions at once. */
 const DISCOVER_AGAIN_MS = 500;
 
-export async function discover(): Promise<void> {
+/** Reads the kinds again, and rejects if that fails. */
+export async function discover(): Promise<readonly Kind[]> {
   try {
     const answers = await Promise.all(
       ["/api", "/apis"].map((path) => fetchJson<Discovered>(`${path}?pretty=false`, { accept: DISCOVERY })),
     );
-    const known = new Map(kinds.value.map((kind) => [textOf(kind), kind]));
+    const before = new Map(kinds.value.map((kind) => [textOf(kind), kind]));
     // A kind that is as it was stays the same object, so that nothing that shows it begins anew.
-    kinds.value = answers.flatMap(kindsIn).map((kind) => known.get(textOf(kind)) ?? kind);
-    kindsRefused.value = "";
+    kinds.value = answers.flatMap(kindsIn).map((kind) => before.get(textOf(kind)) ?? kind);
+    discovery.value = known(kinds.value);
+    return kinds.value;
   } catch (error) {
-    kindsRefused.value = (error as Error).message;
+    discovery.value = failedRead(error as Error, discovery.value);
+    throw error;
   }
 }
 
@@ -82,10 +87,12 @@ export function followKinds(): () => void {
   let timer = 0;
   const soon = (): void => {
     clearTimeout(timer);
-    timer = window.setTimeout(() => void discover(), DISCOVER_AGAIN_MS);
+    timer = window.setTimeout(refresh, DISCOVER_AGAIN_MS);
   };
-  void discover();
-  const unfollow = followList(DEFINITIONS, { accept: METADATA }, { listed: () => {}, changed: soon, failed: soon });
+  // The signal `discovery` reports a failure, and the list of definitions is tried again until a master answers.
+  const refresh = (): void => void discover().catch(() => {});
+  refresh();
+  const unfollow = followList(DEFINITIONS, { accept: METADATA }, { listed: soon, changed: soon, failed: soon });
   return () => {
     clearTimeout(timer);
     unfollow();
@@ -93,11 +100,7 @@ export function followKinds(): () => void {
 }
 
 /** For parts that need them once. */
-export async function knownKinds(): Promise<readonly Kind[]> {
-  if (kinds.value.length === 0) await discover();
-  if (kinds.value.length === 0) throw new Error(kindsRefused.value);
-  return kinds.value;
-}
+export const knownKinds = async (): Promise<readonly Kind[]> => (kinds.value.length === 0 ? discover() : kinds.value);
 
 /** Where objects of a kind are: all, those of a namespace, or one. */
 export function pathOf({ group, version, plural, isNamespaced }: Kind, namespace = "", name = ""): string {

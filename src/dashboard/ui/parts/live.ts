@@ -1,6 +1,7 @@
 import { bigintIfAltered, parseJson } from "../../../lib/base/json/index.js";
-import { fetchJson, Refused } from "../api.js";
+import { fetchJson, NO_MASTER, Refused } from "../api.js";
 import { feed } from "../feed.js";
+import { isTemporary } from "./read.js";
 
 /** Objects of the API that stay up to date: listed in pieces, then watched, whichever master answers. */
 
@@ -104,6 +105,7 @@ class Live<L extends Listed, T extends Listed> {
           const waitMs = performance.now() - beganMs < AGAIN_MS ? AGAIN_MS : 0;
           this.#timer = window.setTimeout(() => this.#watch(version), waitMs);
         },
+        lost: () => this.#taker.failed(new Error(NO_MASTER)),
         moved: () => void this.begin(),
       },
     );
@@ -111,10 +113,8 @@ class Live<L extends Listed, T extends Listed> {
 
   #failed(error: Error): void {
     const isExpired = error instanceof Refused && error.code === 410;
-    const isFinal = error instanceof Refused && error.code < 500 && error.code !== 429 && !isExpired;
-    // A browser says no more than that a request failed.
-    if (!isExpired) this.#taker.failed(error instanceof Refused ? error : new Error("No master answers. It goes on as soon as one does."));
-    if (!isFinal) this.#timer = window.setTimeout(() => void this.begin(), AGAIN_MS);
+    if (!isExpired) this.#taker.failed(error);
+    if (isExpired || isTemporary(error)) this.#timer = window.setTimeout(() => void this.begin(), AGAIN_MS);
   }
 
   #url(more: Readonly<Record<string, string | undefined>>): string {

@@ -8,28 +8,31 @@ import { fetchApi, fetchJson } from "../api.js";
 const RESUME_TIMEOUT_MS = 2_000;
 const RESUME_RETRIES_MAX = 5;
 
-/** Replaces the browser's vague "Failed to fetch" with a message that makes clear that the outcome is unknown. */
-function rethrowWithExplanation(error: Error): never {
-  throw error instanceof TypeError ? new Error("The master did not respond. The command may still have been executed.") : error;
+interface CommandOptions {
+  /** The other master, if the action cuts a link between two. */
+  readonly peer?: string | undefined;
+  /** If true, the master refuses an action that would stop writes or end the page. */
+  readonly onlyIfHarmless?: boolean;
 }
 
-/**
- * Sends a command for a master or node. `peer` is the other master if the action cuts a link between two. "resume" is
- * retried on timeout, because the browser may have connected to the paused master itself.
- */
-export async function sendCommand(path: `${"masters" | "nodes"}/${string}`, action: MasterActionName, peer?: string): Promise<void> {
-  const request = { method: "POST", body: encodeJson({ act: action, peer }) } as const;
-  for (let retriesLeft = RESUME_RETRIES_MAX; ; retriesLeft--) {
+/** Sends a command for a master or node. Those that end a pause are retried, because the browser may be connected to the paused master. */
+export async function sendCommand(
+  path: `${"masters" | "nodes"}/${string}`,
+  act: MasterActionName,
+  options: CommandOptions = {},
+): Promise<void> {
+  const request = { method: "POST", body: encodeJson({ act, ...options }) } as const;
+  const endsPause = act === "resume" || act === "heal";
+  for (let attempt = 1; ; attempt++) {
     try {
-      const options = action === "resume" ? { ...request, signal: AbortSignal.timeout(RESUME_TIMEOUT_MS) } : request;
-      await fetchApi(`/trimast/${path}`, options);
+      await fetchApi(`/trimast/${path}`, endsPause ? { ...request, signal: AbortSignal.timeout(attempt * RESUME_TIMEOUT_MS) } : request);
       return;
     } catch (error) {
-      if ((error as Error).name !== "TimeoutError" || retriesLeft === 0) rethrowWithExplanation(error as Error);
+      if (((error as Error).cause as Error | undefined)?.name !== "TimeoutError" || attempt > RESUME_RETRIES_MAX) throw error;
     }
   }
 }
 
 /** Starts or stops a fault for a client. `hits` is the number of the client's open watches that a new fault has affected immediately. */
 export const sendFaultCommand = (command: FaultCommand): Promise<{ readonly hits?: number }> =>
-  fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: encodeJson(command) }).catch(rethrowWithExplanation);
+  fetchJson<{ readonly hits?: number }>(CLIENT_FAULTS_PATH, { method: "POST", body: encodeJson(command) });

@@ -1,6 +1,6 @@
-import { useEffect, useState } from "preact/hooks";
 import { encodeJson } from "../../../lib/base/json/index.js";
 import { fetchJson } from "../api.js";
+import { known, type Read, readValue, useRead } from "./read.js";
 
 /** What the session's user may do, as the API says. Asked once, then remembered for a while. */
 const REMEMBERED_MS = 60_000;
@@ -25,11 +25,11 @@ interface Review {
 
 const answers = new Map<string, { readonly atMs: number; readonly allowed: Promise<boolean> }>();
 
-/** False also if the API cannot say it now. */
-export function may(right: Right | PathRight): Promise<boolean> {
+/** Rejects if the API cannot say it now. */
+function may(right: Right | PathRight): Promise<boolean> {
   const key = encodeJson(right);
-  const known = answers.get(key);
-  if (known !== undefined && performance.now() - known.atMs < REMEMBERED_MS) return known.allowed;
+  const answer = answers.get(key);
+  if (answer !== undefined && performance.now() - answer.atMs < REMEMBERED_MS) return answer.allowed;
   const spec = "path" in right ? { nonResourceAttributes: right } : { resourceAttributes: right };
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec };
   const allowed = fetchJson<Review>("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", {
@@ -37,28 +37,25 @@ export function may(right: Right | PathRight): Promise<boolean> {
     body: encodeJson(review),
   }).then(
     ({ status }) => status?.allowed === true,
-    () => {
+    (error: Error) => {
       answers.delete(key);
-      return false;
+      throw error;
     },
   );
   answers.set(key, { atMs: performance.now(), allowed });
   return allowed;
 }
 
-/** The names of those rights that the user has; none until the API answered. */
-export function useRights<Name extends string>(rights: Readonly<Partial<Record<Name, Right | PathRight>>>): ReadonlySet<Name> {
-  const [held, hold] = useState<ReadonlySet<Name>>(new Set());
-  const key = JSON.stringify(rights);
-  useEffect(() => {
-    let isOver = false;
-    const asked = Object.entries(JSON.parse(key) as Record<Name, Right>) as [Name, Right][];
-    void Promise.all(asked.map(async ([name, right]) => ((await may(right)) ? [name] : []))).then((names) => {
-      if (!isOver) hold(new Set(names.flat()));
-    });
-    return () => {
-      isOver = true;
-    };
-  }, [key]);
-  return held;
+export interface Rights<Name> {
+  /** This is false until the API has answered. */
+  has(name: Name): boolean;
+  readonly read: Read<ReadonlySet<Name>>;
+}
+
+export function useRights<Name extends string>(rights: Readonly<Partial<Record<Name, Right | PathRight>>>): Rights<Name> {
+  const [read] = useRead<ReadonlySet<Name>>(JSON.stringify(rights), async () => {
+    const asked = Object.entries(rights) as [Name, Right | PathRight][];
+    return known(new Set((await Promise.all(asked.map(async ([name, right]) => ((await may(right)) ? [name] : [])))).flat()));
+  });
+  return { read, has: (name) => readValue(read)?.has(name) === true };
 }

@@ -1,6 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
-import type { MasterActionName, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
+import { type MasterActionName, type MemberFrame, NEEDS_CONFIRMATION, type QuorumFrame } from "../../server/feed/index.js";
+import { Refused } from "../api.js";
 import { Icon } from "../parts/icon.jsx";
+import { showNotice } from "../parts/notices.jsx";
 import { sendCommand } from "../parts/orders.js";
 import { speedUpWriteProbe } from "./pulse.js";
 import { roleOf } from "./ring.jsx";
@@ -27,22 +29,22 @@ type ActionGroups = Readonly<Record<string, readonly Action[]>>;
  * layout does not shift.
  */
 const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
-  paused: { Process: [{ command: "resume", text: "Resume", tooltip: "SIGCONT", successText: "resumed" }] },
+  paused: { Process: [{ command: "resume", text: "Resume", tooltip: "SIGCONT", successText: "was resumed" }] },
   down: {
     Process: [
       {
         command: "start",
         text: "Start",
         tooltip: "start the master, which then catches up on the writes that it missed",
-        successText: "started",
+        successText: "was started",
       },
     ],
   },
 };
 const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
   Process: [
-    { command: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "killed" },
-    { command: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "paused" },
+    { command: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "was killed" },
+    { command: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "was paused" },
     {
       command: "restart",
       text: "Restart",
@@ -55,57 +57,38 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
       command: "cut",
       text: "Cut off",
       tooltip: "block all traffic to and from the other masters, but keep the connections open",
-      successText: "cut off",
+      successText: "was cut off",
     },
-    { command: "slow", text: "Slow down", tooltip: "delay the traffic to and from this master by 200 ms", successText: "slowed down" },
+    { command: "slow", text: "Slow down", tooltip: "delay the traffic to and from this master by 200 ms", successText: "was slowed down" },
     ...peers.flatMap((to): Action[] => [
       {
         command: "cutLink",
         peer: to,
         text: `Cut ↔ ${to}`,
         tooltip: `block the traffic between this master and ${to}`,
-        successText: `cut off from ${to}`,
+        successText: `was cut off from ${to}`,
       },
       {
         command: "cutOneWay",
         peer: to,
         text: `Cut → ${to}`,
         tooltip: `drop the traffic from this master to ${to}`,
-        successText: `no longer reaches ${to}`,
+        successText: `was kept from reaching ${to}`,
       },
     ]),
   ],
   Machine: [
-    { command: "slowDisk", text: "Slow disk", tooltip: "each sync takes 200 ms longer", successText: "has a slow disk" },
+    { command: "slowDisk", text: "Slow disk", tooltip: "each sync takes 200 ms longer", successText: "was given a slow disk" },
     {
       command: "hangDisk",
       text: "Hang disk",
       tooltip: "block disk writes and syncs until the fault is removed",
-      successText: "has a hanging disk",
+      successText: "was given a hanging disk",
     },
-    { command: "jumpClock", text: "Clock +5 min", tooltip: "move this master's wall clock ahead", successText: "is 5 minutes ahead" },
+    { command: "jumpClock", text: "Clock +5 min", tooltip: "move this master's wall clock ahead", successText: "was set 5 minutes ahead" },
   ],
 });
-const QUORUM_BREAKING_ACTIONS: readonly MasterActionName[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
 const BUTTON_CLASSES: Readonly<Partial<Record<MasterActionName, string>>> = { kill: "danger", start: "main", resume: "main" };
-
-interface ActionResult {
-  readonly text: string;
-  /** The CSS class that colors the text. */
-  readonly tone: string;
-  /** The command that was sent. It is set only if the command succeeded. */
-  readonly command?: MasterActionName;
-}
-const NO_RESULT: ActionResult = { text: "", tone: "" };
-/** The state in which an action leaves the master. All other actions leave it "running". */
-const STATE_AFTER: Readonly<Partial<Record<MasterActionName, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
-
-/**
- * Whether the master's state no longer matches the last action. "unreachable" does not count, because a master is
- * briefly unreachable on its way to any state.
- */
-const isOutdated = ({ command }: ActionResult, state: MemberFrame["state"]): boolean =>
-  command !== undefined && state !== "unreachable" && state !== (STATE_AFTER[command] ?? "running");
 
 interface MasterActionsProps {
   /** The latest status update from the server, which covers all masters. */
@@ -116,37 +99,27 @@ interface MasterActionsProps {
   readonly pinSelection: () => void;
 }
 
-/** Shows the actions for the selected master. An action that would stop all writes needs a second click to confirm. */
+/** Shows the actions for the selected master. An action that the server finds harmful needs a second click to confirm. */
 export function MasterActions({ frame, member, pinSelection }: MasterActionsProps) {
   const { name, state, isElsewhere: runsOnAnotherMachine } = member;
   const stoppedActions = ACTIONS_WHILE_STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
-  const [awaitingConfirmation, setAwaitingConfirmation] = useState<string>();
-  const [result, setResult] = useState(NO_RESULT);
-  // Clear the last action's message if something else, such as the CLI, has since changed the master's state.
-  useEffect(() => setResult((last) => (isOutdated(last, state) ? NO_RESULT : last)), [state]);
-  const runAction = async (action: Action): Promise<void> => {
+  const [warning, setWarning] = useState<{ readonly button: string; readonly text: string }>();
+  // A warning is about the cluster as it was, so it confirms nothing once that has changed.
+  useEffect(() => setWarning(undefined), [state, frame.up]);
+  const runAction = async ({ command, peer, text, successText }: Action): Promise<void> => {
     pinSelection();
-    const toleratedFailures = frame.canLose;
-    const wouldLoseQuorum = toleratedFailures === 0 && frame.leader !== null && QUORUM_BREAKING_ACTIONS.includes(action.command);
-    if (wouldLoseQuorum && awaitingConfirmation !== action.text) {
-      setAwaitingConfirmation(action.text);
-      return setResult({
-        text: `The quorum cannot tolerate another failure, so this stops all writes. Press "${action.text}" again to confirm.`,
-        tone: "warn",
-      });
-    }
-    setAwaitingConfirmation(undefined);
-    setResult({ text: "…", tone: "faint" });
+    setWarning(undefined);
     // Measure write latency more often, so that the page's chart shows the effect in detail.
     speedUpWriteProbe();
     const atMs = Date.now();
     try {
-      await sendCommand(`masters/${name}`, action.command, action.peer);
-      if (action.command === "kill") addKillMarkToChart(name, atMs);
-      setResult({ text: `${name} ${action.successText}`, tone: "", command: action.command });
+      await sendCommand(`masters/${name}`, command, { peer, onlyIfHarmless: warning?.button !== text });
+      if (command === "kill") addKillMarkToChart(name, atMs);
+      showNotice(`${name} ${successText}`);
     } catch (error) {
-      setResult({ text: (error as Error).message, tone: "bad" });
+      if (error instanceof Refused && error.reason === NEEDS_CONFIRMATION) setWarning({ button: text, text: error.message });
+      else showNotice((error as Error).message, "bad");
     }
   };
   return (
@@ -155,9 +128,6 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
         <h2>
           {name} <span class="faint">{roleOf(member)}</span>
         </h2>
-        <p role="status" class={result.tone}>
-          {result.text}
-        </p>
       </header>
       {runsOnAnotherMachine ? (
         <p>
@@ -185,6 +155,16 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
           </div>
         ))
       )}
+      {/* The warning stands below the buttons, so that none of them moves under the pointer. */}
+      <div role="status">
+        {warning && (
+          <p class="notice warn">
+            {warning.text}
+            <br />
+            Press "{warning.button}" again to confirm.
+          </p>
+        )}
+      </div>
     </section>
   );
 }

@@ -1,6 +1,8 @@
 import type { QuorumFrame, Remedy } from "../../server/feed/index.js";
 import { showNotice } from "../parts/notices.jsx";
 import { sendCommand, sendFaultCommand } from "../parts/orders.js";
+import { knownUnless } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
 
@@ -8,8 +10,11 @@ import { speedUpWriteProbe } from "./pulse.js";
  * Lists what is broken in the cluster: stopped masters and nodes, network faults, and faults in a client's requests. An entry has a
  * button if the dashboard can repair it, and otherwise a command or advice.
  */
-export function ActiveFaults({ broken: faults }: Pick<QuorumFrame, "broken">) {
+export function ActiveFaults({ broken: faults, members }: Pick<QuorumFrame, "broken" | "members">) {
   if (faults.length === 0) return null;
+  // Each master keeps its own faults, so those of a silent one cannot be listed.
+  const silent = members.filter(({ state, isElsewhere }) => !isElsewhere && (state === "paused" || state === "unreachable"));
+  const lacks = silent.length > 0 && `Further faults of ${silent.map(({ name }) => name).join(", ")} are unknown until it answers.`;
   return (
     <section class="alarm" aria-label="What is broken now">
       <h2>Broken now</h2>
@@ -22,6 +27,7 @@ export function ActiveFaults({ broken: faults }: Pick<QuorumFrame, "broken">) {
           </li>
         ))}
       </ul>
+      <Reading read={knownUnless(faults, lacks)} />
     </section>
   );
 }

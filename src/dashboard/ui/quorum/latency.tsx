@@ -1,8 +1,9 @@
 import { useRef } from "preact/hooks";
+import { Reading } from "../parts/reading.jsx";
 import { formatNumber } from "../parts/text.js";
 import { useWidth } from "../parts/windowed.js";
 import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.js";
-import { CHART_SPAN_MS, type LatencySample, samples } from "./pulse.js";
+import { CHART_SPAN_MS, type LatencySample, probeState, samples } from "./pulse.js";
 import { type Mark, marks } from "./story.js";
 
 const HEIGHT = 250;
@@ -42,7 +43,7 @@ export function Latency() {
     <section aria-label="Write latency measured by this page">
       <header>
         <h2>Write latency, from this page</h2>
-        <Summary visibleSamples={visibleSamples} />
+        <Reading read={probeState.value}>{() => <Summary visibleSamples={visibleSamples} />}</Reading>
       </header>
       <div ref={container} class="latency">
         <svg

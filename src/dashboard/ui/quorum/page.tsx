@@ -1,9 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { QuorumFrame } from "../../server/feed/index.js";
-import { feed } from "../feed.js";
-import { useFetchedJson } from "../parts/asked.js";
+import { Command } from "../parts/copy.jsx";
 import { HollowClusterNotice } from "../parts/hollow.jsx";
-import { quorum, quorumRefused } from "../shell/quorum.js";
+import { type Read, readValue, useJson } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { commandFor } from "../shell/about.js";
+import { quorum } from "../shell/quorum.js";
 import { MasterActions } from "./acts.jsx";
 import { ActiveFaults } from "./broken.jsx";
 import { Latency } from "./latency.jsx";
@@ -18,14 +20,16 @@ import "./quorum.css";
 
 /** Live, or as it was recorded. */
 export function Page() {
-  const { value: recorded, why } = useFetchedJson<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum");
-  if (recorded === undefined && why === "") return null;
+  const [read] = useJson<readonly QuorumFrame[]>("/trimast/recorded?topic=quorum");
+  if (read.kind === "loading") return <Reading read={read} />;
+  const recorded = readValue(read);
   return recorded === undefined || recorded.length === 0 ? <Live /> : <Recorded frames={recorded} />;
 }
 
 /** The real thing: members, their logs, the messages between them, and what happens when one is lost. */
 function Live() {
-  const frame = quorum.value;
+  const read = quorum.value;
+  const frame = readValue(read);
   const before = useRef<QuorumFrame | undefined>(undefined);
   const [chosen, choose] = useState("");
   useEffect(startWriteProbe, []);
@@ -33,14 +37,20 @@ function Live() {
     if (before.current && frame) recordEvents(before.current, frame);
     before.current = frame;
   }, [frame]);
-  if (frame === undefined) return <p role="status">{quorumRefused.value}</p>;
+  if (frame === undefined)
+    return (
+      <>
+        <h1>Quorum</h1>
+        <Reading read={read} />
+      </>
+    );
   const member = frame.members.find((m) => m.name === chosen) ?? frame.members.find((m) => m.name === frame.leader) ?? frame.members[0];
-  const isStale = feed.master.value === "";
+  const isStale = read.kind === "partial";
   return (
     <div class={isStale ? "quorum stale" : "quorum"}>
       <header>
         <h1>Quorum</h1>
-        {isStale ? <p role="status">This is the last known state. The present one is unknown.</p> : <HollowClusterNotice />}
+        {isStale ? <WayBack read={read} /> : <HollowClusterNotice />}
       </header>
       <div class="stack">
         <div class="masters">
@@ -51,10 +61,19 @@ function Live() {
       </div>
       <div class="stack">
         <Latency />
-        <ActiveFaults broken={frame.broken} />
+        <ActiveFaults broken={frame.broken} members={frame.members} />
         {(!isStale || timeline.value.length > 0) && <EventList events={timeline.value} />}
       </div>
       <Logs frame={frame} />
     </div>
   );
 }
+
+/** The page cannot repair a cluster in which no master answers, so it shows the command that says how. */
+const WayBack = ({ read }: { readonly read: Read<QuorumFrame> }) => (
+  <div class="way-back">
+    <Reading read={read} />
+    <p>This command says how to get back:</p>
+    <Command text={commandFor("status")} />
+  </div>
+);

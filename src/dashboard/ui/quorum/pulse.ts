@@ -1,5 +1,7 @@
 import { signal } from "@preact/signals";
-import { fetchApi } from "../api.js";
+import { NO_WRITE } from "../../server/feed/index.js";
+import { fetchApi, Refused } from "../api.js";
+import { failedRead, isTemporary, known, LOADING, type Read } from "../parts/read.js";
 
 // The write probe behind the dashboard's latency chart. The page keeps posting to /trimast/pulse, which commits an empty write through
 // Raft, and records how long each request takes.
@@ -19,10 +21,12 @@ export const CHART_SPAN_MS = 60_000;
 const NORMAL_INTERVAL_MS = 500;
 const FAST_INTERVAL_MS = 25;
 const FAST_PERIOD_MS = 10_000;
-/** A write without an answer for this long counts as failed. */
-const WRITE_TIMEOUT_MS = 1_000;
+/** A master reports a failed write sooner, so only one that is paused or overloaded takes this long. */
+const RESPONSE_MS_MAX = 2_000;
 
 export const samples = signal<readonly LatencySample[]>([]);
+/** Says whether the last attempt found out if the cluster takes writes. */
+export const probeState = signal<Read<true>>(LOADING);
 let fastUntilMs = 0;
 
 /**
@@ -33,17 +37,22 @@ export const speedUpWriteProbe = (): void => {
   fastUntilMs = Date.now() + FAST_PERIOD_MS;
 };
 
-const sendProbeWrite = (): Promise<boolean> =>
-  fetchApi("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(WRITE_TIMEOUT_MS) }).then(
+/** Resolves with whether the cluster took the write. A master that does not respond, or refuses the request, says nothing about that. */
+const sendProbeWrite = (): Promise<boolean | Error> =>
+  fetchApi("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(RESPONSE_MS_MAX) }).then(
     () => true,
-    () => false,
+    (error: Error) =>
+      error instanceof Refused ? error.reason !== NO_WRITE && error : new Error("The master of this page did not respond."),
   );
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Starts the probe, and returns a function that stops it. The probe's writes change neither the store's data nor its revision. */
 export function startWriteProbe(): () => void {
   let isStopped = false;
   // Discard old samples. The probe does not run on the dashboard's other pages, and a chart line across that gap would be misleading.
   samples.value = [];
+  probeState.value = LOADING;
   const probeLoop = async (): Promise<void> => {
     let failedSinceMs: number | undefined;
     // Discard the first write, whose latency would reflect the loading of the page.
@@ -52,14 +61,24 @@ export function startWriteProbe(): () => void {
       const startMs = Date.now();
       const succeeded = await sendProbeWrite();
       const atMs = Date.now();
+      if (isStopped) return;
+      probeState.value = succeeded instanceof Error ? failedRead(succeeded) : known(true);
+      if (succeeded instanceof Error) {
+        if (!isTemporary(succeeded)) return;
+        failedSinceMs = undefined;
+        await pause(atMs < fastUntilMs ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
+        continue;
+      }
       // Drop samples that are too old for the chart. Also drop the sample of the previous attempt if it failed, because the new sample
       // covers the whole outage through `failedSinceMs`.
-      const recent = samples.value.filter((sample) => sample.atMs > atMs - CHART_SPAN_MS && sample.ms !== undefined);
+      const recent = samples.value.filter(
+        (sample) => sample.atMs > atMs - CHART_SPAN_MS && (sample.ms !== undefined || sample.failedSinceMs !== failedSinceMs),
+      );
       if (!succeeded) failedSinceMs ??= startMs;
       const ms = succeeded ? atMs - (failedSinceMs ?? startMs) : undefined;
       samples.value = [...recent, { atMs, ms, ...(failedSinceMs !== undefined && { failedSinceMs }) }];
       if (succeeded) failedSinceMs = undefined;
-      await new Promise((resolve) => setTimeout(resolve, atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS));
+      await pause(atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
       if (!document.hidden) continue;
       // Browsers throttle hidden pages, which would distort the samples, so wait until the page is visible.
       await new Promise<void>((resolve) => document.addEventListener("visibilitychange", () => resolve(), { once: true }));

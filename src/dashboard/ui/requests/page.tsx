@@ -1,28 +1,37 @@
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { isClusterComponent } from "../../../faults/table/index.js";
 import type { RequestRow, RequestsFrame, SeenRequest } from "../../server/feed/index.js";
-import { useFrame } from "../parts/follow.js";
+import { knownUnless } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { useRequests } from "../parts/requests.js";
 import { formatNumber } from "../parts/text.js";
 import { linkTo, linkToClient } from "../route.js";
-import { curlOf, kubectlOf } from "./commands.js";
 import "./requests.css";
 
-const SHOWN_MAX = 40;
+const SHOWN_MAX = 100;
 
-/** What is asked of the API, and how long it takes: of the master that serves this page. */
+/** What is asked of the API, and how long it takes. */
 export function Page() {
-  const { frame, why } = useFrame("requests");
-  const rates = useRates(frame);
-  if (frame === undefined) return <p role="status">{why}</p>;
-  const rows = [...frame.rows].sort((a, b) => rates(b) - rates(a) || b.count - a.count).slice(0, SHOWN_MAX);
+  const read = useRequests();
   return (
     <div class="requests">
       <header>
         <h1>Requests</h1>
         <p class="faint">
-          Of the master that serves this page. By user, with watches and conduct: <a href={linkTo("clients")}>Clients</a>
+          Each master counts from its own start, and times are those of the slowest master. By user, with watches and conduct:{" "}
+          <a href={linkTo("clients")}>Clients</a>
         </p>
       </header>
+      <Reading read={read}>{(frame) => <Requests key={frame.unknown?.join()} frame={frame} isComplete={read.kind === "known"} />}</Reading>
+    </div>
+  );
+}
+
+function Requests({ frame, isComplete }: { readonly frame: RequestsFrame; readonly isComplete: boolean }) {
+  const rates = useRates(frame);
+  const rows = [...frame.rows].sort((a, b) => rates(b) - rates(a) || b.count - a.count);
+  return (
+    <>
       <section aria-label="By verb and kind">
         <h2>By verb and kind</h2>
         <div class="scroll">
@@ -54,9 +63,9 @@ export function Page() {
           </table>
         </div>
       </section>
-      <Seen title="Slowest" requests={frame.slowest} />
-      <Seen title="Refused" requests={frame.refused.slice(0, SHOWN_MAX)} />
-    </div>
+      <Seen title="Slowest" requests={frame.slowest} isComplete={isComplete} />
+      <Seen title="Refused" requests={frame.refused} isComplete={isComplete} />
+    </>
   );
 }
 
@@ -69,22 +78,29 @@ function useRates(frame: RequestsFrame | undefined): (row: RequestRow) => number
   const before = new Map(first?.rows.map((row) => [`${row.verb} ${row.resource}`, row.count]));
   return (row) => (seconds <= 0 ? 0 : Math.max(0, row.count - (before.get(`${row.verb} ${row.resource}`) ?? 0)) / seconds);
 }
-const SPAN = 12;
+const SPAN = 3;
 
-function Seen({ title, requests }: { readonly title: string; readonly requests: readonly SeenRequest[] }) {
+interface SeenProps {
+  readonly title: string;
+  readonly requests: readonly SeenRequest[];
+  readonly isComplete: boolean;
+}
+
+function Seen({ title, requests, isComplete }: SeenProps) {
+  const lacks = requests.length > SHOWN_MAX && `These are the first ${SHOWN_MAX} of ${requests.length}.`;
   return (
     <section aria-label={title}>
       <h2>{title}</h2>
-      {requests.length === 0 && <p class="faint">None.</p>}
+      <Reading read={knownUnless(requests, lacks)} none={isComplete ? "None." : undefined} />
       <ol class="seen">
-        {requests.map((r) => (
+        {requests.slice(0, SHOWN_MAX).map((r) => (
           <li key={`${r.atMs} ${r.path} ${r.tookMs}`}>
             <span class="faint">{new Date(r.atMs).toLocaleTimeString()}</span> <b class={r.code >= 400 ? "bad" : ""}>{r.code}</b>{" "}
             {r.tookMs.toFixed(1)} ms{" "}
             <span class="mono">
               {r.method} {r.path}
             </span>{" "}
-            <User name={r.user} /> <Copy request={r} />
+            <User name={r.user} />
             {r.message !== "" && <span class="message">{r.message}</span>}
           </li>
         ))}
@@ -101,26 +117,3 @@ const User = ({ name }: { readonly name: string }) =>
       {name}
     </a>
   );
-
-function Copy({ request }: { readonly request: SeenRequest }) {
-  const [copied, setCopied] = useState("");
-  const copy = (name: string, text: string): void =>
-    void navigator.clipboard.writeText(text).then(
-      () => setCopied(`${name} copied`),
-      () => setCopied(text),
-    );
-  const kubectl = kubectlOf(request);
-  return (
-    <span class="copy">
-      {kubectl !== undefined && (
-        <button type="button" class="quiet" onClick={() => copy("kubectl", kubectl)}>
-          kubectl
-        </button>
-      )}
-      <button type="button" class="quiet" onClick={() => copy("curl", curlOf(request))}>
-        curl
-      </button>
-      <span role="status">{copied}</span>
-    </span>
-  );
-}

@@ -1,18 +1,12 @@
 import { signal } from "@preact/signals";
 import type { About } from "../../server/feed/index.js";
-import { fetchJson } from "../api.js";
+import { shellQuote } from "../parts/text.js";
 
-/**
- * Holds the response of /trimast/about: the cluster's name, version, data directory and settings. It stays undefined if the
- * request fails, for example because the user may not read this information.
- */
+/** Holds the cluster's name, version, data directory and settings. It stays undefined if the user may not read them. */
 export const clusterInfo = signal<About | undefined>(undefined);
 
-export function fetchClusterInfo(): void {
-  fetchJson<About>("/trimast/about").then(
-    (response) => {
-      clusterInfo.value = response;
-    },
-    () => {},
-  );
+/** Returns a `trimast` command that acts on this cluster, in whichever directory it is pasted. */
+export function commandFor(verb: string, ...args: readonly string[]): string {
+  const dataDir = clusterInfo.value?.dataDir;
+  return ["trimast", ...verb.split(" "), ...(dataDir === undefined ? [] : ["--data-dir", dataDir]), ...args].map(shellQuote).join(" ");
 }

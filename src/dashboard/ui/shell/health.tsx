@@ -7,9 +7,10 @@ import { followQuorum, quorum } from "./quorum.js";
 /** In a corner of every page: whether writes work, and what may still fail. */
 export function Health() {
   useEffect(followQuorum, []);
-  const frame = quorum.value;
-  if (feed.master.value === "") return <output class="health bad">no master answers</output>;
-  if (frame === undefined) return <output class="health" />;
+  const read = quorum.value;
+  if (read.kind === "loading" || (read.kind === "forbidden" && feed.master.value !== "")) return <output class="health" />;
+  if (read.kind !== "known") return <output class="health bad">{feed.master.value === "" ? "no master answers" : "state unknown"}</output>;
+  const frame = read.value;
   const { text, count, tone } = summarizeQuorum(frame);
   return (
     <a class={`health ${tone}`} href={linkTo("quorum")}>

@@ -1,6 +1,8 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { PAGES } from "../pages.js";
 import { Icon } from "../parts/icon.jsx";
+import { knownUnless, mapRead, type Read, readValue, useRead } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { go, linkTo } from "../route.js";
 import { isTyping } from "./keys.js";
 
@@ -41,17 +43,24 @@ export function Palette() {
           Find <kbd>/</kbd>
         </span>
       </button>
-      <dialog class="palette" ref={dialog} aria-label="Find" onClose={() => setOpen(false)}>
+      {/* biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog by itself. */}
+      <dialog class="palette" ref={dialog} aria-label="Find" onClose={() => setOpen(false)} onClick={closeIfOutside}>
         {isOpen && <Search close={() => dialog.current?.close()} />}
       </dialog>
     </>
   );
 }
 
+/** A click on the backdrop has the dialog as its target, but lies outside its box. */
+function closeIfOutside({ currentTarget, target, clientX, clientY }: MouseEvent & { readonly currentTarget: HTMLDialogElement }): void {
+  const { left, right, top, bottom } = currentTarget.getBoundingClientRect();
+  if (target === currentTarget && (clientX < left || clientX > right || clientY < top || clientY > bottom)) currentTarget.close();
+}
+
 function Search({ close }: { readonly close: () => void }) {
   const [text, type] = useState("");
   const [at, move] = useState(0);
-  const found = useFound(text.trim().toLowerCase());
+  const { found, read } = useFound(text.trim().toLowerCase());
   const list = useRef<HTMLDivElement>(null);
   const chosen = Math.min(at, found.length - 1);
   useEffect(() => list.current?.children[chosen]?.scrollIntoView({ block: "nearest" }), [chosen]);
@@ -100,37 +109,28 @@ function Search({ close }: { readonly close: () => void }) {
           </div>
         ))}
       </div>
-      {found.length === 0 && <p class="faint">Nothing has that in its name.</p>}
+      {found.length === 0 && <Reading read={mapRead(read, () => found)} none="Nothing has that in its name." />}
     </>
   );
 }
 
 /** Pages at once; what the cluster has, as it answers. */
-function useFound(text: string): readonly Found[] {
+function useFound(text: string): { readonly found: readonly Found[]; readonly read: Read<readonly Found[]> } {
   const [kinds, setKinds] = useState<readonly Found[]>([]);
-  const [objects, setObjects] = useState<readonly Found[]>([]);
-  useEffect(() => {
-    const looking = new AbortController();
-    setObjects([]);
-    const look = async (): Promise<void> => {
-      const { findKinds, findObjects, knowKinds } = await import("../explorer/find.js");
-      await knowKinds();
-      if (looking.signal.aborted) return;
-      setKinds(findKinds());
-      const add = (more: readonly Found[]): void => setObjects((old) => [...old, ...more].slice(0, SHOWN_MAX));
-      if (text.length >= OBJECT_CHARS_MIN) await findObjects(text, looking.signal, add);
-    };
-    const timer = setTimeout(() => void look().catch(() => {}), text === "" ? 0 : WAIT_MS);
-    return () => {
-      clearTimeout(timer);
-      looking.abort();
-    };
-  }, [text]);
+  const [read] = useRead<readonly Found[]>(text, async (signal) => {
+    if (text !== "") await new Promise((resolve) => setTimeout(resolve, WAIT_MS));
+    signal.throwIfAborted();
+    const { findKinds, findObjects } = await import("../explorer/find.js");
+    setKinds(await findKinds());
+    if (text.length < OBJECT_CHARS_MIN) return knownUnless([], `Objects are searched from ${OBJECT_CHARS_MIN} letters on.`);
+    return findObjects(text, signal);
+  });
+  const objects = readValue(read) ?? [];
   const pages = PAGES.map(({ path, title, about }) => ({ title, about, href: linkTo(path) }));
   const words = text.split(/\s+/);
   const matching = [...pages, ...kinds].filter((one) => words.every((word) => `${one.title} ${one.about}`.toLowerCase().includes(word)));
   const first = (one: Found): number => (one.title.toLowerCase().startsWith(text) ? 0 : 1);
   const exact = objects.filter(({ title }) => title === text);
   const others = objects.filter(({ title }) => title !== text);
-  return [...matching.sort((a, b) => first(a) - first(b)), ...exact, ...others].slice(0, SHOWN_MAX);
+  return { read, found: [...matching.sort((a, b) => first(a) - first(b)), ...exact, ...others].slice(0, SHOWN_MAX) };
 }

@@ -1,22 +1,14 @@
 import { signal } from "@preact/signals";
 import type { QuorumFrame } from "../../server/feed/index.js";
-import { feed } from "../feed.js";
+import { noteLeader } from "../api.js";
+import { followState } from "../parts/follow.js";
+import { LOADING, type Read } from "../parts/read.js";
 
 /** The masters now; followed by the frame of the page, so every page may read it. */
-export const quorum = signal<QuorumFrame | undefined>(undefined);
-/** Why there is none. */
-export const quorumRefused = signal("");
+export const quorum = signal<Read<QuorumFrame>>(LOADING);
 
 export const followQuorum = (): (() => void) =>
-  feed.follow(
-    "quorum",
-    {},
-    {
-      data: (frame) => {
-        quorum.value = frame;
-      },
-      end: (_code, message) => {
-        quorumRefused.value = message;
-      },
-    },
-  );
+  followState("quorum", (read) => {
+    quorum.value = read;
+    noteLeader(read.kind !== "known" || read.value.leader !== null);
+  });

@@ -1,14 +1,15 @@
-import { useSignalEffect } from "@preact/signals";
-import type { ComponentType } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import type { About } from "../../server/feed/index.js";
 import { feed } from "../feed.js";
 import mark from "../icon.svg?no-inline";
-import { PAGES, type PageProps, pageAt } from "../pages.js";
+import { PAGES, pageAt } from "../pages.js";
 import { Icon } from "../parts/icon.jsx";
+import { Lazy } from "../parts/lazy.jsx";
 import { Notices } from "../parts/notices.jsx";
+import { readValue, useJson } from "../parts/read.js";
 import { linkTo, route } from "../route.js";
 import { session, signOut } from "../session.js";
-import { clusterInfo, fetchClusterInfo } from "./about.js";
+import { clusterInfo } from "./about.js";
 import { Health } from "./health.jsx";
 import { useKeys } from "./keys.js";
 import { Palette } from "./palette.jsx";
@@ -22,17 +23,23 @@ export function Shell() {
 
 function Frame() {
   useEffect(() => feed.start(), []);
-  useEffect(fetchClusterInfo, []);
+  const about = readValue(useJson<About>("/trimast/about")[0]);
+  useEffect(() => {
+    clusterInfo.value = about;
+  }, [about]);
   useKeys();
   const { rest } = route.value;
   const page = pageAt(route.value.path);
+  useEffect(() => {
+    document.title = `${page.title} · Trimast`;
+  }, [page]);
   // On a phone the pages scroll sideways.
   useEffect(() => void document.querySelector("header [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }), [page]);
   return (
     <div class="frame">
-      <a class="skip" href="#content">
+      <button type="button" class="skip" onClick={() => document.getElementById("content")?.focus()}>
         To the content
-      </a>
+      </button>
       <header>
         <div class="name">
           <img src={mark} alt="" width="26" height="26" />
@@ -56,25 +63,9 @@ function Frame() {
         </button>
       </header>
       <main id="content" tabIndex={-1}>
-        <Loaded rest={rest} />
+        <Lazy name={page.path} load={async () => (await page.load()).Page} props={{ rest }} />
       </main>
       <Notices />
     </div>
   );
-}
-
-/** Pages are loaded when they are first opened. */
-function Loaded({ rest }: PageProps) {
-  const [shown, show] = useState<{ readonly path: string; readonly Page: ComponentType<PageProps> }>();
-  const [broken, setBroken] = useState("");
-  useSignalEffect(() => {
-    const { path, title, load } = pageAt(route.value.path);
-    document.title = `${title} · Trimast`;
-    load().then(
-      ({ Page }) => pageAt(route.value.path).path === path && show({ path, Page }),
-      () => setBroken("This part of the page could not be loaded: reload it when a master answers."),
-    );
-  });
-  if (broken !== "") return <p role="alert">{broken}</p>;
-  return shown === undefined ? null : <shown.Page key={shown.path} rest={rest} />;
 }

@@ -1,21 +1,24 @@
 import { useState } from "preact/hooks";
 import { indentJson, parseJson } from "../../../lib/base/json/index.js";
-import type { KeyHistory, KeyLevel, LeaseFrame, StoreFrame } from "../../server/feed/index.js";
-import { useFetchedJson } from "../parts/asked.js";
+import { FEED_LIMITS, type KeyHistory, type KeyLevel, type KeyState, type LeaseFrame, type StoreFrame } from "../../server/feed/index.js";
+import { feed } from "../feed.js";
 import { useFrame } from "../parts/follow.js";
+import { knownUnless, mapRead, readValue, useJson } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { formatAge, formatNumber, megabytes, pluralize } from "../parts/text.js";
 import { query, setQuery } from "../route.js";
 import "./store.css";
 
+const REFRESH_MS = 2_000;
+
 /** The store below the API: what is in it, key by key, and how it is doing. */
 export function Page() {
-  const { frame, why } = useFrame("store");
+  const read = useFrame("store");
   const key = query.value.get("key") ?? "";
   return (
     <div class="store">
       <h1>Store</h1>
-      {why !== "" && <p role="alert">{why}</p>}
-      {frame && <Numbers frame={frame} />}
+      <Reading read={read}>{(frame) => <Numbers frame={frame} />}</Reading>
       <section aria-label="Keys">
         <h2>Keys</h2>
         <Level below="" />
@@ -23,7 +26,7 @@ export function Page() {
       <section aria-label="Key" class="key">
         <h2>{key || "No key is chosen"}</h2>
         {key === "" && <p class="faint">Open a folder and choose a key to see its value at each revision.</p>}
-        {key !== "" && <KeyStates name={key} />}
+        {key !== "" && <KeyStates key={key} name={key} />}
       </section>
       <Leases />
     </div>
@@ -40,9 +43,9 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
     ],
     ["Keys", formatNumber(frame.keys), pluralize(frame.leases, "lease")],
     ["Size", megabytes(frame.bytes), `${megabytes(frame.liveBytes)} without history, of ${megabytes(frame.quotaBytes)}`],
-    ["Log", megabytes(frame.walBytes), "on disk"],
+    ["Log", megabytes(frame.walBytes), `on the disk of ${feed.master.value}`],
     [
-      "Watchers",
+      `Watchers of ${feed.master.value}`,
       formatNumber(watches.watchers),
       watches.late === 0 ? "none is behind" : `${watches.late} behind by ${pluralize(watches.pendingEvents, "change")}`,
     ],
@@ -62,29 +65,31 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
 }
 
 function Level({ below }: { readonly below: string }) {
-  const [after, setAfter] = useState("");
-  const { value, why } = useFetchedJson<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, after })}`);
-  if (why !== "") return <p role="alert">{why}</p>;
+  const [from, setFrom] = useState("");
+  const [read] = useJson<KeyLevel>(`/trimast/keys?${new URLSearchParams({ below, from })}`, { refreshMs: REFRESH_MS });
+  const next = readValue(read)?.next;
   return (
-    <ul class="level">
-      {after !== "" && (
-        <li>
-          <button type="button" onClick={() => setAfter("")}>
-            From the beginning
-          </button>
-        </li>
+    <>
+      {from !== "" && (
+        <button type="button" onClick={() => setFrom("")}>
+          From the beginning
+        </button>
       )}
-      {value?.entries.map((entry) => (
-        <li key={entry.name}>{entry.isFolder ? <Folder {...entry} below={below} /> : <Key name={entry.name} below={below} />}</li>
-      ))}
-      {value?.next !== undefined && (
-        <li>
-          <button type="button" onClick={() => setAfter(value.next ?? "")}>
-            More
-          </button>
-        </li>
+      <Reading read={mapRead(read, ({ entries }) => entries)} none="No keys.">
+        {(entries) => (
+          <ul class="level">
+            {entries.map((entry) => (
+              <li key={entry.name}>{entry.isFolder ? <Folder {...entry} below={below} /> : <Key name={entry.name} below={below} />}</li>
+            ))}
+          </ul>
+        )}
+      </Reading>
+      {next !== undefined && (
+        <button type="button" onClick={() => setFrom(next)}>
+          More
+        </button>
       )}
-    </ul>
+    </>
   );
 }
 function Folder({ name, count: inside, below }: { readonly name: string; readonly count: number; readonly below: string }) {
@@ -100,35 +105,57 @@ function Folder({ name, count: inside, below }: { readonly name: string; readonl
 }
 const Key = ({ name, below }: { readonly name: string; readonly below: string }) => (
   <button type="button" class="quiet mono" aria-pressed={query.value.get("key") === name} onClick={() => setQuery({ key: name })}>
-    {name.slice(below.length)}
+    {name.slice(below.length) || `${name} itself`}
   </button>
 );
 
 function KeyStates({ name }: { readonly name: string }) {
-  const { value, why, again } = useFetchedJson<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`);
+  const [read, again] = useJson<KeyHistory>(`/trimast/key?${new URLSearchParams({ name })}`, {
+    lacks: ({ earlierStates }) => earlierStates > 0 && `${pluralize(earlierStates, "earlier revision")} not listed.`,
+  });
   const [chosen, choose] = useState<number>();
-  if (why !== "") return <p role="alert">{why}</p>;
+  return (
+    <Reading read={mapRead(read, ({ states }) => states)} none="There is no such key.">
+      {(states) => {
+        const state = states.find((s) => s.revision === chosen) ?? (states.at(-1) as KeyState);
+        return (
+          <>
+            <select aria-label="Revision" value={state.revision} onChange={(event) => choose(Number(event.currentTarget.value))}>
+              {states.toReversed().map((s) => (
+                <option key={s.revision} value={s.revision}>
+                  revision {s.revision}, {s.value === undefined ? "deleted" : `version ${s.version}`}
+                </option>
+              ))}
+            </select>{" "}
+            <button type="button" onClick={again}>
+              Read again
+            </button>
+            <StoredValue state={state} />
+          </>
+        );
+      }}
+    </Reading>
+  );
+}
+
+function StoredValue({ state: { value, bytes = 0, lease, isBinary, isCut, isEncrypted } }: { readonly state: KeyState }) {
+  const [isRaw, setRaw] = useState(false);
   if (value === undefined) return null;
-  const state = value.states.find((s) => s.revision === chosen) ?? value.states.at(-1);
   return (
     <>
       <p>
-        <select aria-label="Revision" value={state?.revision} onChange={(event) => choose(Number(event.currentTarget.value))}>
-          {[...value.states].reverse().map((s) => (
-            <option key={s.revision} value={s.revision}>
-              revision {s.revision}, {s.value === undefined ? "deleted" : `version ${s.version}`}
-            </option>
-          ))}
-        </select>{" "}
-        <button type="button" onClick={again}>
-          Read again
-        </button>
+        {pluralize(bytes, "byte")}
+        {isBinary && ", which are no text, and are shown in base64"}
+        {lease !== "" && `. The key ends with lease ${lease}`}.{" "}
+        {!isBinary && !isEncrypted && (
+          <label>
+            <input type="checkbox" checked={isRaw} onChange={(event) => setRaw(event.currentTarget.checked)} /> Raw
+          </label>
+        )}
       </p>
-      {state === undefined && <p>There is no such key.</p>}
-      {state?.lease && <p>It ends with lease {state.lease}.</p>}
-      {state?.isBinary && <p class="faint">No text: shown in base64.</p>}
-      {state?.totalBytes !== undefined && <p role="status">Only the beginning is shown. The value has {state.totalBytes} bytes.</p>}
-      {state?.value !== undefined && <pre>{readable(state.value)}</pre>}
+      <Reading read={knownUnless(value, isCut && "Only the beginning is shown.")}>
+        {(text) => <pre>{isRaw ? text : readable(text)}</pre>}
+      </Reading>
     </>
   );
 }
@@ -143,14 +170,15 @@ function readable(value: string): string {
 }
 
 function Leases() {
-  const { value, why, again } = useFetchedJson<readonly LeaseFrame[]>("/trimast/leases");
+  const [read, again] = useJson<readonly LeaseFrame[]>("/trimast/leases", {
+    lacks: ({ length }) => length >= FEED_LIMITS.LEASES_MAX && `Only the first ${length} are listed.`,
+  });
   return (
     <section aria-label="Leases" class="leases">
       <h2>Leases</h2>
-      {why !== "" && <p role="alert">{why}</p>}
-      {value?.length === 0 && <p class="faint">None.</p>}
+      <Reading read={read} none="None." />
       <ul>
-        {value?.map(({ id, ttlSeconds, grantedSeconds, keys }) => (
+        {readValue(read)?.map(({ id, ttlSeconds, grantedSeconds, keys }) => (
           <li key={id}>
             <span class="mono">{id}</span>{" "}
             <meter min={0} max={grantedSeconds} value={Math.max(0, ttlSeconds)} aria-label={`Time left of ${id}`} /> expires in{" "}

@@ -14,12 +14,13 @@ export function Changes({ changes, choose }: { readonly changes: readonly Change
           The last {SHOWN_MAX} of {changes.length}. Filter them, or move the slider.
         </p>
       )}
-      {changes.length === 0 && <p class="faint">None.</p>}
+      {changes.length === 0 && <p class="faint">None among the changes that were read.</p>}
+      <p class="faint">Events, Leases and objects that are encrypted at rest are not listed.</p>
       <ol>
         {shown.map((c) => (
           <li key={c.revision + c.kind + c.name}>
             <button type="button" class="change" onClick={() => choose(c)}>
-              <span class="when">{c.atMs > 0 ? new Date(c.atMs).toLocaleTimeString() : c.revision}</span>
+              <span class="when">{c.atMs > 0 ? new Date(c.atMs).toLocaleTimeString() : `rev. ${c.revision}`}</span>
               <span>
                 <b class={TONES[c.how]}>{c.how}</b> {c.kind} <b>{c.name}</b> {c.by !== "" && <span class="faint">by {c.by}</span>}
                 {c.what.map((d) => (

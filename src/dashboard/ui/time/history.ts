@@ -1,20 +1,24 @@
 import { computed, signal } from "@preact/signals";
 import type { Change, HistoryPage } from "../../server/history/index.js";
 import { fetchJson } from "../api.js";
+import { failedRead, isTemporary, known, LOADING, type Read, readValue } from "../parts/read.js";
 
 /** Changes that the page keeps; a busy cluster writes more in an hour. The oldest ones go first. */
 const KEPT_MAX = 20_000;
 const EVERY_MS = 1_000;
 
+/** `notBeforeMs` is the latest time that this or an earlier change has. Only `atMs` is exact. */
+export type OrderedChange = Change & { readonly notBeforeMs: number };
+
 export interface LoadedHistory {
   readonly oldest: number;
   readonly newest: number;
-  readonly changes: readonly Change[];
+  readonly changes: readonly OrderedChange[];
   /** This is false while there is more to read, in which case `newest` is not the current revision. */
   readonly isWhole: boolean;
 }
-export const known = signal<LoadedHistory | undefined>(undefined);
-export const failure = signal("");
+export const history = signal<Read<LoadedHistory>>(LOADING);
+export const loadedChanges = computed(() => readValue(history.value)?.changes ?? []);
 
 /** Reads what the store remembers, and then what is new, while the page is open. */
 export function followHistory(): () => void {
@@ -22,13 +26,15 @@ export function followHistory(): () => void {
   const turn = async (): Promise<void> => {
     while (!isOver) {
       try {
-        const had = known.value;
+        const had = readValue(history.value);
         const page = await fetchJson<HistoryPage>(`/trimast/history?from=${had === undefined ? 1 : had.newest + 1}`);
-        known.value = grown(had, page);
-        failure.value = "";
+        if (isOver) return;
+        // If a compaction has removed changes that the page never saw, the older ones would suggest a complete list.
+        history.value = known(grown(had !== undefined && page.oldest > had.newest + 1 ? undefined : had, page));
         if (page.next !== undefined) continue;
       } catch (error) {
-        failure.value = (error as Error).message;
+        history.value = failedRead(error as Error, history.value);
+        if (!isTemporary(error as Error)) return;
       }
       await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
     }
@@ -41,25 +47,26 @@ export function followHistory(): () => void {
 
 function grown(had: LoadedHistory | undefined, { oldest, newest, changes, next }: HistoryPage): LoadedHistory {
   const reached = next === undefined ? newest : next - 1;
-  const all = [...(had?.changes ?? []), ...withTimes(changes, had?.changes.at(-1)?.atMs ?? 0)];
+  const all = [...(had?.changes ?? []), ...withTimes(changes, had?.changes.at(-1)?.notBeforeMs ?? 0)];
   const kept = all.slice(-KEPT_MAX);
   const first = kept.length < all.length ? (kept[0]?.revision ?? oldest) : (had?.oldest ?? oldest);
   return { oldest: first, newest: reached, changes: kept, isWhole: next === undefined };
 }
 
-/** Some writes do not tell their time: it was between those of their neighbours. */
-function withTimes(changes: readonly Change[], lastMs: number): readonly Change[] {
-  let atMs = lastMs;
+function withTimes(changes: readonly Change[], lastMs: number): readonly OrderedChange[] {
+  let notBeforeMs = lastMs;
   return changes.map((change) => {
-    atMs = Math.max(atMs, change.atMs);
-    return { ...change, atMs };
+    notBeforeMs = Math.max(notBeforeMs, change.atMs);
+    return { ...change, notBeforeMs };
   });
 }
 
-/** When a revision was written, as far as its neighbours tell. */
-export function timeOf(revision: number): number {
-  const changes = known.value?.changes ?? [];
-  return changes[Math.max(0, firstFrom(changes, revision + 1) - 1)]?.atMs ?? 0;
+/** The store keeps no times, so a revision has an exact one only if its object states it. */
+export function describeTimeOf(revision: number): string {
+  const changes = loadedChanges.value;
+  const change = changes[firstFrom(changes, revision + 1) - 1];
+  if (change?.revision === revision && change.atMs > 0) return new Date(change.atMs).toLocaleTimeString();
+  return change?.notBeforeMs ? `not before ${new Date(change.notBeforeMs).toLocaleTimeString()}` : "at an unknown time";
 }
 /** Index of the first change that is not before the revision. */
 export function firstFrom(changes: readonly Change[], revision: number): number {
@@ -72,4 +79,4 @@ export function firstFrom(changes: readonly Change[], revision: number): number 
   return low;
 }
 
-export const namespaces = computed(() => [...new Set((known.value?.changes ?? []).map((c) => c.namespace))].filter((n) => n !== "").sort());
+export const namespaces = computed(() => [...new Set(loadedChanges.value.map((c) => c.namespace))].filter((n) => n !== "").sort());

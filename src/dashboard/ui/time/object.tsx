@@ -2,9 +2,11 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { hideSecretValues } from "../../../kube/secrets/index.js";
 import { encodeJson } from "../../../lib/base/json/index.js";
 import { type Change, differences, type Value } from "../../server/history/index.js";
-import { fetchJson } from "../api.js";
 import { groupOf, knownKinds, pathOf } from "../parts/kinds.js";
-import { known, timeOf } from "./history.js";
+import { known, useRead } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { listAt } from "./at-revision.js";
+import { describeTimeOf, loadedChanges } from "./history.js";
 
 interface Found {
   readonly then: Value | undefined;
@@ -15,22 +17,12 @@ interface Found {
 export function ObjectThen({ change, close }: { readonly change: Change; readonly close: () => void }) {
   const place = useRef<HTMLDialogElement>(null);
   const [at, setAt] = useState(change.revision);
-  const [found, setFound] = useState<Found>();
-  const [why, setWhy] = useState("");
+  const [read] = useRead<Found>(String(at), async (signal) => {
+    const [then, now] = await Promise.all([objectAt(change, at, signal), objectAt(change, undefined, signal)]);
+    return known({ then, now });
+  });
   useEffect(() => place.current?.showModal(), []);
-  useEffect(() => {
-    let isOver = false;
-    Promise.all([objectAt(change, at), objectAt(change, undefined)]).then(
-      ([then, now]) => isOver || setFound({ then, now }),
-      (error: Error) => isOver || setWhy(error.message),
-    );
-    return () => {
-      isOver = true;
-    };
-  }, [change, at]);
-  const own = (known.value?.changes ?? []).filter(
-    (c) => c.kind === change.kind && c.namespace === change.namespace && c.name === change.name,
-  );
+  const own = loadedChanges.value.filter((c) => c.kind === change.kind && c.namespace === change.namespace && c.name === change.name);
   return (
     <dialog ref={place} class="object" onClose={close} aria-labelledby="object-then">
       <header>
@@ -46,13 +38,12 @@ export function ObjectThen({ change, close }: { readonly change: Change; readonl
         <select value={at} onChange={(event) => setAt(Number(event.currentTarget.value))}>
           {own.map((c) => (
             <option key={c.revision} value={c.revision}>
-              {new Date(timeOf(c.revision)).toLocaleTimeString()} revision {c.revision}, {c.how} {c.by && `by ${c.by}`}
+              revision {c.revision}, {describeTimeOf(c.revision)}, {c.how} {c.by && `by ${c.by}`}
             </option>
           ))}
         </select>
       </label>
-      {why !== "" && <p role="alert">{why}</p>}
-      {found && <Sides {...found} isSecret={change.kind === "Secret"} />}
+      <Reading read={read}>{(found) => <Sides {...found} isSecret={change.kind === "Secret"} />}</Reading>
     </dialog>
   );
 }
@@ -100,16 +91,18 @@ const Side = ({ value, tone }: { readonly value: Value | undefined; readonly ton
 );
 
 /** A read names a revision only for lists, so it is a list of one. */
-async function objectAt({ apiVersion, kind, namespace, name }: Change, revision: number | undefined): Promise<Value | undefined> {
+async function objectAt(
+  { apiVersion, kind, namespace, name }: Change,
+  revision: number | undefined,
+  signal: AbortSignal,
+): Promise<Value | undefined> {
   const served = (await knownKinds()).find((k) => k.kind === kind && k.group === groupOf(apiVersion));
   if (served === undefined) throw new Error(`the API does not serve ${kind} any more`);
-  const query = new URLSearchParams({ fieldSelector: `metadata.name=${name}` });
-  if (revision !== undefined)
-    for (const [k, v] of [
-      ["resourceVersion", String(revision)],
-      ["resourceVersionMatch", "Exact"],
-    ] as const)
-      query.set(k, v);
-  const { items } = await fetchJson<{ readonly items?: readonly Value[] }>(`${pathOf(served, namespace)}?${query}`);
+  const { items } = await listAt<{ readonly items?: readonly Value[] }>(
+    pathOf(served, namespace),
+    { fieldSelector: `metadata.name=${name}` },
+    revision,
+    { signal },
+  );
   return items?.[0];
 }

@@ -1,7 +1,9 @@
-import { useEffect, useState } from "preact/hooks";
-import { fetchJson } from "../api.js";
-import { type Kind, knownKinds, pathOf } from "../parts/kinds.js";
+import { readEachKind } from "../parts/each-kind.js";
+import { discover, type Kind, pathOf } from "../parts/kinds.js";
+import { type Read, useRead } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { formatNumber } from "../parts/text.js";
+import { listAt } from "./at-revision.js";
 
 interface Table {
   readonly metadata?: { readonly continue?: string };
@@ -20,40 +22,24 @@ const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 const LEFT_OUT = new Set(["events", "leases", "endpointslices", "controllerrevisions"]);
 const SETTLED_MS = 150;
 const ROWS_MAX = 100;
+const REFRESH_MS = 3_000;
 
 /** Shows a namespace ("" for all) at a past revision, as `kubectl get` would have printed it then. */
 export function Then({ namespace, moment }: { readonly namespace: string; readonly moment: number | undefined }) {
-  const [lists, setLists] = useState<readonly Listed[]>();
-  const [why, setWhy] = useState("");
-  useEffect(() => {
-    const stop = new AbortController();
-    // The slider passes many moments on its way.
-    const settled = setTimeout(() => {
-      allAt(namespace, moment, stop.signal).then(
-        (all) => {
-          setLists(all);
-          setWhy("");
-        },
-        (error: Error) => stop.signal.aborted || setWhy(error.message),
-      );
-    }, SETTLED_MS);
-    return () => {
-      clearTimeout(settled);
-      stop.abort();
-    };
-  }, [namespace, moment]);
+  const [read] = useRead(
+    `${namespace}@${moment}`,
+    (signal) => allAt(namespace, moment, signal),
+    moment === undefined ? REFRESH_MS : undefined,
+  );
   const title = namespace === "" ? "All namespaces" : `Namespace ${namespace}`;
-  if (why !== "") return <p role="alert">{why}</p>;
   return (
     <section aria-label={`${title} at this moment`}>
       <h2>
         {title} {moment === undefined ? "now" : `at revision ${formatNumber(moment)}`}
       </h2>
-      {lists === undefined && <progress aria-label="Loading" />}
-      {lists?.length === 0 && <p class="faint">There was nothing in it.</p>}
-      {lists?.map((list) => (
-        <OneKind key={list.kind.id} {...list} hasNamespaces={namespace === ""} />
-      ))}
+      <Reading read={read} none="There was nothing in it.">
+        {(lists) => lists.map((list) => <OneKind key={list.kind.id} {...list} hasNamespaces={namespace === ""} />)}
+      </Reading>
     </section>
   );
 }
@@ -91,15 +77,14 @@ function OneKind({ kind, table, hasNamespaces }: Listed & { readonly hasNamespac
   );
 }
 
-async function allAt(namespace: string, moment: number | undefined, signal: AbortSignal): Promise<readonly Listed[]> {
-  const query = `?limit=${ROWS_MAX}${moment === undefined ? "" : `&resourceVersion=${moment}&resourceVersionMatch=Exact`}`;
-  const wanted = (await knownKinds()).filter((kind) => kind.isNamespaced && !LEFT_OUT.has(kind.plural));
-  const lists = await Promise.all(
-    wanted.map(async (kind) => {
-      const asked = fetchJson<Table>(`${pathOf(kind, namespace)}${query}`, { accept: TABLE, signal });
-      // Kinds that the user may not read, or that came later, are left out.
-      return { kind, table: await asked.catch((error: Error) => (signal.aborted ? Promise.reject(error) : undefined)) };
-    }),
-  );
-  return lists.filter((list): list is Listed => (list.table?.rows?.length ?? 0) > 0);
+async function allAt(namespace: string, moment: number | undefined, signal: AbortSignal): Promise<Read<readonly Listed[]>> {
+  // The slider passes many moments on its way.
+  await new Promise((resolve) => setTimeout(resolve, SETTLED_MS));
+  signal.throwIfAborted();
+  // Kinds without `watch`, such as metrics, are not stored, and have no history.
+  const wanted = (await discover()).filter((kind) => kind.isNamespaced && kind.verbs.has("watch") && !LEFT_OUT.has(kind.plural));
+  return readEachKind(wanted, async (kind) => {
+    const table = await listAt<Table>(pathOf(kind, namespace), { limit: String(ROWS_MAX) }, moment, { accept: TABLE, signal });
+    return { items: table.rows?.length ? [{ kind, table }] : [] };
+  });
 }

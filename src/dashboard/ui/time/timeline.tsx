@@ -1,6 +1,5 @@
-import type { Change } from "../../server/history/index.js";
 import { formatNumber } from "../parts/text.js";
-import { type LoadedHistory, timeOf } from "./history.js";
+import { describeTimeOf, type LoadedHistory, type OrderedChange } from "./history.js";
 
 const BARS = 96;
 const CHART_HEIGHT = 20;
@@ -10,7 +9,7 @@ const BAR_MS_MIN = 1_000;
 
 interface TimelineProps {
   readonly loadedHistory: LoadedHistory;
-  readonly visibleChanges: readonly Change[];
+  readonly visibleChanges: readonly OrderedChange[];
   readonly selectedRevision: number;
   readonly onSelect: (revision: number | undefined) => void;
 }
@@ -22,8 +21,6 @@ interface TimelineProps {
 export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSelect }: TimelineProps) {
   const { oldest, newest, isWhole: isFullyLoaded } = loadedHistory;
   const isNow = selectedRevision >= newest;
-  // A time of 0 means that it is not known when the revision was written.
-  const atMs = timeOf(selectedRevision);
   return (
     <section class="timeline" aria-label="Time">
       <Histogram loadedHistory={loadedHistory} visibleChanges={visibleChanges} selectedRevision={selectedRevision} />
@@ -50,7 +47,7 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
         )}
         {isFullyLoaded && !isNow && (
           <>
-            <b>{atMs > 0 ? new Date(atMs).toLocaleTimeString() : "Unknown time"}</b>, revision {formatNumber(selectedRevision)}{" "}
+            <b>Revision {formatNumber(selectedRevision)}</b>, {describeTimeOf(selectedRevision)}{" "}
             <button type="button" onClick={() => onSelect(undefined)}>
               Back to now
             </button>
@@ -63,12 +60,12 @@ export function Timeline({ loadedHistory, visibleChanges, selectedRevision, onSe
 
 /** Bars are grouped by time. Each revision is one change, so grouping by revision would make all bars equal. */
 function Histogram({ loadedHistory: { changes }, visibleChanges, selectedRevision }: Omit<TimelineProps, "onSelect">) {
-  const fromMs = changes.find(({ atMs }) => atMs > 0)?.atMs ?? 0;
-  const spanMs = (changes.at(-1)?.atMs ?? 0) - fromMs + 1;
+  const fromMs = changes.find(({ notBeforeMs }) => notBeforeMs > 0)?.notBeforeMs ?? 0;
+  const spanMs = (changes.at(-1)?.notBeforeMs ?? 0) - fromMs + 1;
   const barMs = Math.ceil(spanMs / BARS / BAR_MS_MIN) * BAR_MS_MIN;
   const bars = Array.from({ length: Math.ceil(spanMs / barMs) }, () => ({ changeCount: 0, isPast: false }));
-  for (const { atMs, revision } of visibleChanges) {
-    const bar = bars[Math.max(0, Math.floor((atMs - fromMs) / barMs))];
+  for (const { notBeforeMs, revision } of visibleChanges) {
+    const bar = bars[Math.max(0, Math.floor((notBeforeMs - fromMs) / barMs))];
     if (bar === undefined) continue;
     bar.changeCount++;
     bar.isPast ||= revision <= selectedRevision;

@@ -1,6 +1,8 @@
-import { useEffect, useState } from "preact/hooks";
 import { fetchJson } from "../api.js";
-import { knownKinds, pathOf } from "../parts/kinds.js";
+import { readEachKind } from "../parts/each-kind.js";
+import { discover, pathOf } from "../parts/kinds.js";
+import { type Read, readValue, useRead } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
 import { formatAge } from "../parts/text.js";
 
 interface Metadata {
@@ -27,19 +29,13 @@ const METADATA = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.
 
 /** Objects that were deleted and are still there, with what holds them. */
 export function Ending() {
-  const [found, setFound] = useState<readonly EndingObject[]>();
-  const [why, setWhy] = useState("");
-  const look = (): void => {
-    allEnding().then(setFound, (error: Error) => setWhy(error.message));
-  };
-  useEffect(look, []);
+  const [read, look] = useRead("ending", readEnding);
   return (
     <section aria-label="Objects that are ending">
       <h2>Why is this still terminating?</h2>
-      {why !== "" && <p role="alert">{why}</p>}
-      {found?.length === 0 && <p class="faint">No object is stuck in deletion.</p>}
+      <Reading read={read} none="No object is stuck in deletion." />
       <ul class="refused">
-        {found?.map(({ kind, item }) => (
+        {readValue(read)?.map(({ kind, item }) => (
           <li key={`${kind} ${item.metadata.namespace} ${item.metadata.name}`}>
             <b>
               {kind} {item.metadata.namespace ? `${item.metadata.namespace}/` : ""}
@@ -68,14 +64,12 @@ function reasonsOf({ metadata, status, spec }: Item): readonly string[] {
   return waits.length + told.length === 0 ? ["its pods have not ended yet, or its grace period has not"] : [...told, ...waits];
 }
 
-async function allEnding(): Promise<readonly EndingObject[]> {
-  const lists = await Promise.all(
-    (await knownKinds()).map(async (kind) => {
-      // Only namespaces say in their conditions what is left.
-      const accept = kind.id === "namespaces" ? "application/json" : METADATA;
-      const list = await fetchJson<{ readonly items?: readonly Item[] }>(pathOf(kind), { accept }).catch(() => undefined);
-      return (list?.items ?? []).filter((item) => item.metadata.deletionTimestamp !== undefined).map((item) => ({ kind: kind.kind, item }));
-    }),
-  );
-  return lists.flat();
+/** The kinds are discovered each time, because one may have been defined since the page was opened. */
+async function readEnding(signal: AbortSignal): Promise<Read<readonly EndingObject[]>> {
+  return readEachKind(await discover(), async (kind) => {
+    // Only namespaces say in their conditions what is left.
+    const accept = kind.id === "namespaces" ? "application/json" : METADATA;
+    const { items = [] } = await fetchJson<{ readonly items?: readonly Item[] }>(pathOf(kind), { accept, signal });
+    return { items: items.filter((item) => item.metadata.deletionTimestamp !== undefined).map((item) => ({ kind: kind.kind, item })) };
+  });
 }

@@ -1,12 +1,14 @@
 import type { SeenRequest } from "../../server/feed/index.js";
-import { type Asked, useFetchedJson } from "../parts/asked.js";
-import { useFrame } from "../parts/follow.js";
+import { knownUnless, mapRead, type Read, readValue, useJson } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { useRequests } from "../parts/requests.js";
 import { query, setQuery } from "../route.js";
 import { Ending } from "./ending.jsx";
 import { PodPlaces } from "./places.jsx";
 import "./why.css";
 
 interface Pods {
+  readonly metadata?: { readonly continue?: string };
   readonly items?: readonly {
     readonly metadata: { readonly namespace: string; readonly name: string };
     readonly status?: { readonly phase?: string };
@@ -14,10 +16,15 @@ interface Pods {
 }
 const WRITES: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 const REFUSED_SHOWN = 10;
+const WAITING_SHOWN = 100;
+const REFRESH_MS = 5_000;
 
 /** Why things are as they are: pods without a node, objects that do not end, writes that were refused. */
 export function Page() {
-  const waiting = useFetchedJson<Pods>("/api/v1/pods?fieldSelector=spec.nodeName=,status.phase=Pending&limit=100");
+  const [waiting] = useJson<Pods>(`/api/v1/pods?fieldSelector=spec.nodeName=,status.phase=Pending&limit=${WAITING_SHOWN}`, {
+    lacks: ({ metadata }) => metadata?.continue && `These are the first ${WAITING_SHOWN}, and more pods may wait.`,
+    refreshMs: REFRESH_MS,
+  });
   const pod = query.value.get("pod") ?? "";
   return (
     <div class="why">
@@ -34,7 +41,7 @@ export function Page() {
             Namespace/pod <input name="pod" defaultValue={pod} key={pod} placeholder="default/web-0" list="waiting" />
           </label>
           <datalist id="waiting">
-            {waiting.value?.items?.map(({ metadata }) => (
+            {readValue(waiting)?.items?.map(({ metadata }) => (
               <option key={metadata.namespace + metadata.name} value={`${metadata.namespace}/${metadata.name}`} />
             ))}
           </datalist>{" "}
@@ -49,34 +56,33 @@ export function Page() {
   );
 }
 
-function Waiting({ pods }: { readonly pods: Asked<Pods> }) {
-  if (pods.why !== "") return <p role="alert">{pods.why}</p>;
-  if (pods.value === undefined) return <p class="faint">Loading …</p>;
-  const { items = [] } = pods.value;
-  if (items.length === 0) return <p class="faint">No pod waits for a node.</p>;
-  return (
-    <ul class="waiting" aria-label="Pods that wait for a node">
-      {items.map(({ metadata: { namespace, name } }) => (
-        <li key={`${namespace}/${name}`}>
-          <button type="button" onClick={() => setQuery({ pod: `${namespace}/${name}` })}>
-            {namespace}/{name}
-          </button>
-        </li>
-      ))}
-    </ul>
-  );
-}
+const Waiting = ({ pods }: { readonly pods: Read<Pods> }) => (
+  <Reading read={mapRead(pods, ({ items = [] }) => items)} none="No pod waits for a node.">
+    {(items) => (
+      <ul class="waiting" aria-label="Pods that wait for a node">
+        {items.map(({ metadata: { namespace, name } }) => (
+          <li key={`${namespace}/${name}`}>
+            <button type="button" onClick={() => setQuery({ pod: `${namespace}/${name}` })}>
+              {namespace}/{name}
+            </button>
+          </li>
+        ))}
+      </ul>
+    )}
+  </Reading>
+);
 
 function Refused() {
-  const { frame, why } = useFrame("requests");
-  const writes = (frame?.refused ?? [])
-    .filter((r: SeenRequest) => WRITES.has(r.method) && r.message !== "" && r.code !== 409)
-    .slice(0, REFUSED_SHOWN);
+  const read = mapRead(useRequests(), ({ refused }) =>
+    refused.filter((r: SeenRequest) => WRITES.has(r.method) && r.message !== "" && r.code !== 409),
+  );
+  const all = readValue(read) ?? [];
+  const writes = all.slice(0, REFUSED_SHOWN);
+  const lacks = all.length > REFUSED_SHOWN && `These are the newest ${REFUSED_SHOWN} of ${all.length}. Requests lists more.`;
   return (
     <section aria-label="Refused writes">
       <h2>Why was this refused?</h2>
-      {why !== "" && <p role="alert">{why}</p>}
-      {frame !== undefined && writes.length === 0 && <p class="faint">The master that serves this page has refused no write lately.</p>}
+      <Reading read={read.kind === "known" ? knownUnless(all, lacks) : read} none="No write was refused lately, apart from conflicts." />
       <ul class="refused">
         {writes.map((r) => (
           <li key={`${r.atMs} ${r.path}`}>

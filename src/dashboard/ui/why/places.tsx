@@ -1,4 +1,6 @@
-import { useFetchedJson } from "../parts/asked.js";
+import { useJson } from "../parts/read.js";
+import { Reading } from "../parts/reading.jsx";
+import { commandFor } from "../shell/about.js";
 import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal } from "./advice.js";
 
 /** As `trimast why --json` prints it. */
@@ -6,6 +8,7 @@ interface Explanation {
   readonly node: string;
   readonly message: string;
   readonly caveat?: string;
+  readonly isNodeMissing?: boolean;
   readonly everywhere?: PluginRefusal;
   readonly nodes: readonly NodeResult[];
 }
@@ -13,13 +16,22 @@ interface Explanation {
 /** What each plugin of the scheduler says of each node. */
 export function PodPlaces({ pod }: { readonly pod: string }) {
   const [name = "", namespace = "default"] = pod.split("/").reverse();
-  const { value, why, again } = useFetchedJson<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`);
-  if (why !== "") return <p role="alert">{why}</p>;
-  if (value === undefined) return <p role="status">Asking the scheduler's plugins …</p>;
+  const [read, again] = useJson<Explanation>(`/trimast/why?${new URLSearchParams({ namespace, pod: name })}`);
+  return (
+    <>
+      <Reading read={read}>{(value) => <Verdicts pod={pod} value={value} />}</Reading>
+      <button type="button" onClick={again}>
+        Ask again
+      </button>
+    </>
+  );
+}
+
+function Verdicts({ pod, value }: { readonly pod: string; readonly value: Explanation }) {
   return (
     <>
       <h3>
-        {pod} {value.node === "" ? "has no node" : `is on ${value.node}`}
+        {pod} {value.node === "" || value.isNodeMissing ? "has no node" : `is on ${value.node}`}
       </h3>
       {value.caveat !== undefined && <p class="notice">Note: {value.caveat}.</p>}
       {value.node === "" && (value.caveat === undefined || value.nodes.length > 0) && <Advice {...value} />}
@@ -52,9 +64,6 @@ export function PodPlaces({ pod }: { readonly pod: string }) {
         </table>
       )}
       {value.message !== "" && <p class="faint">The pod's condition says: {value.message}</p>}
-      <button type="button" onClick={again}>
-        Ask again
-      </button>
     </>
   );
 }
@@ -76,7 +85,11 @@ function Refusal({ plugin, reasons, shortages = [] }: PluginRefusal) {
 function Advice({ everywhere, nodes }: Explanation) {
   const { node = "", refusals = everywhere ? [everywhere] : [] } = closestFittingNode(nodes) ?? {};
   if (refusals.length === 0)
-    return <p class="notice">{node === "" ? "The cluster has no node: trimast node add --hollow 1" : `It fits on ${node} now.`}</p>;
+    return (
+      <p class="notice">
+        {node === "" ? `The cluster has no node: ${commandFor("node add", "--hollow", "1")}` : `It fits on ${node} now.`}
+      </p>
+    );
   return (
     <div class="notice">
       <b>{everywhere ? `No node will do: ${everywhere.reasons.join(", ")}.` : `${node} comes closest. What would help:`}</b>

@@ -2,7 +2,9 @@ import { useState } from "preact/hooks";
 import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi } from "../../api.js";
 import { pathOf } from "../../parts/kinds.js";
-import { doSoon, showNotice } from "../../parts/notices.jsx";
+import { showNotice } from "../../parts/notices.jsx";
+import { useJson } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { type Right, useRights } from "../../parts/rights.js";
 import { type Deed, deedsOf, patch } from "./deeds.js";
 import type { TabProps } from "./pane.jsx";
@@ -33,8 +35,9 @@ export function Acts({ kind, object }: TabProps) {
   const remove = (propagationPolicy: string): void => {
     setOpen(undefined);
     const body = encodeJson({ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy, preconditions: { uid } });
-    doSoon(`${kind.kind} ${name} is deleted`, async () => {
-      await fetchApi(path, { method: "DELETE", body });
+    run(async () => {
+      // With `keepalive`, a reload of the page does not cancel the deletion.
+      await fetchApi(path, { method: "DELETE", body, keepalive: true });
       return `${kind.kind} ${name}: deletion has begun`;
     });
   };
@@ -57,13 +60,19 @@ export function Acts({ kind, object }: TabProps) {
           Delete
         </button>
       )}
-      {open === "scale" && scales && <Scale now={Number(object.spec?.["replicas"] ?? 1)} scale={scale} />}
+      {open === "scale" && scales && <Scale path={`${path}/scale`} scale={scale} />}
       {open === "delete" && <Delete remove={remove} />}
     </div>
   );
 }
 
-function Scale({ now, scale }: { readonly now: number; readonly scale: (replicas: number) => void }) {
+/** A custom resource may keep its replicas in any field, so only the subresource knows their number. */
+function Scale({ path, scale }: { readonly path: string; readonly scale: (replicas: number) => void }) {
+  const [read] = useJson<{ readonly spec?: { readonly replicas?: number } }>(path);
+  return <Reading read={read}>{({ spec }) => <ScaleForm now={spec?.replicas ?? 0} scale={scale} />}</Reading>;
+}
+
+function ScaleForm({ now, scale }: { readonly now: number; readonly scale: (replicas: number) => void }) {
   const [wanted, want] = useState(now);
   const submit = (event: Event): void => {
     event.preventDefault();

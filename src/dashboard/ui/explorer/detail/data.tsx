@@ -8,7 +8,8 @@ const VALUE_CHARS_MAX = 20_000;
 export function Data({ kind, object }: TabProps) {
   const isSecret = kind.id === "secrets";
   const [isOpen, open] = useState(!isSecret);
-  const entries = Object.entries((object as KubeObject & { readonly data?: Readonly<Record<string, string>> }).data ?? {});
+  const { data = {}, binaryData = {} } = object as KubeObject & Partial<Record<"data" | "binaryData", Readonly<Record<string, string>>>>;
+  const entries = Object.entries({ ...data, ...binaryData });
   if (entries.length === 0) return null;
   return (
     <section aria-label="Data">
@@ -24,14 +25,15 @@ export function Data({ kind, object }: TabProps) {
         {entries.map(([key, value]) => (
           <div key={key}>
             <dt>{key}</dt>
-            <dd>{isOpen ? <pre>{shortened(isSecret ? decoded(value) : value)}</pre> : "••••••"}</dd>
+            <dd>{isOpen ? <pre>{shortened(isSecret || key in binaryData ? decoded(value) : value)}</pre> : "••••••"}</dd>
           </div>
         ))}
       </dl>
     </section>
   );
 }
-const shortened = (text: string): string => (text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text);
+const shortened = (text: string): string =>
+  text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}… (cut; the YAML tab has all ${text.length} characters)` : text;
 
 function decoded(value: string): string {
   try {

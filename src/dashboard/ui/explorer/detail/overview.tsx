@@ -2,10 +2,12 @@ import { useEffect, useMemo } from "preact/hooks";
 import { Command } from "../../parts/copy.jsx";
 import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.jsx";
 import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.js";
+import { readValue } from "../../parts/read.js";
 import { formatAge } from "../../parts/text.js";
 import { linkTo } from "../../route.js";
+import { commandFor } from "../../shell/about.js";
 import { linkToObject, linkToSelected } from "../address.js";
-import { LiveTable } from "../list/rows.js";
+import { LiveTable, NO_TABLE } from "../list/rows.js";
 import type { KubeObject, Pod } from "../object.js";
 import { toneOf } from "../tone.js";
 import { Containers } from "./containers.jsx";
@@ -58,7 +60,7 @@ function Facts({ kind, object }: TabProps) {
   const { name, namespace = "", labels = {}, ownerReferences = [], creationTimestamp = "" } = metadata;
   const table = useMemo(() => new LiveTable(pathOf(kind, namespace), { fieldSelector: `metadata.name=${name}` }), [kind, namespace, name]);
   useEffect(() => () => table.close(), [table]);
-  const { columns, rows } = table.shown.value;
+  const { columns, rows } = readValue(table.shown.value) ?? NO_TABLE;
   const cells = rows[0]?.cells ?? [];
   return (
     <dl class="facts">
@@ -127,7 +129,7 @@ function Conditions({ object: { status } }: { readonly object: KubeObject }) {
   if (!Array.isArray(conditions) || conditions.length === 0) return null;
   return (
     <section aria-label="Conditions">
-      <h3>Conditions</h3>
+      <h3>Conditions{conditions.length > CONDITIONS_MAX && `, the first ${CONDITIONS_MAX}`}</h3>
       <ul class="conditions">
         {(conditions as readonly Condition[]).slice(0, CONDITIONS_MAX).map((c) => (
           <li key={c.type}>
@@ -180,7 +182,9 @@ function Forward({ kind, object }: TabProps) {
   return (
     <section aria-label="Reach it from here">
       <h3>Reach it from here</h3>
-      <Command text={`kubectl port-forward -n ${namespace} ${word}/${name} ${port < 1024 ? 8000 + port : port}:${port}`} />
+      <Command
+        text={commandFor("kubectl", "port-forward", "-n", namespace, `${word}/${name}`, `${port < 1024 ? 8000 + port : port}:${port}`)}
+      />
     </section>
   );
 }

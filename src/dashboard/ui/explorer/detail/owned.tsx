@@ -1,7 +1,9 @@
-import { useEffect, useState } from "preact/hooks";
 import { fetchJson } from "../../api.js";
+import { readEachKind } from "../../parts/each-kind.js";
 import { type Kind, kinds, pathOf } from "../../parts/kinds.js";
 import { type Listed, withQuery } from "../../parts/live.js";
+import { known, readValue, useRead } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { linkToObject } from "../address.js";
 import { isCustom } from "../menu.js";
 import { type Metadata, podsOf, type Selection } from "../object.js";
@@ -44,7 +46,6 @@ function relatedTo(kind: Kind, object: TabProps["object"]): readonly RelatedKind
 const METADATA = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
 /** Of each kind: a look must not cost what a list of everything does. */
 const LOOKED_AT_MAX = 500;
-const AT_ONCE = 4;
 interface MetadataList extends Listed {
   readonly items?: readonly { readonly metadata: Metadata }[];
 }
@@ -56,32 +57,19 @@ interface Found {
 /** Any controller may own anything: only the owner references say it. */
 function Searched({ object: { metadata } }: TabProps) {
   const { uid = "", namespace = "" } = metadata;
-  const [found, find] = useState<readonly Found[]>([]);
-  const [isCut, cut] = useState(false);
-  useEffect(() => {
-    const looking = new AbortController();
-    find([]);
-    const rest = kinds.value.filter((kind) => kind.isNamespaced && !kind.id.startsWith("events"));
-    const look = async (): Promise<void> => {
-      for (let kind = rest.pop(); kind !== undefined && !looking.signal.aborted; kind = rest.pop()) {
-        const url = withQuery(pathOf(kind, namespace), { limit: String(LOOKED_AT_MAX), pretty: "false" });
-        const { items = [], metadata: list } = await fetchJson<MetadataList>(url, { accept: METADATA, signal: looking.signal }).catch(
-          (): MetadataList => ({}),
-        );
-        const of = kind;
-        const owned = items
-          .filter((item) => item.metadata.ownerReferences?.some((owner) => owner.uid === uid))
-          .map((item) => ({ kind: of, ...item }));
-        if (looking.signal.aborted) return;
-        if (owned.length > 0) find((old) => [...old, ...owned]);
-        if (list?.continue) cut(true);
-      }
-    };
+  const [read] = useRead<readonly Found[]>(uid, async (signal) => {
     // Where objects of the cluster own something, it may be anywhere.
-    if (namespace !== "" && uid !== "") for (let i = 0; i < AT_ONCE; i++) void look();
-    return () => looking.abort();
-  }, [uid, namespace]);
-  if (found.length === 0) return null;
+    if (namespace === "" || uid === "") return known([]);
+    const candidates = kinds.value.filter((kind) => kind.isNamespaced && !kind.id.startsWith("events"));
+    return readEachKind(candidates, async (kind) => {
+      const url = withQuery(pathOf(kind, namespace), { limit: String(LOOKED_AT_MAX), pretty: "false" });
+      const { items = [], metadata: list } = await fetchJson<MetadataList>(url, { accept: METADATA, signal });
+      const owned = items.filter((item) => item.metadata.ownerReferences?.some((owner) => owner.uid === uid));
+      return { items: owned.map((item) => ({ kind, metadata: item.metadata })), isCut: Boolean(list?.continue) };
+    });
+  });
+  const found = readValue(read) ?? [];
+  if (found.length === 0 && (read.kind === "known" || read.kind === "loading")) return null;
   return (
     <section aria-label="What it owns">
       <h3>What it owns</h3>
@@ -94,7 +82,7 @@ function Searched({ object: { metadata } }: TabProps) {
           </li>
         ))}
       </ul>
-      {isCut && <p class="faint">Only the first {LOOKED_AT_MAX} objects of each kind were looked at.</p>}
+      <Reading read={read} />
     </section>
   );
 }

@@ -1,7 +1,9 @@
 import type { ComponentType } from "preact";
-import { useEffect, useState } from "preact/hooks";
 import type { Kind } from "../../parts/kinds.js";
+import { Lazy } from "../../parts/lazy.jsx";
+import { Reading } from "../../parts/reading.jsx";
 import { useRights } from "../../parts/rights.js";
+import { linkTo } from "../../route.js";
 import { linkToObject, type ObjectPlace, type Tab, tabShown } from "../address.js";
 import { type KubeObject, podsOf, useObject } from "../object.js";
 import { Acts } from "./acts.jsx";
@@ -29,11 +31,9 @@ export function Pane({ kind, place }: { readonly kind: Kind; readonly place: Obj
   const followed = useObject(kind, place.namespace, place.name);
   return (
     <Frame title={place.name} about={`${kind.kind}${place.namespace && ` in ${place.namespace}`}`} label={`${kind.kind} ${place.name}`}>
-      {followed.kind === "refused" && <p role="alert">{followed.message}</p>}
-      {followed.kind === "absent" && <p role="status">There is no {kind.kind} of this name.</p>}
-      {(followed.kind === "here" || followed.kind === "gone") && (
-        <Open kind={kind} place={place} object={followed.object} isGone={followed.kind === "gone"} />
-      )}
+      <Reading read={followed} none={`There is no ${kind.kind} of this name.`}>
+        {([one]) => one && <Open kind={kind} place={place} {...one} />}
+      </Reading>
     </Frame>
   );
 }
@@ -41,7 +41,7 @@ export function Pane({ kind, place }: { readonly kind: Kind; readonly place: Obj
 export function NewPane({ kind }: { readonly kind: Kind }) {
   return (
     <Frame title={`New ${kind.kind}`} about="or anything else" label={`New ${kind.kind}`}>
-      <Loaded load={loadNew} kind={kind} />
+      <Lazy name="new" load={loadNew} props={{ kind }} />
     </Frame>
   );
 }
@@ -66,6 +66,11 @@ function Open({ kind, place, object, isGone }: TabProps & { readonly place: Obje
       ) : (
         <Acts kind={kind} object={object} />
       )}
+      {!isGone && object.metadata.deletionTimestamp !== undefined && (
+        <p class="notice warn">
+          <b>Terminating.</b> It was deleted, but is still there. <a href={linkTo("why")}>See why</a>
+        </p>
+      )}
       <nav class="tabs" aria-label={`Parts of ${place.name}`}>
         {offered.map(({ tab, title }) => (
           <a key={tab} href={linkToObject(place, tab)} aria-current={tab === row.tab ? "page" : undefined}>
@@ -73,21 +78,7 @@ function Open({ kind, place, object, isGone }: TabProps & { readonly place: Obje
           </a>
         ))}
       </nav>
-      <Loaded key={row.tab} load={row.load} kind={kind} object={object} />
+      <Lazy name={row.tab} load={row.load} props={{ kind, object }} />
     </>
   );
-}
-
-/** What belongs to a tab is loaded when it is first opened. */
-function Loaded<Props extends object>({ load, ...props }: Props & { readonly load: () => Promise<ComponentType<Props>> }) {
-  const [Shown, show] = useState<ComponentType<Props>>();
-  const [broken, setBroken] = useState("");
-  useEffect(() => {
-    load().then(
-      (loaded) => show(() => loaded),
-      () => setBroken("This part could not be loaded: reload the page when a master answers."),
-    );
-  }, [load]);
-  if (broken !== "") return <p role="alert">{broken}</p>;
-  return Shown === undefined ? null : <Shown {...(props as unknown as Props)} />;
 }

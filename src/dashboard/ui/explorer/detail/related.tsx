@@ -1,11 +1,13 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { encodeJson, parseJson } from "../../../../lib/base/json/index.js";
 import { type Kind, pathOf } from "../../parts/kinds.js";
+import { readValue } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { formatNumber } from "../../parts/text.js";
 import { linkToObject, linkToSelected } from "../address.js";
 import { Cell } from "../list/ages.jsx";
 import { sorted } from "../list/choose.js";
-import { LiveTable } from "../list/rows.js";
+import { LiveTable, NO_TABLE } from "../list/rows.js";
 import { titleOf } from "../menu.js";
 import type { Selection } from "../object.js";
 import { toneOf } from "../tone.js";
@@ -29,9 +31,10 @@ export function Related({ title, kind, namespace, selection, owner, without = []
   const key = encodeJson(selection);
   const table = useMemo(() => new LiveTable(pathOf(kind, namespace), parseJson(key) as Selection), [kind, namespace, key]);
   useEffect(() => () => table.close(), [table]);
-  const { columns, rows: all } = table.shown.value;
+  const read = table.shown.value;
+  const { columns, rows: all } = readValue(read) ?? NO_TABLE;
   const rows = owner === undefined ? all : all.filter((row) => row.owners.includes(owner));
-  if (rows.length === 0) return null;
+  if (rows.length === 0 && (read.kind === "known" || read.kind === "loading")) return null;
   const ordered = sorted(rows, columns, order === undefined ? undefined : { column: order, isDown: false });
   const isEvents = kind.id === "events";
   const shown = columns.map((column, at) => ({ ...column, at })).filter((c) => c.priority === 0 && !without.includes(c.name));
@@ -39,8 +42,15 @@ export function Related({ title, kind, namespace, selection, owner, without = []
   return (
     <section aria-label={name}>
       <h3>
-        {name} <span class="faint">{formatNumber(rows.length)}</span>
+        {name}{" "}
+        {rows.length > 0 && (
+          <span class="faint">
+            {rows.length > SHOWN_ROWS && `${SHOWN_ROWS} of `}
+            {formatNumber(rows.length)}
+          </span>
+        )}
       </h3>
+      <Reading read={read} />
       <div class={`scroll ${isEvents ? "wrapped" : ""}`}>
         <table>
           <thead>

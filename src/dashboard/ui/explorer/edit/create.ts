@@ -1,12 +1,10 @@
 import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchApi } from "../../api.js";
+import { fetchJson } from "../../api.js";
 import { groupOf, type Kind, kindNamed, pathOf } from "../../parts/kinds.js";
 import { type Problem, problemsIn } from "./change.js";
-import { type Fields, isFields, readYaml, type Value } from "./yaml.js";
+import { type Fields, isFields, readYaml } from "./yaml.js";
 
-/** Makes or changes what a text describes, one object after the other, as `kubectl apply --server-side` does. */
-
-const MANAGER = "trimast-dashboard";
+/** Creates the objects that a text describes, one after the other, as `kubectl create` does. */
 
 interface Part {
   readonly text: string;
@@ -28,26 +26,31 @@ function partsOf(text: string): readonly Part[] {
   return parts;
 }
 
-export interface Applied {
+export interface Created {
   /** Kinds with names. */
   readonly done: readonly string[];
   readonly problems: readonly Problem[];
 }
 
-/** Stops at the first object that is refused. Applying the text again does no harm to those before it. */
-export async function apply(text: string, namespace: string): Promise<Applied> {
+/** Stops at the first object that is refused. `sent` has the objects that an earlier call has created, which are skipped, and gets the new ones. */
+export async function create(text: string, namespace: string, sent: Set<string>): Promise<Created> {
   const done: string[] = [];
+  const earlier = new Set(sent);
   for (const { text: part, above } of partsOf(text)) {
-    const below = (problems: readonly Problem[]): Applied => ({ done, problems: problems.map((p) => ({ ...p, line: p.line + above })) });
+    const below = (problems: readonly Problem[]): Created => ({ done, problems: problems.map((p) => ({ ...p, line: p.line + above })) });
     const read = readYaml(part);
     if (read.kind === "wrong") return below([{ line: read.line, text: read.message }]);
     const target = targetOf(read.value, namespace);
     if (typeof target === "string") return below([{ line: 1, text: target }]);
-    const { path, name, kind } = target;
+    const body = encodeJson(read.value);
+    if (earlier.has(body)) continue;
     try {
-      const url = `${path}?fieldManager=${MANAGER}&fieldValidation=Strict`;
-      await fetchApi(url, { method: "PATCH", type: "application/apply-patch+yaml", body: encodeJson(read.value) });
-      done.push(`${kind.kind} ${name}`);
+      const { metadata } = await fetchJson<{ readonly metadata: { readonly name: string } }>(`${target.path}?fieldValidation=Strict`, {
+        method: "POST",
+        body,
+      });
+      sent.add(body);
+      done.push(`${target.kind.kind} ${metadata.name}`);
     } catch (error) {
       return below(problemsIn(error as Error, part));
     }
@@ -55,14 +58,13 @@ export async function apply(text: string, namespace: string): Promise<Applied> {
   return { done, problems: [] };
 }
 
-function targetOf(object: Fields, fallback: string): { readonly path: string; readonly name: string; readonly kind: Kind } | string {
+function targetOf(object: Fields, fallback: string): { readonly path: string; readonly kind: Kind } | string {
   const { apiVersion, kind: kindName, metadata } = object;
   if (typeof apiVersion !== "string" || typeof kindName !== "string") return "apiVersion: and kind: say what it is, like v1 and ConfigMap.";
   const kind = kindNamed(groupOf(apiVersion), kindName);
   if (kind === undefined) return `The cluster knows no ${kindName} of ${apiVersion}.`;
-  const { name, namespace } = (isFields(metadata) ? metadata : {}) as { readonly name?: Value; readonly namespace?: Value };
-  if (typeof name !== "string" || name === "") return "metadata.name: is missing.";
+  const namespace = isFields(metadata) ? metadata["namespace"] : undefined;
   const inside = typeof namespace === "string" ? namespace : fallback;
   const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
-  return { path: pathOf({ ...kind, version }, inside, name), name, kind };
+  return { path: pathOf({ ...kind, version }, inside), kind };
 }

@@ -1,31 +1,43 @@
 import { useState } from "preact/hooks";
+import { createDraftStore } from "../../parts/drafts.js";
 import type { Kind } from "../../parts/kinds.js";
 import { showNotice } from "../../parts/notices.jsx";
 import { go } from "../../route.js";
 import { filters, linkToList } from "../address.js";
 import type { Problem } from "./change.js";
-import { apply } from "./create.js";
+import { create } from "./create.js";
 import { Writing } from "./writing.jsx";
 import "./edit.css";
+
+/** The unsaved text for each kind, with the objects in it that have been created. */
+const drafts = createDraftStore<{ readonly text: string; readonly sent: Set<string> }>();
 
 /** Objects from YAML: written here, or pasted. */
 export function New({ kind }: { readonly kind: Kind }) {
   const namespace = filters.value.namespace || "default";
-  const [text, write] = useState(() => draftOf(kind, namespace));
+  const [text, setText] = useState(() => drafts.get(kind.id)?.text ?? draftOf(kind, namespace));
+  const [sent] = useState(() => drafts.get(kind.id)?.sent ?? new Set<string>());
+  const write = (next: string): void => {
+    setText(next);
+    if (next.trim() === "" || next === draftOf(kind, namespace)) drafts.delete(kind.id);
+    else drafts.set(kind.id, { text: next, sent });
+  };
   const [problems, setProblems] = useState<readonly Problem[]>([]);
   const [isBusy, setBusy] = useState(false);
   const send = async (): Promise<void> => {
     setBusy(true);
-    const { done, problems: found } = await apply(text, namespace);
+    const { done, problems: found } = await create(text, namespace, sent);
     setBusy(false);
     setProblems(found);
-    if (done.length > 0) showNotice(`Applied: ${done.join(", ")}`);
-    if (found.length === 0) go(linkToList());
+    if (done.length > 0) showNotice(`Created: ${done.join(", ")}`);
+    if (found.length > 0) return;
+    drafts.delete(kind.id);
+    go(linkToList());
   };
   return (
     <Writing kind={kind} text={text} isFixed={false} problems={problems} change={write}>
       <button type="button" class="main" disabled={isBusy} onClick={() => void send()}>
-        Apply
+        Create
       </button>
       <span class="faint">One object or many, divided by lines of three dashes.</span>
     </Writing>

@@ -1,7 +1,10 @@
 import { useEffect, useState } from "preact/hooks";
 import { Refused } from "../../api.js";
+import { createDraftStore } from "../../parts/drafts.js";
 import { pathOf } from "../../parts/kinds.js";
 import { showNotice } from "../../parts/notices.jsx";
+import { LOADING } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { useRights } from "../../parts/rights.js";
 import type { TabProps } from "../detail/pane.jsx";
 import { type Problem, type Proposal, problemsIn, propose, readObject, save } from "./change.js";
@@ -30,7 +33,7 @@ export function YamlTab({ kind, object }: TabProps) {
   const rights = useRights({ update: { verb: "update", group: kind.group, resource: kind.plural, name, ...(namespace && { namespace }) } });
   const { base, text, step, isChanged } = edit;
   const problems = step.kind === "writing" ? step.problems : [];
-  if (base === undefined) return problems[0] === undefined ? null : <p role="alert">{problems[0].text}</p>;
+  if (base === undefined) return <Reading read={problems[0] === undefined ? LOADING : { kind: "failed", why: problems[0].text }} />;
   if (step.kind === "looking") return <Review proposal={step.proposal} save={() => void edit.finish(step.proposal)} back={edit.back} />;
   const mayWrite = rights.has("update") && kind.verbs.has("update");
   return (
@@ -40,18 +43,20 @@ export function YamlTab({ kind, object }: TabProps) {
           <button type="button" class="main" disabled={!isChanged || step.kind === "busy"} onClick={() => void edit.check()}>
             Review changes
           </button>
-          <button type="button" disabled={!isChanged} onClick={() => void edit.load()}>
+          <button type="button" disabled={!isChanged} onClick={() => void edit.load().catch(edit.fail)}>
             Undo all
           </button>
         </>
       )}
-      {isChanged && base.version !== resourceVersion && <span class="faint">It has changed meanwhile: both changes are kept.</span>}
+      {isChanged && base.version !== resourceVersion && (
+        <span class="faint">It has changed meanwhile. The review shows what saving would do.</span>
+      )}
     </Writing>
   );
 }
 
 /** What was not saved yet, by the object's path: one may look at its logs, and come back. */
-const drafts = new Map<string, { readonly base: Base; readonly text: string }>();
+const drafts = createDraftStore<{ readonly base: Base; readonly text: string }>();
 
 function useEdit(path: string, name: string, version: string) {
   const draft = drafts.get(path);
@@ -87,8 +92,9 @@ function useEdit(path: string, name: string, version: string) {
       await load();
     } catch (error) {
       // Somebody was faster: one looks again at what would change now.
-      if (error instanceof Refused && error.code === 409) return check();
-      fail(error as Error);
+      if (!(error instanceof Refused) || error.code !== 409) return fail(error as Error);
+      showNotice(`Nothing was saved, because ${name} has changed since the review. Review it again.`, "bad");
+      await check();
     }
   };
   // While nobody writes, the text is the object as it is now.
@@ -101,5 +107,5 @@ function useEdit(path: string, name: string, version: string) {
       isOver = true;
     };
   }, [path, version]);
-  return { base, text, step, isChanged, write, load, check, finish, back: () => go(WRITING) };
+  return { base, text, step, isChanged, write, load, fail, check, finish, back: () => go(WRITING) };
 }

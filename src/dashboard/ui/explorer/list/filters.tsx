@@ -1,7 +1,7 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { Kind } from "../../parts/kinds.js";
 import { followList, type Listed } from "../../parts/live.js";
-import { go, setQuery } from "../../route.js";
+import { go, query, setQuery } from "../../route.js";
 import { filters, linkToKind } from "../address.js";
 import { type Section, titleOf } from "../menu.js";
 
@@ -43,10 +43,19 @@ function Typed({
   readonly waitMs?: number;
 }) {
   const [typed, type] = useState(value);
-  useEffect(() => type(value), [value]);
+  const written = useRef(value);
   useEffect(() => {
-    if (typed === value) return;
-    const timer = setTimeout(() => setQuery({ [name]: typed }), waitMs);
+    // Only a change from elsewhere replaces the text. The field's own value arrives after further letters may have been typed.
+    const current = query.peek().get(name) ?? "";
+    if (current !== written.current) type(current);
+    written.current = current;
+  }, [value]);
+  useEffect(() => {
+    if (typed === written.current) return;
+    const timer = setTimeout(() => {
+      written.current = typed;
+      setQuery({ [name]: typed });
+    }, waitMs);
     return () => clearTimeout(timer);
   }, [typed]);
   return (

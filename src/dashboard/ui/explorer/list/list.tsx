@@ -2,6 +2,8 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
 import { HollowClusterNotice } from "../../parts/hollow.jsx";
 import { type Kind, pathOf } from "../../parts/kinds.js";
+import { mapRead, readValue } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { useRights } from "../../parts/rights.js";
 import { formatNumber } from "../../parts/text.js";
 import { query, setQuery } from "../../route.js";
@@ -9,7 +11,7 @@ import { filters, linkToNew } from "../address.js";
 import { titleOf } from "../menu.js";
 import { filtered, sorted, sortIn } from "./choose.js";
 import { Grid } from "./grid.jsx";
-import { LiveTable } from "./rows.js";
+import { LiveTable, NO_TABLE } from "./rows.js";
 
 /** All objects of a kind that the filters let through. */
 export function List({ kind, children }: { readonly kind: Kind; readonly children: ComponentChildren }) {
@@ -20,12 +22,25 @@ export function List({ kind, children }: { readonly kind: Kind; readonly childre
   const rights = useRights({
     create: { verb: "create", group: kind.group, resource: kind.plural, ...(inNamespace && { namespace: inNamespace }) },
   });
-  const { columns, rows, isWhole, error } = table.shown.value;
+  const read = table.shown.value;
+  const { columns, rows, isWhole } = readValue(read) ?? NO_TABLE;
   const isEvents = kind.id === "events";
   const sort = query.value.get("sort") ?? (isEvents ? "Last Seen" : "");
   const ordered = useMemo(() => sorted(rows, columns, sortIn(sort)), [rows, columns, sort]);
   const shown = useMemo(() => filtered(ordered, text), [ordered, text]);
   const amount = shown.length === rows.length ? formatNumber(rows.length) : `${formatNumber(shown.length)} of ${formatNumber(rows.length)}`;
+  const none = (
+    <>
+      {rows.length === 0 && labels === ""
+        ? `No ${titleOf(kind).toLowerCase()}${inNamespace && ` in ${inNamespace}`}.`
+        : "Nothing matches the filters."}{" "}
+      {(text !== "" || labels !== "") && (
+        <button type="button" onClick={() => setQuery({ text: undefined, labels: undefined })}>
+          Clear them
+        </button>
+      )}
+    </>
+  );
   return (
     <>
       <div class="bar">
@@ -39,25 +54,17 @@ export function List({ kind, children }: { readonly kind: Kind; readonly childre
         )}
       </div>
       {(kind.id === "pods" || kind.id === "nodes") && <HollowClusterNotice />}
-      {error !== "" && (
-        <p role="alert" class="bad">
-          {error}
-        </p>
-      )}
-      {isWhole && shown.length === 0 ? (
-        <p class="empty faint">
-          {rows.length === 0 && labels === ""
-            ? `No ${titleOf(kind).toLowerCase()}${inNamespace && ` in ${inNamespace}`}.`
-            : "Nothing matches the filters."}{" "}
-          {(text !== "" || labels !== "") && (
-            <button type="button" onClick={() => setQuery({ text: undefined, labels: undefined })}>
-              Clear them
-            </button>
-          )}
-        </p>
-      ) : (
-        <Grid kind={kind.id} label={titleOf(kind)} columns={columns} rows={shown} hasNamespaces={kind.isNamespaced && inNamespace === ""} />
-      )}
+      <Reading read={mapRead(read, () => shown)} none={isWhole ? none : undefined}>
+        {() => (
+          <Grid
+            kind={kind.id}
+            label={titleOf(kind)}
+            columns={columns}
+            rows={shown}
+            hasNamespaces={kind.isNamespaced && inNamespace === ""}
+          />
+        )}
+      </Reading>
     </>
   );
 }

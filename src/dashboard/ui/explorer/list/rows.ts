@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
 import { encodeJson } from "../../../../lib/base/json/index.js";
 import { type Change, followList, type Listed, type LiveOptions } from "../../parts/live.js";
+import { failedRead, known, LOADING, type Read } from "../../parts/read.js";
 
 /** Tables as the server prints them for kubectl, live. */
 
@@ -28,8 +29,8 @@ export interface Table {
   readonly columns: readonly Column[];
   /** By namespace and name. */
   readonly rows: readonly Row[];
+  /** This is false while the first list is still arriving. */
   readonly isWhole: boolean;
-  readonly error: string;
 }
 interface TablePiece extends Listed {
   readonly columnDefinitions?: readonly Column[];
@@ -51,10 +52,10 @@ interface TablePiece extends Listed {
 const ACCEPT = "application/json;as=Table;v=v1;g=meta.k8s.io";
 /** Between two looks at what changed: many pods may change at once. */
 const SHOW_MS = 150;
-const NOTHING: Table = { columns: [], rows: [], isWhole: false, error: "" };
+export const NO_TABLE: Table = { columns: [], rows: [], isWhole: false };
 
 export class LiveTable {
-  readonly shown = signal<Table>(NOTHING);
+  readonly shown = signal<Read<Table>>(LOADING);
   #columns: readonly Column[] = [];
   #rows = new Map<string, Row>();
   /** Rows of a list that is still arriving, while the old one is shown. */
@@ -71,8 +72,9 @@ export class LiveTable {
       {
         listed: (piece, place) => this.#listed(piece, place),
         changed: (changes) => this.#changed(changes),
-        failed: ({ message }) => {
-          this.shown.value = { ...this.shown.value, error: message };
+        failed: (error) => {
+          clearTimeout(this.#timer);
+          this.shown.value = failedRead(error, this.shown.value);
         },
       },
     );
@@ -105,7 +107,7 @@ export class LiveTable {
     this.#timer = window.setTimeout(() => {
       this.#shownMs = performance.now();
       const rows = [...this.#rows.values()].sort(byName);
-      this.shown.value = { columns: this.#columns, rows, isWhole: this.#isWhole, error: "" };
+      this.shown.value = known({ columns: this.#columns, rows, isWhole: this.#isWhole });
     }, waitMs);
   }
 }

@@ -1,6 +1,8 @@
 import { Component } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { look, runsIn } from "../../parts/ansi.js";
+import { readValue } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
 import { formatNumber, pluralize } from "../../parts/text.js";
 import type { TabProps } from "../detail/pane.jsx";
 import { usePods } from "../pods.js";
@@ -14,7 +16,8 @@ const HUES = 8;
 
 /** What all containers of a workload say, as they say it. */
 export function LogsTab({ kind, object }: TabProps) {
-  const pods = usePods(kind, object);
+  const read = usePods(kind, object);
+  const pods = readValue(read);
   const [container, setContainer] = useState("");
   const [isPrevious, setPrevious] = useState(false);
   const [hasTimes, setTimes] = useState(false);
@@ -55,6 +58,7 @@ export function LogsTab({ kind, object }: TabProps) {
           Download
         </button>
       </div>
+      <Reading read={read} none="No pods." />
       <Refusals logs={logs} />
       {streams > STREAMS_MAX && (
         <p class="faint">
@@ -70,9 +74,7 @@ export function LogsTab({ kind, object }: TabProps) {
       />
       <p class="faint" role="status">
         {matching.length === 0
-          ? pods?.length === 0
-            ? "No pods."
-            : "No lines yet."
+          ? read.kind === "known" && read.value.length > 0 && logs.refused.value.size === 0 && "No lines yet."
           : `${pluralize(matching.length, "line")}${matching.length > LINES_SHOWN_MAX ? `, the newest ${formatNumber(LINES_SHOWN_MAX)} are shown` : ""}`}
       </p>
     </div>

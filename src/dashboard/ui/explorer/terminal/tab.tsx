@@ -1,5 +1,8 @@
 import { useState } from "preact/hooks";
 import { Command } from "../../parts/copy.jsx";
+import { readValue } from "../../parts/read.js";
+import { Reading } from "../../parts/reading.jsx";
+import { commandFor } from "../../shell/about.js";
 import type { TabProps } from "../detail/pane.jsx";
 import { usePods } from "../pods.js";
 import { closeSession, openSession, sessions } from "./session.js";
@@ -12,7 +15,8 @@ const SHELL = ["sh", "-c", "TERM=xterm-256color; export TERM; command -v bash >/
 
 /** A command in a container of the object's pods. It goes on while one looks elsewhere. */
 export function TerminalTab({ kind, object }: TabProps) {
-  const pods = usePods(kind, object) ?? [];
+  const read = usePods(kind, object);
+  const pods = readValue(read) ?? [];
   const [podName, setPod] = useState("");
   const [containerName, setContainer] = useState("");
   const [typed, type] = useState("");
@@ -26,7 +30,7 @@ export function TerminalTab({ kind, object }: TabProps) {
     const words = typed.split(/\s+/).filter(Boolean);
     if (pod !== undefined) openSession(uid, { namespace, pod: pod.metadata.name, container }, words.length === 0 ? SHELL : words);
   };
-  if (pod === undefined) return <p class="faint">No pods.</p>;
+  if (pod === undefined) return <Reading read={read} none="No pods." />;
   return (
     <div class="tall">
       <form class="tools" onSubmit={start}>
@@ -53,7 +57,7 @@ export function TerminalTab({ kind, object }: TabProps) {
         )}
       </form>
       {session === undefined ? (
-        <Command text={`kubectl exec -it -n ${namespace} ${pod.metadata.name} -c ${container} -- sh`} />
+        <Command text={commandFor("kubectl", "exec", "-it", "-n", namespace, pod.metadata.name, "-c", container, "--", "sh")} />
       ) : (
         <Terminal key={session} session={session} isShell={session.command === SHELL} />
       )}

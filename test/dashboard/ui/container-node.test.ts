@@ -1,0 +1,56 @@
+// Tier all: it drives a browser against a node that runs real containers.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
+import { TestApi } from "../../kit/api.js";
+import { folderFor } from "../../kit/folder.js";
+import { missingUnless } from "../../kit/missing.js";
+import { lacks } from "../../kit/needs.js";
+import { hasBrowser, openBrowser } from "../../kit/page.js";
+import { until } from "../../kit/until.js";
+import { missingForContainers, testImage } from "../../node/containers/machine.js";
+
+test.skipIf(lacks(missingUnless(hasBrowser, "chromium"), missingForContainers()))(
+  "logs, a terminal and the buttons of a container node",
+  async () => {
+    const image = join(folderFor("trimast-page-"), "image.tar");
+    writeFileSync(image, testImage());
+    const api = await TestApi.start(1, { loops: true, up: ["--runtime", "containers", "--container-nodes", "2", "--images", image] });
+    onTestFinished(() => api.stop());
+    const browser = await openBrowser();
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(60_000);
+    const command = ["sh", "-c", "echo from-the-container; exec sleep 600"];
+    const spec = { terminationGracePeriodSeconds: 0, containers: [{ name: "c", image: "test:1", imagePullPolicy: "Never", command }] };
+    await until(
+      "the pod is created",
+      async () => (await api.request("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "real" }, spec })).code === 201,
+    );
+    await page.goto(dashboardLink(api.directory) as string);
+    await page.getByText("1 of 1 masters").waitFor();
+    await api.kubectl("wait", "pod/real", "--for=condition=Ready", "--timeout=120s");
+
+    await page.evaluate('location.hash = "#/objects/pods/default/real/logs"');
+    await page
+      .getByRole("log")
+      .getByText((await api.kubectl("logs", "real")).trim())
+      .waitFor();
+    await page.getByRole("link", { name: "Terminal" }).click();
+    await page.getByRole("button", { name: "Start", exact: true }).click();
+    const terminal = page.getByRole("textbox", { name: /^Terminal:/ });
+    await page.getByRole("region", { name: "Output" }).getByText("#").first().waitFor();
+    await terminal.pressSequentially("echo typed >/etc/note\n");
+    await until("kubectl reads what was typed", async () => (await api.kubectl("exec", "real", "--", "cat", "/etc/note")) === "typed\n");
+
+    const node = await api.kubectl("get", "pod", "real", "-o", "jsonpath={.spec.nodeName}");
+    await page.getByRole("link", { name: "Quorum", exact: true }).click();
+    const nodes = page.getByRole("region", { name: "Nodes that run containers" });
+    await nodes.getByRole("button", { name: `Kill ${node}`, exact: true }).click();
+    await nodes.getByText(`${node} down`, { exact: true }).waitFor();
+    expect(await api.trimast("status")).toContain(`${node} is down`);
+    await nodes.getByRole("button", { name: `Start ${node}`, exact: true }).click();
+    await nodes.getByText(`${node} running`, { exact: true }).waitFor();
+  },
+);
