@@ -30,6 +30,7 @@ export function nameClusterInHint(hint: string, dataDir: string, getName: (verb:
     text.replace(COMMAND, (command, at: number) => {
       const rest = text.slice(at + command.length).split(END)[0] ?? "";
       if (/--(data-dir|help)\b/.test(rest)) return command;
+      if (command === "trimast etcdctl" && /--endpoints\b/.test(rest)) return command;
       const name = getName(command.replace("trimast ", ""));
       if (name === undefined) return `${command} --data-dir ${shellQuote(dataDir)}`;
       return /--name\b/.test(rest) ? command : `${command} --name ${name}`;
