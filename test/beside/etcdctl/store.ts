@@ -36,6 +36,8 @@ export class Store {
   #revision = 1;
   #compacted = "1";
   #hadLock = false;
+  /** A watch replays the keys of earlier locks, which contain these IDs. */
+  readonly #pastLeases: bigint[] = [];
 
   async start(command: readonly string[]): Promise<void> {
     const [clientPort, peerPort] = await freePorts(2);
@@ -90,7 +92,9 @@ export class Store {
     const learners = [this.#learner, members.find(({ isLearner }) => isLearner)?.id];
     this.#learner = learners[1];
     this.#compacted = /^compacted revision (\d+)/.exec(stdout)?.[1] ?? this.#compacted;
-    const ids = [...strays, ...learners.filter((id) => id !== undefined)];
+    const pastLeases = line.args[0] === "watch" ? this.#pastLeases : [];
+    this.#pastLeases.push(...strays);
+    const ids = [...strays, ...pastLeases, ...learners.filter((id) => id !== undefined)];
     const local = { "<endpoint>": this.endpoint, "<peer>": this.#peer, "<folder>": this.folder };
     const masked = Object.entries(local).reduce((text, [name, value]) => text.replaceAll(value, name), ids.reduce(maskId, stdout));
     this.#hadLock ||= line.args[0] === "lock" || (line.args[0] === "elect" && line.args[1] !== "-l");

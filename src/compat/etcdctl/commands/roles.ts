@@ -11,14 +11,17 @@ import { parseRange, RANGE_FLAGS, rangeChoiceOf } from "../syntax/requests.js";
 
 const AUTH = pb.AuthService;
 
-/** Sends a change of a user or a role. All their responses consist of a header. */
+/**
+ * Sends a change of a user or a role. All their responses consist of a header. The request is built last, because etcdctl reports a wrong
+ * global flag, with its own exit code, before a name that is not UTF-8.
+ */
 export async function changeAuth<Q>(
   invocation: Invocation,
   method: ClientMethod<Q, pb.AuthRoleAddResponse>,
-  { request, message }: { readonly request: NoInfer<Q>; readonly message: ByteString },
+  { request, message }: { readonly request: () => NoInfer<Q>; readonly message: ByteString },
 ): Promise<void> {
   const client = await invocation.connect();
-  const response = await client.write(method, request);
+  const response = await client.write(method, request());
   invocation.show({
     ...encodings("AuthRoleAddResponse", pb.AuthRoleAddResponse, response),
     simple: ({ out }) => out.line(message),
@@ -63,12 +66,12 @@ export const roleReport = (role: ByteString, response: pb.AuthRoleGetResponse): 
 
 function add(invocation: Invocation): Promise<void> {
   const [role] = invocation.expectArgs("role name");
-  return changeAuth(invocation, AUTH.roleAdd, { request: { name: decodeText(role) }, message: `Role ${role} created` });
+  return changeAuth(invocation, AUTH.roleAdd, { request: () => ({ name: decodeText(role) }), message: `Role ${role} created` });
 }
 
 function remove(invocation: Invocation): Promise<void> {
   const [role] = invocation.expectArgs("role name");
-  return changeAuth(invocation, AUTH.roleDelete, { request: { role: decodeText(role) }, message: `Role ${role} deleted` });
+  return changeAuth(invocation, AUTH.roleDelete, { request: () => ({ role: decodeText(role) }), message: `Role ${role} deleted` });
 }
 
 async function get(invocation: Invocation): Promise<void> {
@@ -106,7 +109,10 @@ async function grantPermission(invocation: Invocation): Promise<void> {
   const [, permType] = Object.entries(PermissionType).find(([name]) => name === type.toUpperCase()) ?? [];
   if (permType === undefined) throw badArgs(`invalid permission type: ${displayText(type)}`);
   const perm = { permType, ...parsePermissionRange(invocation, keys) };
-  return changeAuth(invocation, AUTH.roleGrantPermission, { request: { name: decodeText(role), perm }, message: `Role ${role} updated` });
+  return changeAuth(invocation, AUTH.roleGrantPermission, {
+    request: () => ({ name: decodeText(role), perm }),
+    message: `Role ${role} updated`,
+  });
 }
 
 async function revokePermission(invocation: Invocation): Promise<void> {
@@ -115,7 +121,7 @@ async function revokePermission(invocation: Invocation): Promise<void> {
   const [key = ""] = keys;
   const what = range.rangeEnd.length === 0 ? `key ${key}` : `range ${describeRange(key, range.rangeEnd)}`;
   const message = `Permission of ${what} is revoked from role ${role}`;
-  return changeAuth(invocation, AUTH.roleRevokePermission, { request: { role: decodeText(role), ...range }, message });
+  return changeAuth(invocation, AUTH.roleRevokePermission, { request: () => ({ role: decodeText(role), ...range }), message });
 }
 
 export const ROLE_COMMAND: Command = {

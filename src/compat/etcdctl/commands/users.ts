@@ -31,34 +31,37 @@ async function readNewUser(invocation: Invocation): Promise<readonly [ByteString
 
 async function add(invocation: Invocation): Promise<void> {
   const [user, password] = await readNewUser(invocation);
-  const request = {
+  const request = () => ({
     name: decodeText(user),
     password: decodeText(password),
     options: { noPassword: invocation.line.boolean("no-password") },
-  };
+  });
   await changeAuth(invocation, AUTH.userAdd, { request, message: `User ${user} created` });
 }
 
 async function remove(invocation: Invocation): Promise<void> {
   const [user] = invocation.expectArgs("user name");
-  return changeAuth(invocation, AUTH.userDelete, { request: { name: decodeText(user) }, message: `User ${user} deleted` });
+  return changeAuth(invocation, AUTH.userDelete, { request: () => ({ name: decodeText(user) }), message: `User ${user} deleted` });
 }
 
 async function changePassword(invocation: Invocation): Promise<void> {
   const [user] = invocation.expectArgs("user name");
   const password = decodeText(await readNewPassword(invocation, user));
-  await changeAuth(invocation, AUTH.userChangePassword, { request: { name: decodeText(user), password }, message: "Password updated" });
+  await changeAuth(invocation, AUTH.userChangePassword, {
+    request: () => ({ name: decodeText(user), password }),
+    message: "Password updated",
+  });
 }
 
 async function grantRole(invocation: Invocation): Promise<void> {
   const [user, role] = invocation.expectArgs("user name", "role name");
-  const request = { user: decodeText(user), role: decodeText(role) };
+  const request = () => ({ user: decodeText(user), role: decodeText(role) });
   return changeAuth(invocation, AUTH.userGrantRole, { request, message: `Role ${role} is granted to user ${user}` });
 }
 
 async function revokeRole(invocation: Invocation): Promise<void> {
   const [user, role] = invocation.expectArgs("user name", "role name");
-  const request = { name: decodeText(user), role: decodeText(role) };
+  const request = () => ({ name: decodeText(user), role: decodeText(role) });
   return changeAuth(invocation, AUTH.userRevokeRole, { request, message: `Role ${role} is revoked from user ${user}` });
 }
 
