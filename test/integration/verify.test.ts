@@ -211,8 +211,8 @@ describe("running", () => {
     await forgeValue("m2", "forged");
     await at.done("start", "--all", ...D);
     const status = await until("m2 is out of service", async () => {
-      const text = await at.done("status", ...D);
-      return text.includes("m2 is out of service") && text.includes("alarm m2:corrupt") && text;
+      const { code, stdout: text } = await at.run(["status", ...D]);
+      return code === 3 && text.includes("m2 is out of service") && text.includes("alarm m2:corrupt") && text;
     });
     expect(status).toContain("losing one more stops writes");
     expect(status).toContain("fix: trimast verify --data-dir d");

@@ -12,12 +12,15 @@ const gates = (pod: KubeObject): readonly Json[] => {
   return Array.isArray(list) ? list : [];
 };
 
+/** Go's longest duration, about 292 years. Beyond it Kubernetes' deletion time overflows, and ours would be no valid timestamp. */
+const GRACE_SECONDS_MAX = 9_223_372_036;
+
 /** 0 if the pod has no node or has ended, because no kubelet runs it. */
 function podGrace(pod: KubeObject, options: DeleteOptions): Grace | undefined {
   const phase = at(pod, "status", "phase");
   const asked = Number(options.gracePeriodSeconds ?? at(pod, "spec", "terminationGracePeriodSeconds") ?? 0);
   if (!at(pod, "spec", "nodeName") || phase === "Succeeded" || phase === "Failed") return { seconds: 0 };
-  return { seconds: asked < 0 ? 1 : asked };
+  return { seconds: asked < 0 ? 1 : Math.min(asked, GRACE_SECONDS_MAX) };
 }
 const GATED_CONDITION = {
   type: "PodScheduled",

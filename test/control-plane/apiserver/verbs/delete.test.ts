@@ -75,6 +75,22 @@ test("watchers learn that a pod's time is up before it goes", async () => {
   expect(await seenOf("on-no-node", undefined, [undefined])).toEqual(["MODIFIED 0", "DELETED 0"]);
 });
 
+test.each([10n ** 12n, 10n ** 15n, 2n ** 63n - 1n])("a pod with a grace period of %s seconds can be deleted", async (seconds) => {
+  const pods = client.resource(RESOURCES.pods, "default");
+  for (const [name, spec, body] of [
+    ["in-spec", { terminationGracePeriodSeconds: seconds }, {}],
+    ["in-options", {}, { gracePeriodSeconds: seconds }],
+  ] as const) {
+    await pods.create({ metadata: { name }, spec: { ...spec, nodeName: "n1", containers: [{ name: "a", image: "b" }] } } as never);
+    const remove = (options: object) => client.json({ method: "DELETE", path: `/api/v1/namespaces/default/pods/${name}`, body: options });
+    await remove(body);
+    await remove(body);
+    expect((await pods.get(name)).metadata.deletionTimestamp).toMatch(/^2[34]\d\d-\d\d-\d\dT/);
+    await remove({ gracePeriodSeconds: 0 });
+    await expect(pods.get(name)).rejects.toThrow("not found");
+  }
+});
+
 test("a collection goes at once, as far as it is chosen; a refusal is the answer", async () => {
   const maps = client.resource(RESOURCES.configMaps, "default");
   const names = Array.from({ length: 50 }, (_, i) => `many-${i}`);
