@@ -214,7 +214,7 @@ describe("running", () => {
       const { code, stdout: text } = await at.run(["status", ...D]);
       return code === 3 && text.includes("m2 is out of service") && text.includes("alarm m2:corrupt") && text;
     });
-    expect(status).toContain("losing one more stops writes");
+    expect(status).toContain("an ALARM is active. Writes are refused.");
     expect(status).toContain("fix: trimast verify --data-dir d");
     const { checks, faults } = await verifyAsTyped(...D);
     expect(faults).toEqual([expect.stringContaining("CORRUPT is raised for m2"), expect.stringContaining("m2 data unsound: differs")]);
