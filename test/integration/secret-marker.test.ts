@@ -156,6 +156,22 @@ exit 1`,
     MS_MAX,
   );
 
+  test.skipIf(lacks(missingProgram("kubectl")))(
+    "are not in the files of run --chaos if a check prints a stored Secret",
+    async () => {
+      // Only the first attempt calls kubectl, so that a slow one cannot be the last.
+      const read = `kubectl apply -f secret.yaml && kubectl get secret db -o 'jsonpath={.data.dsn}' >stored/value`;
+      at.write("stored/check.sh", `[ -s stored/value ] || { ${read}; }\necho "found $(cat stored/value)"; exit 1`);
+      const flags = ["--nodes", "0", "--chaos", "1", "--no-recording", "--patience", "20s", "--check", "sh stored/check.sh"];
+      const files = ["-o", "json", "--junit", "stored/out/junit.xml", "--report", "stored/out/report.html"];
+      const options = { env: { ...env, NODE_OPTIONS: "" }, timeoutMs: MS_MAX };
+      const { stdout, stderr } = await at.run(["run", ...flags, ...files, "--", "sleep", "200"], options);
+      expect(at.read("stored/out/report.html"), stderr).toContain("found (hidden)");
+      expect([...findInFolder("stored/out"), ...findMarkers(stdout)]).toEqual([]);
+    },
+    MS_MAX,
+  );
+
   test(
     "and the dashboard's link are in the arguments of no process",
     async () => {

@@ -129,7 +129,10 @@ export class ChaosRun {
       const options = { ...commandOptions, env: instances.replicaEnvs[0] ?? cluster.env, stdout };
       const application = await this.#startApplication(instances, options);
       const ended = application?.ended.then(toRunResult) ?? (await startCommand(options)).ended;
-      const report = redactChaosReport(await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application));
+      const report = await redactChaosReport(
+        await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application),
+        cluster.dataDir,
+      );
       const findings = listFindings(report, this.#policy);
       return this.#print(report, findings, options.command, await ended);
     } finally {

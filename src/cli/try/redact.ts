@@ -1,8 +1,11 @@
 import { SecretValues, withoutSecrets } from "../../kube/secrets/index.js";
+import { listSecrets } from "../../operations/observe/api/index.js";
 import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
 
 // Removes secrets from the command line in a report, and from the output of a chaos run's checks. The rest of a chaos report consists of
 // names and digests.
+
+const WITHHELD = "(the output is left out, because the cluster's Secrets could not be read in order to hide them)";
 
 const collectSecrets = (): SecretValues => new SecretValues().addEnvironment(process.env).addArguments(process.argv);
 
@@ -12,16 +15,20 @@ export function redactCommand(command: readonly string[]): readonly string[] {
   return withoutSecrets(command).map((word) => secrets.redact(word));
 }
 
-export function redactChaosReport(report: ChaosReport): ChaosReport {
+/** Call this while the cluster still runs, because a check may have printed the value of one of its Secrets. */
+export async function redactChaosReport(report: ChaosReport, dataDir: string): Promise<ChaosReport> {
   const { application } = report;
   if (application === undefined) return report;
+  const { end, always } = application;
+  const hasOutput = ("output" in end && end.output !== "") || Boolean(always?.lastNotJudged?.output);
+  const stored = hasOutput ? await listSecrets(dataDir) : [];
   const secrets = collectSecrets();
+  for (const { data } of stored ?? []) secrets.addSecretData(data);
   const redact = <T extends { readonly text: string; readonly output: string }>(failure: T): T => ({
     ...failure,
     text: secrets.redact(failure.text),
-    output: secrets.redact(failure.output),
+    output: stored === undefined ? WITHHELD : secrets.redact(failure.output),
   });
-  const { end, always } = application;
   const redacted: ApplicationSummary = {
     ...application,
     end: "output" in end ? redact(end) : end,
