@@ -1,11 +1,11 @@
-import { check, NO_MEMBER, unreachable, verify } from "../../lib/base/index.js";
+import { check, type Index, NO_MEMBER, unreachable, verify } from "../../lib/base/index.js";
 import { electorateOf, onConnectionLost } from "./election.js";
 import { clearReachedFloor } from "./floor.js";
 import { onSnapshotInstalled } from "./follower.js";
 import { checkConfig } from "./limits.js";
 import { RaftLog } from "./log.js";
 import { onStateLost } from "./lost-state.js";
-import { onMembershipApplied, sortedMembership, tryLeave } from "./membership.js";
+import { onCommitAdvanced, onCommitPersisted, onMembershipApplied, sortedMembership, tryLeave } from "./membership.js";
 import { Outbox } from "./outbox.js";
 import { describeProgress, paceOf } from "./progress.js";
 import { onPropose, proposeHeld, sendForwarded } from "./proposals.js";
@@ -41,6 +41,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  *   the leader changes; only `apply` confirms it. An entry that was sent in term T is certainly lost once an entry of a later term
  *   is applied before it.
  * - `persisted`: a `persist` was synced, with index and term of its last entry. Not needed for one without entries.
+ * - `commitPersisted`: with `syncsChanges`, a `persist` that has `reportsCommit` was synced. Nothing is applied until then.
  * - The founders of a cluster start from a snapshot (index 1 will do) that contains the first membership; a member that joins later
  *   starts empty and is sent one. If founders started at index 0, a joining member could replay the log onto an empty membership.
  * - `membershipApplied`: for each membership entry in `apply` (null when it was refused), before the `applied` that covers it.
@@ -88,10 +89,11 @@ export function createCore(config: RaftConfig, start: RaftStart, faults: Faults)
 
 /** @internal The model checker calls this and `startState`, because it compares states. */
 export function stepState(s: State, events: readonly RaftEvent[]): Effects {
+  const { committed } = s.log;
   for (const event of events) if (event.kind === "tick") pass(s, event.ticks);
   for (const event of events) on(s, event);
   runTimers(s);
-  return finish(s);
+  return finish(s, committed);
 }
 
 /** @internal */
@@ -129,6 +131,7 @@ export function startState(config: RaftConfig, start: RaftStart, faults: Faults)
     round: 0,
     written: { term, vote, commit: log.committed },
     commitWriteDue: false,
+    commitSync: null,
     reported: { role: "follower", term, leader: NO_MEMBER, commit: log.committed, lastIndex: log.last },
   };
   resetRandomizedElectionTimeout(s);
@@ -161,6 +164,8 @@ function on(s: State, event: RaftEvent): void {
       return onPropose(s, event.entries);
     case "persisted":
       return onPersisted(s, event);
+    case "commitPersisted":
+      return onCommitPersisted(s, event.commit);
     case "applied":
       return s.log.appliedTo(event.index);
     case "membershipApplied":
@@ -207,12 +212,13 @@ function onPersisted(s: State, event: Extract<RaftEvent, { kind: "persisted" }>)
 }
 
 /** Turns what the events did into one batch of work. */
-function finish(s: State): Effects {
+function finish(s: State, committedBefore: Index): Effects {
   sendForwarded(s);
   if (s.role.kind === "leader") finishLeading(s, s.role);
   sendAcknowledgement(s);
   clearReachedFloor(s);
-  const persist = withFloor(s, takePersist(s));
+  if (s.log.committed > committedBefore) onCommitAdvanced(s, committedBefore);
+  const persist = withFloor(s, withCommitSync(s, takePersist(s)));
   const apply = mayApply(s) ? s.log.deliver(s.config.limits.applyBytesMax) : [];
   check(s.role.kind !== "leader" || s.leader === s.id, "a leader that follows another");
   s.log.checkMarks();
@@ -258,6 +264,13 @@ function takePersist(s: State): Effects["persist"] {
   if (!promised && !moved) return { entries, hardState: null, mustSync };
   s.written = { term: s.term, vote: s.vote, commit } satisfies HardState;
   return { entries, hardState: s.written, mustSync };
+}
+
+function withCommitSync(s: State, persist: Effects["persist"]): Effects["persist"] {
+  if (s.commitSync === null || s.commitSync.isRequested || s.installing !== null) return persist;
+  s.commitSync.isRequested = true;
+  s.written = { term: s.term, vote: s.vote, commit: s.log.committed };
+  return { entries: persist?.entries ?? [], hardState: s.written, mustSync: true, reportsCommit: true };
 }
 
 function withFloor(s: State, persist: Effects["persist"]): Effects["persist"] {

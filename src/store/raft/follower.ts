@@ -110,7 +110,10 @@ function reject(s: State, m: Append): void {
   s.out.send({ kind: "appendRejected", from: s.id, to: m.from, term: s.term, rejected: m.prevIndex, hintIndex, hintTerm });
 }
 
-/** The answer waits for no sync: it only says that we know of no newer leader, and a crash cannot make that untrue. */
+/**
+ * The answer normally waits for no sync: it only says that we know of no newer leader, and a crash cannot make that untrue. But a removed
+ * leader takes it to mean that its removal is applied here, and then asks for a campaign, so it waits while a change is being synced.
+ */
 export function onHeartbeat(s: State, m: Heartbeat): void {
   if (!follow(s, m.from)) return;
   if (s.installing === null) commitVerified(s, m.commit);
@@ -120,7 +123,10 @@ export function onHeartbeat(s: State, m: Heartbeat): void {
   // Request the snapshot here, because an idle leader sends no append to reject.
   if (wantsSnapshot(s, m.commit)) requestSnapshot(s, index(s.log.last + 1));
   s.commitWriteDue = true;
-  s.out.send({ kind: "heartbeatAnswer", from: s.id, to: m.from, term: s.term, round: m.round });
+  const answer = { kind: "heartbeatAnswer", from: s.id, to: m.from, term: s.term, round: m.round } as const;
+  const isChangeUnwritten = s.config.syncsChanges === true && s.log.lastMembershipIn(s.written.commit, s.log.committed) !== 0;
+  if (s.commitSync !== null || isChangeUnwritten) s.out.sendAfterPersist(answer);
+  else s.out.send(answer);
 }
 
 /**

@@ -27,6 +27,19 @@ export function changed({ voters, learners }: Membership, change: MembershipChan
 
 export const sortedMembership = (m: Membership): Membership => ({ voters: sorted(m.voters), learners: sorted(m.learners) });
 
+/**
+ * A change is applied only once this member would still know of its commit after a crash. Others take steps that cannot be undone when
+ * they see it applied: a removed member retires for good. If the last of two voters then forgot the commit, it would wait for that vote.
+ */
+export function onCommitAdvanced(s: State, committedBefore: Index): void {
+  const change = s.log.lastMembershipIn(index(Math.max(committedBefore, s.log.delivered)), s.log.committed);
+  if (change !== 0 && s.config.syncsChanges === true) s.commitSync = { change, isRequested: false };
+}
+
+export function onCommitPersisted(s: State, commit: Index): void {
+  if (s.commitSync !== null && commit >= s.commitSync.change) s.commitSync = null;
+}
+
 export function onMembershipApplied(s: State, at: Index, change: MembershipChange | null): void {
   // This entry is older than the snapshot that was installed meanwhile, which already contains the change.
   if (at <= s.log.base) return;

@@ -131,9 +131,11 @@ export interface State {
   written: HardState;
   /** A changed commit index alone is written once per heartbeat, not once per batch. */
   commitWriteDue: boolean;
+  /** Set from the commit of the membership entry at `change` until a commit index that covers it is durable. */
+  commitSync: { readonly change: Index; isRequested: boolean } | null;
   reported: RaftStatus;
 }
 
 export const isVoter = (s: State, id: MemberId): boolean => s.membership.voters.includes(id);
 export const isAlone = (s: State): boolean => s.membership.voters.length === 1 && s.membership.voters[0] === s.id;
-export const mayApply = (s: State): boolean => s.installing === null && !s.isStateLost;
+export const mayApply = (s: State): boolean => s.installing === null && !s.isStateLost && s.commitSync === null;

@@ -142,6 +142,8 @@ export type RaftEvent =
    * durable.
    */
   | { readonly kind: "persisted"; readonly term: Term; readonly index: Index }
+  /** A `persist` with `reportsCommit` is durable. `commit` is the commit index in its hard state, or in a later one. */
+  | { readonly kind: "commitPersisted"; readonly commit: Index }
   /** Entries up to `index` were applied by the state machine. */
   | { readonly kind: "applied"; readonly index: Index }
   /** The membership entry at `index` was applied; `change` is null when the state machine refused it. */
@@ -174,6 +176,8 @@ export interface Effects {
     readonly entries: readonly Entry[];
     readonly hardState: HardState | null;
     readonly mustSync: boolean;
+    /** The commit index covers a change of members, which is applied only after the host has reported `commitPersisted`. */
+    readonly reportsCommit?: true;
     /** Present if the floor changed; null means that it was cleared. The host must pass it as `RaftStart.floor` at the next start. */
     readonly floor?: Floor | null;
   } | null;
@@ -251,6 +255,11 @@ export interface RaftConfig {
   readonly limits: RaftLimits;
   /** Returns the change that an entry makes unless it is refused, or null for none. Without this function, elections during a change are stricter. */
   readonly decodeChange?: (entry: Entry) => MembershipChange | null;
+  /**
+   * If true, a change of members is applied only after its commit is durable, which the host must report with `commitPersisted`. A host
+   * needs that if it retires removed members for good.
+   */
+  readonly syncsChanges?: boolean;
   /** Called when a rule decides. It must not call back into the core. */
   readonly onRule?: ((rule: ElectionRule) => void) | undefined;
 }

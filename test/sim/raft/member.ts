@@ -26,6 +26,7 @@ export interface Write {
   readonly entries: readonly Entry[];
   readonly hardState: HardState | null;
   readonly floor: Floor | null | undefined;
+  readonly reportsCommit: boolean;
   readonly after: readonly Message[];
   readonly install: SnapshotMeta | null;
 }
@@ -105,6 +106,7 @@ export class SimMember {
       ...ticks,
       leaseReads,
       decodeChange,
+      syncsChanges: true,
       limits: { ...DEFAULT_RAFT_LIMITS, ...limits },
     };
     const entries = disk.entries.filter((e) => e.index > disk.checkpoint.index);
@@ -166,6 +168,7 @@ export class SimMember {
         entries: persist?.entries ?? [],
         hardState: persist?.hardState ?? null,
         floor: persist?.floor,
+        reportsCommit: persist?.reportsCommit === true,
         after,
         install: installSnapshot,
       });
@@ -202,6 +205,7 @@ export class SimMember {
     }
     const last = write.entries.at(-1);
     if (last !== undefined) this.events.push({ kind: "persisted", term: last.term, index: last.index });
+    if (write.reportsCommit && write.hardState !== null) this.events.push({ kind: "commitPersisted", commit: write.hardState.commit });
     for (const message of write.after) this.#outside.send(message);
   }
 

@@ -30,6 +30,7 @@ export function config(over: Partial<RaftConfig> = {}): RaftConfig {
     staggerTicks: 3,
     jitterTicks: 2,
     leaseReads: false,
+    syncsChanges: true,
     limits: DEFAULT_RAFT_LIMITS,
     ...over,
   };
@@ -92,6 +93,10 @@ export class Single {
   /** Everything that was given to the disk up to here is durable. */
   persisted(at: number = this.raft.status().lastIndex): Effects {
     return this.do({ kind: "persisted", index: index(at), term: this.raft.termAt(index(at)) ?? term(0) });
+  }
+  /** The commit index is durable, so that a committed change of members is applied. */
+  commitPersisted(): Effects {
+    return this.do({ kind: "commitPersisted", commit: this.raft.status().commit });
   }
   applied(at: number = this.raft.status().commit): Effects {
     return this.do({ kind: "applied", index: index(at) });

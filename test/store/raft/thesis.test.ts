@@ -63,6 +63,7 @@ describe("4 membership", () => {
     expect(propose(s)).toBe("changePending");
     s.persisted();
     s.accepted(2, 3);
+    s.commitPersisted();
     expect(propose(s)).toBe("changePending");
     apply(s, 3, null);
     expect(propose(s)).toBeUndefined();
@@ -85,6 +86,7 @@ describe("4 membership", () => {
     propose(s);
     s.persisted();
     s.accepted(2, 2);
+    s.commitPersisted();
     apply(s, 2, { kind: "addVoter", member: id(4) });
     expect(s.raft.membership()).toEqual({ voters: ids(1, 2, 3, 4), learners: [] });
     s.propose("a");
@@ -93,6 +95,21 @@ describe("4 membership", () => {
     expect(s.raft.status().commit).toBe(2);
     s.accepted(4, 3);
     expect(s.raft.status().commit).toBe(3);
+  });
+
+  test("a change is applied, and its heartbeat answered, only when the commit is on the disk", () => {
+    const change = { ...log(1, 1)[1], kind: "membership" } as never;
+    const s = new Single({ entries: [...log(1), change], term: 1, commit: 1 });
+    s.raft.stepAll([]);
+    s.append(2, 1, { prev: [2, 1], commit: 1 });
+    expect(s.hear("heartbeat", 2, 1, { commit: index(2), round: 1 })).toMatchObject({
+      apply: [],
+      persist: { hardState: { commit: 2 }, mustSync: true, reportsCommit: true },
+      sendNow: [],
+      sendAfterPersist: [{ kind: "heartbeatAnswer" }],
+    });
+    expect(s.do({ kind: "commitPersisted", commit: index(1) }).apply).toEqual([]);
+    expect(s.commitPersisted().apply.map((e) => e.index)).toEqual([2]);
   });
 
   test("who holds a committed change that is not applied does not campaign", () => {
@@ -120,8 +137,8 @@ describe("4 membership", () => {
     s.raft.stepAll([]);
     s.applied(1);
     s.tick(2 * ELECTION_TICKS);
-    const effects = s.hear("voteAnswer", 2, 1, { preVote: true, granted: false, commit: index(2), commitTerm: term(1) });
-    expect(effects.apply.map((e) => e.index)).toEqual([2]);
+    s.hear("voteAnswer", 2, 1, { preVote: true, granted: false, commit: index(2), commitTerm: term(1) });
+    expect(s.commitPersisted().apply.map((e) => e.index)).toEqual([2]);
     apply(s, 2, { kind: "remove", member: id(2) });
     s.tick(2 * ELECTION_TICKS);
     expect(s.raft.status().role).toBe("leader");

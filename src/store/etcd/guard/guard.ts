@@ -128,8 +128,8 @@ export class StartGuard {
   }
 
   /**
-   * Called when the member is told that it was removed from the cluster. The removal is proven once the member has applied it from its own
-   * log, or enough voters confirm it. A proven removal is recorded on disk, because those voters may be down at the next startup.
+   * Called when the member is told that it was removed from the cluster. The removal is proven once enough voters confirm
+   * it. A proven removal is recorded on disk, because those voters may be down at the next startup.
    */
   onMemberRemoved(): void {
     const opened = this.#opened;

@@ -96,31 +96,35 @@ export class PeerMonitor {
   }
 
   /**
-   * Called after a peer has reported this member's removal. One report may be misleading, because a peer that was started with
-   * --force-new-cluster removes all others from its own member list. The removal is proven once so many voters report it that the rest
-   * cannot form a quorum, for example two out of three.
+   * Called after a peer or the log has reported this member's removal. The removal is proven once so many voters report it that the rest
+   * cannot form a quorum, for example two out of three. Neither of the first reports is enough:
+   * - A peer that was started with --force-new-cluster removes all others from its own member list.
+   * - If only this member knows that its removal is committed, the others still need its vote. So it stays until one of them has answered.
    *
    * Resolves only when the member should stop:
-   * - with true if the removal is proven, or this member has applied it from its own log;
+   * - with true if the removal is proven;
    * - with false if the removal is unproven, but the member has had no leader for a while, or has stopped anyway.
    */
   async awaitRemoval(): Promise<boolean> {
     const { member, replacementDetector, timers } = this.#deps;
     const { host, messageContext } = this.#guardDeps;
-    let hasLoggedSplit = false;
+    let hasLoggedWait = false;
     let leaderlessChecks = 0;
     while (leaderlessChecks < LEADERLESS_CHECKS_MAX) {
       if (member.stopped) return false;
       const hasSeenForceNewCluster = replacementDetector.detectForceNewCluster();
-      if (member.state.members.wasRemoved(member.id) || isRemovalProven(this.#collectRemovalReports())) return true;
+      const reports = this.#collectRemovalReports();
+      if (isRemovalProven(reports)) return true;
 
       // After a --force-new-cluster, it is the replacement detector that decides whether the member stops.
       if (!hasSeenForceNewCluster) {
-        const hasLeader = member.status.leader !== NO_MEMBER;
-        leaderlessChecks = hasLeader ? 0 : leaderlessChecks + 1;
-        if (hasLeader && !hasLoggedSplit) {
-          hasLoggedSplit = true;
-          this.#logPossibleSplit();
+        const isInOwnLog = member.state.members.wasRemoved(member.id);
+        const mustStay = isInOwnLog ? reports.removedBy.length === 0 : member.status.leader !== NO_MEMBER;
+        leaderlessChecks = mustStay ? 0 : leaderlessChecks + 1;
+        if (mustStay && !hasLoggedWait) {
+          hasLoggedWait = true;
+          if (isInOwnLog) host.log.info("this member is removed, and stops once the others have confirmed that they know it", {});
+          else this.#logPossibleSplit();
         }
       }
       await timers.wait(REMOVAL_CHECK_EVERY_MS);

@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check, type Index } from "../../../lib/base/index.js";
 import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
 import type { HardStateFile } from "./start/hard-state-file.js";
@@ -8,6 +8,8 @@ type Persist = NonNullable<Effects["persist"]>;
 export interface LogWriterHandlers {
   /** Entries up to this one, and everything before, are durable. */
   persisted(last: Entry): void;
+  /** A commit index for which Raft waits is durable. */
+  commitPersisted(commit: Index): void;
   send(messages: readonly Message[]): void;
   nowMs(): number;
   /** Called when a write has completed. */
@@ -26,6 +28,7 @@ export class LogWriter {
   /** Undefined means that the floor is unchanged. */
   #floor: Floor | null | undefined;
   #mustSync = false;
+  #reportsCommit = false;
   #messages: Message[] = [];
   #waiting = false;
   #writing = false;
@@ -76,6 +79,7 @@ export class LogWriter {
     if (persist.hardState !== null) this.#hardState = persist.hardState;
     if (persist.floor !== undefined) this.#floor = persist.floor;
     this.#mustSync ||= persist.mustSync;
+    if (persist.reportsCommit) this.#reportsCommit = true;
   }
 
   #flush(): void {
@@ -83,6 +87,8 @@ export class LogWriter {
     const hardState = this.#hardState;
     const messages = this.#messages;
     const sync = this.#mustSync;
+    const commit = this.#reportsCommit ? hardState?.commit : undefined;
+    this.#reportsCommit = false;
     this.#entries = [];
     this.#hardState = null;
     this.#messages = [];
@@ -97,7 +103,7 @@ export class LogWriter {
     const appended = this.#wal.append({ entries, hardState, sync });
     const durable: Promise<unknown> = recorded === undefined ? appended : Promise.all([appended, recorded]);
     durable.then(
-      () => this.#done(entries, messages),
+      () => this.#done(entries, messages, commit),
       (error: unknown) => this.#failed(error),
     );
   }
@@ -118,11 +124,12 @@ export class LogWriter {
     for (const { reject } of this.#idle.splice(0)) reject(error);
   }
 
-  #done(entries: readonly Entry[], messages: readonly Message[]): void {
+  #done(entries: readonly Entry[], messages: readonly Message[], commit?: Index): void {
     this.#handlers.written(this.writingMs());
     this.#writing = false;
     const last = entries.at(-1);
     if (last) this.#handlers.persisted(last);
+    if (commit !== undefined) this.#handlers.commitPersisted(commit);
     if (messages.length > 0) this.#handlers.send(messages);
     if (this.#waiting) return this.#flush();
     for (const { resolve } of this.#idle.splice(0)) resolve();

@@ -207,6 +207,7 @@ export class StoreMember {
   #createWriter(fatal: (error: unknown) => void): LogWriter {
     return new LogWriter(this.#wal, this.#promise, {
       persisted: (last) => this.#loop.enqueue({ kind: "persisted", term: last.term, index: last.index }),
+      commitPersisted: (commit) => this.#loop.enqueue({ kind: "commitPersisted", commit }),
       send: (messages) => this.peers.send(messages),
       nowMs: () => this.nowMs(),
       written: (tookMs) => {
@@ -418,6 +419,10 @@ export class StoreMember {
   /** Calls `run` when the member applies its own removal from the log, shortly before it stops. */
   onRemoved(run: () => void): void {
     this.#removal.observe(run);
+  }
+  /** The reason why this member cannot receive the snapshot that it needs, if its disk is too full. */
+  get lackOfRoom(): string | undefined {
+    return this.#receiver.lackOfRoom;
   }
   /** Called after a link closed. */
   onLinkLost(run: () => void): { stop(): void } {

@@ -29,6 +29,7 @@ function openWriter() {
     } as never,
     {
       persisted: (last) => events.push(`persisted ${textOf([last])}`),
+      commitPersisted: () => {},
       send: (messages) => events.push(`send ${messages}`),
       fatal: (error) => events.push(`fatal ${error}`),
       nowMs: () => seen.nowMs,

@@ -9,6 +9,7 @@ export class Removal {
   readonly #stop: (() => void) | undefined;
   readonly #observers: (() => void)[] = [];
   #isKnown = false;
+  #isInLog = false;
 
   constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }, stop: (() => void) | undefined) {
     this.#clock = clock;
@@ -17,11 +18,13 @@ export class Removal {
   }
 
   observe(run: () => void): void {
-    this.#observers.push(run);
+    if (this.#isInLog) run();
+    else this.#observers.push(run);
   }
 
-  /** Only the log proves a removal. A member that one peer refuses may go on serving, as beside a cluster that was forced. */
+  /** Only a removal in the log ends the service. A member that one peer refuses may go on serving, as beside a cluster that was forced. */
   learnFromLog(): void {
+    this.#isInLog = true;
     this.learn();
     for (const run of this.#observers.splice(0)) run();
   }

@@ -58,7 +58,7 @@ const toMegabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
   #current: IncomingSnapshot | undefined;
-  #isOutOfSpace = false;
+  #lackOfRoom: string | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: ReceiverOptions) {
@@ -67,6 +67,11 @@ export class SnapshotReceiver {
 
   get isReceiving(): boolean {
     return this.#current !== undefined;
+  }
+
+  /** The reason why the last snapshot was refused, if it did not fit on the disk. */
+  get lackOfRoom(): string | undefined {
+    return this.#lackOfRoom;
   }
 
   receiveChunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
@@ -138,11 +143,12 @@ export class SnapshotReceiver {
   async #checkSpaceForSnapshot(sizeBytes: number): Promise<string | undefined> {
     const { log, onRule } = this.#options;
     const missingBytes = sizeBytes + requiredHeadroomBytes(sizeBytes) - (await this.#freeBytes());
-    const wasAlreadyLogged = this.#isOutOfSpace;
-    this.#isOutOfSpace = missingBytes > 0;
-    if (!this.#isOutOfSpace) return undefined;
+    const wasAlreadyLogged = this.#lackOfRoom !== undefined;
+    this.#lackOfRoom = undefined;
+    if (missingBytes <= 0) return undefined;
     onRule?.("snapshotWithoutRoom");
     const why = `the disk has no room for a snapshot of ${toMegabytes(sizeBytes)} MB: free ${toMegabytes(missingBytes)} MB more`;
+    this.#lackOfRoom = why;
     if (!wasAlreadyLogged) log.warn("cannot receive a snapshot", { why });
     return why;
   }

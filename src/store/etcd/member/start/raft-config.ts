@@ -18,6 +18,7 @@ export function buildRaftConfig({ config, host, onRule }: MemberDeps): RaftConfi
     jitterTicks: ticks(JITTER_MS),
     leaseReads,
     decodeChange,
+    syncsChanges: true,
     onRule,
     limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
   };
