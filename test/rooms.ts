@@ -795,6 +795,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/machine": {
     may: [
+      "cluster/membership",
       "kube/api",
       "kube/client",
       "kube/meta",
@@ -861,9 +862,13 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
+  // Adds, promotes and removes the store's members. node: the pause between attempts.
+  "cluster/membership": { may: ["lib/base", "store/etcd/api"], node: true },
   // What the masters of a cluster do now, and starting and ending them.
   "cluster/members": {
     may: [
+      "lib/base/words",
+      "cluster/membership",
       "cluster/lock",
       "lib/base",
       "lib/host/folders",
@@ -1029,6 +1034,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "master/process": {
     may: [
+      "cluster/membership",
       "lib/host/lookup",
       "cluster/lock",
       "faults/journal",
@@ -1324,6 +1330,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/lifecycle": { may: ["cluster/directory", "node/containers", "cluster/processes"], node: true },
   "operations/member-data": {
     may: [
+      "cluster/membership",
       "cluster/lock",
       "cluster/directory",
       "cluster/limits",
@@ -1694,6 +1701,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "operations/upgrade": { may: ["operations/base", "operations/observe/remote", "store/etcd/api", "store/etcd/rpc/client"] },
   "operations/rejoin": {
     may: [
+      "cluster/membership",
       "cluster/lock",
       "cluster/directory",
       "cluster/members",
@@ -1735,6 +1743,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/join": {
     may: [
+      "cluster/membership",
       "cluster/control",
       "cluster/directory",
       "cluster/members",
@@ -1771,6 +1780,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/resize": {
     may: [
+      "cluster/membership",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",
@@ -1780,7 +1790,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/base",
       "lib/host",
       "lib/host/node",
-      "master/machine",
       "node/registry/catalog",
       "operations/base",
       "operations/lifecycle",
@@ -1795,6 +1804,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/remove": {
     may: [
+      "cluster/membership",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",
@@ -1813,20 +1823,11 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/observe",
       "operations/observe/api",
       "operations/store-tls",
-      "store/etcd/api",
       "store/etcd/rpc/client",
     ],
   },
   "operations/uninstall": {
-    may: [
-      "cluster/control",
-      "cluster/directory",
-      "cluster/members",
-      "node/process",
-      "operations/base",
-      "operations/observe",
-      "operations/service",
-    ],
+    may: ["cluster/directory", "cluster/members", "node/process", "operations/base", "operations/observe", "operations/service"],
     node: true,
   },
   "operations/serve": {
@@ -1862,6 +1863,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/machine": {
     may: [
+      "cluster/membership",
       "cluster/control",
       "cluster/directory",
       "cluster/members",

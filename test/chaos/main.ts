@@ -33,6 +33,7 @@ import { runParity } from "./parity/run.js";
 import { runPlannedChanges } from "./planned.js";
 import { findTools, runProcedures } from "./procedures/run.js";
 import { reportText } from "./report.js";
+import { runKilledResizes } from "./resizes.js";
 import { isGood, runChaos } from "./run.js";
 import { canIsolate, isIsolated, runIsolated } from "./sick/isolated.js";
 import { startOurs } from "./sick/ours.js";
@@ -112,6 +113,11 @@ async function planned(): Promise<void> {
   const repeats = values.repeats === undefined ? undefined : Number(values.repeats);
   const options = { ...common, only: values.only?.split(","), masters: Number(values.masters ?? 3), repeats, peers: values.peers };
   process.exitCode = (await runPlannedChanges(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1;
+}
+async function resizes(): Promise<void> {
+  const repeats = Number(values.repeats ?? 100);
+  const interrupted = await runKilledResizes({ ...common, repeats });
+  process.stdout.write(`${repeats} resizes ended without force, and a kill made ${interrupted} of them fail at first\n`);
 }
 async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
@@ -313,6 +319,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   webhooks,
   contenders,
   planned,
+  resizes,
   ranges,
   writes,
   nodes,

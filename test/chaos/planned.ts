@@ -1,27 +1,19 @@
-// etcd's Go client and client-go write and watch while masters are stopped and restarted on purpose. No call may fail.
+// Clients write and watch while masters are stopped and restarted on purpose. No call may fail.
 import { type ChildProcess, spawn } from "node:child_process";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isAlive } from "../../src/cluster/directory/index.js";
+import { LOAD_BALANCER_DELAY_MS } from "../../src/cluster/limits/index.js";
+import type { MasterSpec } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
 import { Fleet } from "../kit/fleet.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
-import { installClient } from "../libraries/install.js";
-import { GO } from "../libraries/subjects.js";
+import { type Client, type ClientReport, listOtherClients, programClient } from "./planned-clients.js";
 
 /** gRPC retries a refused address after a second. Without this pause, the client would seldom be connected to the next master that stops. */
 const RECONNECT_MS = 1_500;
 
-interface ClientReport {
-  readonly calls: number;
-  readonly errors: Readonly<Record<string, number>>;
-  readonly events: number;
-  readonly storedTwice: number;
-  readonly lostEvents: number;
-}
 export interface PlannedOptions {
   readonly only: readonly string[] | undefined;
   readonly masters: number;
@@ -31,23 +23,9 @@ export interface PlannedOptions {
   readonly progress: (line: string) => void;
 }
 interface Subject {
-  /** The arguments of each client. */
-  readonly clients: readonly (readonly string[])[];
-  /** This is a command that runs the clients on another machine. */
-  readonly wrapper?: readonly string[];
+  readonly clients: readonly Client[];
   change(round: number): Promise<unknown>;
   close(): Promise<void>;
-}
-
-async function startClient(args: readonly string[], wrapper: readonly string[] = []): Promise<() => Promise<ClientReport>> {
-  const [program = "", ...allArgs] = [...wrapper, ...installClient({ name: "steady-go", side: "store", ...GO }), ...args];
-  const child = spawn(program, allArgs, { stdio: ["pipe", "pipe", "ignore"] });
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  if ((await lines.next()).value !== "ready") throw new Error(`the client of the ${args[0]} did not start`);
-  return async () => {
-    child.stdin.end();
-    return JSON.parse((await lines.next()).value);
-  };
 }
 
 async function isLeader({ endpoint }: EtcdMember): Promise<boolean> {
@@ -71,7 +49,7 @@ async function startMembers({ masters, peers }: PlannedOptions): Promise<Subject
   process.on("exit", () => [...children.values()].map((child) => child.kill("SIGKILL")));
   await Promise.all(members.map(launch));
   return {
-    clients: [["store", members.map(({ endpoint }) => endpoint).join()]],
+    clients: [programClient("steady-go", ["store", members.map(({ endpoint }) => endpoint).join()])],
     change: async (round) => {
       const victim = await until("a member has the role", async () => {
         const roles = await Promise.all(members.map(isLeader));
@@ -84,7 +62,7 @@ async function startMembers({ masters, peers }: PlannedOptions): Promise<Subject
   };
 }
 
-type Change = (cluster: { readonly at: Workshop; readonly run: (...args: string[]) => Promise<string> }, round: number) => Promise<unknown>;
+type Change = (cluster: { readonly run: (...args: string[]) => Promise<string> }, round: number) => Promise<unknown>;
 
 const ofLocalCluster =
   (change: Change) =>
@@ -94,25 +72,68 @@ const ofLocalCluster =
     await run("up", "--detach", "--masters", `${masters}`, "--nodes", "0", "--ports", "auto", "--no-context");
     const endpoints = at.clusterFile("data").spec.masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls);
     return {
-      clients: [
-        ["store", endpoints.join()],
-        ["api", at.path("data/kubeconfig")],
-      ],
-      change: (round) => change({ at, run }, round),
+      clients: [programClient("steady-go", ["store", endpoints.join()]), programClient("steady-go", ["api", at.path("data/kubeconfig")])],
+      change: (round) => change({ run }, round),
       close: () => at.close(),
     };
   };
 
-const stopOneMaster: Change = async ({ at, run }, round) => {
+const stopOneMaster: Change = async ({ run }, round) => {
   const { members } = JSON.parse(await run("status", "-o", "json")) as { members: { name: string; role: string }[] };
   const candidates = members.filter(({ role }) => (role === "leader") === (round % 2 === 0));
-  const victim = at.clusterFile("data").masters.find(({ name }) => name === candidates[round % candidates.length]?.name);
+  const victim = candidates[round % candidates.length];
   if (victim === undefined) throw new Error("no master has the role");
-  process.kill(victim.pid, "SIGTERM");
-  await until(`${victim.name} has exited`, () => !isAlive(victim));
+  await run("stop", victim.name);
   await run("start", victim.name);
   await run("wait", "--for", "ready");
 };
+
+/** These are the settings of docs/operations/masters-by-hand.md, and the same for the store, whose port has no TLS here. */
+function describeHaproxy(ports: Record<"api" | "store", number | undefined>, masters: readonly MasterSpec[]): string {
+  const section = (name: "api" | "store", urlOf: (master: MasterSpec) => string | undefined, check: string): readonly string[] => [
+    `listen ${name}`,
+    `  bind 127.0.0.1:${ports[name]}`,
+    "  option httpchk GET /readyz",
+    ...masters.map((master) => `  server ${master.name} ${new URL(urlOf(master) ?? "").host} ${check}`),
+  ];
+  return [
+    ...["defaults", "  mode tcp", "  timeout connect 5s", "  timeout client 1h", "  timeout server 1h"],
+    ...section("api", ({ apiUrl }) => apiUrl, "check check-ssl verify none"),
+    ...section("store", ({ advertiseClientUrls }) => advertiseClientUrls[0], "check"),
+    "",
+  ].join("\n");
+}
+
+/** Every kind of client calls twice: directly, and through HAProxy. */
+async function startRollingRestarts({ masters }: PlannedOptions): Promise<Subject> {
+  const at = new Workshop();
+  const run = (...args: string[]) => at.done(...args, "--data-dir", "data");
+  const listed = Array.from({ length: masters }, (_, i) => ({
+    name: `m${i + 1}`,
+    client: `127.0.0.1:${i + 1}2379`,
+    peer: `127.0.0.1:${i + 1}2380`,
+  }));
+  const spec = { masters: listed, nodes: 0, shutdownDelay: `${LOAD_BALANCER_DELAY_MS}ms` };
+  at.write("cluster.yaml", JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
+  await run("up", "--detach", "--config", "cluster.yaml", "--ports", "auto", "--no-context");
+  const stored = at.clusterFile("data").spec;
+  const [api, store] = await freePorts(2);
+  at.write("haproxy.cfg", describeHaproxy({ api, store }, stored.masters));
+  at.write("balanced-kubeconfig", at.read("data/kubeconfig").replaceAll(stored.front ?? "", `https://127.0.0.1:${api}`));
+  const haproxy = spawn("haproxy", ["-db", "-f", at.path("haproxy.cfg")], { stdio: "ignore" });
+  process.on("exit", () => haproxy.kill());
+  await until("HAProxy forwards", async () => (await fetch(`http://127.0.0.1:${store}/readyz`)).ok);
+  const endpoints = stored.masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls);
+  const balanced = listOtherClients([`http://127.0.0.1:${store}`], at.path("balanced-kubeconfig"));
+  return {
+    clients: [
+      ...listOtherClients(endpoints, at.path("data/kubeconfig")),
+      ...balanced.map((client) => ({ ...client, name: `${client.name}, behind HAProxy` })),
+    ],
+    change: () => run("restart", "--rolling"),
+    close: () => at.close().finally(() => haproxy.kill()),
+  };
+}
 
 /** This cycle has each of the six changes among the three sizes once. */
 const SIZES = [3, 1, 5, 1, 3, 5];
@@ -136,10 +157,9 @@ const ofMachines = (change: (fleet: Fleet, round: number) => Promise<unknown>) =
   const endpoints = Object.values(MACHINES).map((address) => `https://${address}:2379`);
   return {
     clients: [
-      ["store", endpoints.join(), ...files],
-      ["api", join(fleet.dataDir("a"), "kubeconfig")],
+      programClient("steady-go", ["store", endpoints.join(), ...files], fleet.lan.inside("client", [])),
+      programClient("steady-go", ["api", join(fleet.dataDir("a"), "kubeconfig")], fleet.lan.inside("client", [])),
     ],
-    wrapper: fleet.lan.inside("client", []),
     change: (round) => change(fleet, round),
     close: () => fleet.close(),
   };
@@ -163,31 +183,38 @@ const SCENARIOS: Readonly<Record<string, { readonly repeats: number; readonly st
   members: { repeats: 50, start: startMembers },
   stops: { repeats: 50, start: ofLocalCluster(stopOneMaster) },
   rolling: { repeats: 20, start: ofLocalCluster(({ run }) => run("restart", "--rolling")) },
+  clients: { repeats: 20, start: startRollingRestarts },
   resize: { repeats: 20, start: startResizing },
   "machine-stops": { repeats: 30, start: ofMachines(stopOneService) },
   "machine-rolling": { repeats: 10, start: ofMachines((fleet) => fleet.trimast("a", "restart", "--rolling")) },
 };
 
-const isClean = ({ calls, errors, events, storedTwice, lostEvents }: ClientReport): boolean =>
-  calls > 0 && events > 0 && Object.keys(errors).length + storedTwice + lostEvents === 0;
+const isClean = ({ calls, errors, events, storedTwice = 0, lostEvents = 0 }: ClientReport): boolean =>
+  calls > 0 && events !== 0 && Object.keys(errors).length + storedTwice + lostEvents === 0;
 
-/** Prints each client's report, and resolves with true if all are clean. */
+/** Prints each client's report, and resolves with true if all are clean. SIGUSR2 ends the run after the current round. */
 export async function runPlannedChanges(options: PlannedOptions, print: (line: string) => void): Promise<boolean> {
   let areClean = true;
+  let isCutShort = false;
+  process.once("SIGUSR2", () => {
+    isCutShort = true;
+  });
   for (const name of options.only ?? (options.peers === undefined ? Object.keys(SCENARIOS) : ["members"])) {
+    if (isCutShort) break;
     const scenario = SCENARIOS[name];
     if (scenario === undefined) throw new Error(`no scenario ${name}; there are: ${Object.keys(SCENARIOS).join(", ")}`);
     const repeats = options.repeats ?? scenario.repeats;
     const subject = await scenario.start(options);
     try {
-      const clients = await Promise.all(subject.clients.map((args) => startClient(args, subject.wrapper)));
-      for (let round = 0; round < repeats; round++) {
+      const clients = await Promise.all(subject.clients.map((client) => client.start()));
+      let round = 0;
+      for (; round < repeats && !isCutShort; round++) {
         await sleep(RECONNECT_MS);
         await subject.change(round);
         options.progress(`${name}: ${round + 1} of ${repeats}`);
       }
       for (const [i, report] of (await Promise.all(clients.map((finish) => finish()))).entries()) {
-        print(`${name}, ${repeats} times, ${subject.clients[i]?.[0]}: ${JSON.stringify(report)}`);
+        print(`${name}, ${round} times, ${subject.clients[i]?.name}: ${JSON.stringify(report)}`);
         areClean &&= isClean(report);
       }
     } finally {

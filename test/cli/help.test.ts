@@ -57,7 +57,7 @@ test.each([
 });
 
 test("stop suggests down", () =>
-  expect(runProgram(["stop"], outTo(ignore))).rejects.toMatchObject({ code: "TE0001", fix: "trimast down" }));
+  expect(runProgram(["stop"], outTo(ignore))).rejects.toMatchObject({ code: "TE0002", fix: expect.stringContaining("trimast down") }));
 
 test("the effective configuration has the file's names and units", () => {
   const keys = effectiveKeys({ ...defaultClusterSpec(1), eventTtlMs: 120_000 });

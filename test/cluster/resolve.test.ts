@@ -35,6 +35,7 @@ const SAMPLES: Record<string, unknown> = {
     `${FILES} podLogsDir containerLogsDir mirrorOf tlsSan allowedHosts allowedOrigins`.split(" ").map((key) => [key, "x"]),
   ),
   ...{ front: "10.0.0.9:6443", holdFront: true, dashboard: "off", backups: { interval: "1h" }, history: "1m", eventTtl: "1m" },
+  shutdownDelay: "1s",
   ...{ roles: ["store", "apiserver"], nodes: 1, runtime: "containers", containerNodes: 2, seccompDefault: false, allowedUsers: "*" },
   ...{ auditWebhook: { config: "x" }, encryptionReload: true, bootstrapSigner: true, store: { quota: "1Gi" } },
   ...{ enableAdmissionPlugins: "AlwaysPullImages", disableAdmissionPlugins: "PodSecurity" },

@@ -1,7 +1,7 @@
 // A master that is stopped on purpose sends its clients away, finishes the calls that it has, and only then stops its member.
 // Needs Unix: Windows has no SIGTERM.
 import { once } from "node:events";
-import { Agent, request } from "node:http";
+import { Agent, type IncomingMessage, request } from "node:http";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -159,11 +159,43 @@ test("a master that has left its clients still votes, and status says so", async
   await run("restart", master.name);
 });
 
-test("the admin call that starts a departure gets its response through the port that it closes", async () => {
+test("a connection whose watch the stop has ended takes one more write", async () => {
+  const master = await findMaster("follower");
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  onTestFinished(() => agent.destroy());
+  const post = async (path: string, body: string): Promise<IncomingMessage> =>
+    (await once(request(`${master.storeUrl}/v3/${path}`, { agent, method: "POST" }).end(body), "response"))[0];
+  const watch = await post("watch", '{"create_request":{"key":"YQ=="}}');
+  const stopped = run("stop", master.name);
+  await watch.toArray();
+  const put = await post("kv/put", '{"key":"YQ=="}');
+  expect([put.resume().statusCode, put.headers.connection]).toEqual([200, "close"]);
+  expect(await stopped).toContain(`${master.name} is stopped`);
+  expect(isAlive(master)).toBe(false);
+  expect(await run("stop", master.name)).toContain(`${master.name} is stopped`);
+  expect((await at.run(["stop", "--data-dir", "data"])).stderr).toContain("trimast down");
+});
+
+test("with a shutdown delay, a master fails its checks and keeps serving", async () => {
+  const masters = [1, 2, 3].map((n) => ({ name: `m${n}`, client: `127.0.0.1:${n}2379`, peer: `127.0.0.1:${n}2380` }));
+  const spec = { masters, roles: ["store"], shutdownDelay: "20s" };
+  at.write("delayed.yaml", JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
+  const D = ["--data-dir", "delayed"];
+  await at.done("up", "--detach", "--config", "delayed.yaml", "--ports", "auto", "--no-context", ...D);
+  const url = at.clusterFile("delayed").spec.masters[0]?.clientUrls[0];
+  process.kill(at.clusterFile("delayed").masters.find(({ name }) => name === "m1")?.pid ?? Number.NaN, "SIGTERM");
+  await until("/readyz fails", async () => !(await fetch(`${url}/readyz`)).ok);
+  expect((await fetch(`${url}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' })).status).toBe(200);
+  expect((await at.run(["status", ...D])).stdout).toContain("m1 is stopping");
+  await at.done("down", ...D);
+});
+
+test("the admin call that makes a master leave responds when it has left, through the port that it closes", async () => {
   const master = await findMaster("follower");
   const admin = new RemoteAdmin({ endpoints: [master.storeUrl], ignoreProxy: true });
-  await admin.leave({}).finally(() => admin.close());
-  await until("the port is closed", () => isRefused(master.storeUrl));
+  expect(await admin.leave({}).finally(() => admin.close())).toMatchObject({ hasLeft: true });
+  expect(await Promise.all([master.storeUrl, master.apiUrl].map(isRefused))).toEqual([true, true]);
+  expect(master.newLog()).not.toContain(UNFINISHED);
   expect(await run("resize", "3")).toContain(`${master.name} started`);
   expect(await isRefused(master.storeUrl)).toBe(false);
 });
@@ -174,7 +206,7 @@ test("a removed master sends its clients away as soon as it knows", async () => 
   const { id } = await controlGet<MasterStatus>(master.socket, "/status");
   const store = openSession(master.storeUrl);
   await roundTrip(store);
-  // The control socket closes when the stop begins, so a response shows that GOAWAY came before it.
+  // The control socket refuses requests once the stop begins, so a response shows that GOAWAY came before it.
   const readAtGoaway = once(store, "goaway").then(() => controlGet<MasterStatus>(master.socket, "/status"));
   const { storeUrl } = await findMaster("leader");
   const remove = () =>

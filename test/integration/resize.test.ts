@@ -1,6 +1,7 @@
 // Needs Unix: the masters share a listening socket.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { controlPost } from "../../src/cluster/control/index.js";
 import { isRemovedMaster, lockCommands } from "../../src/cluster/directory/index.js";
 import { Catalog } from "../../src/node/registry/catalog/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
@@ -105,6 +106,47 @@ test(
     await expectVoters("m1");
     await done("down");
     expect(await up).toMatchObject({ code: 0, stdout: expect.stringContaining("m2 was removed, and has stopped") });
+  },
+  TIMEOUT_MS,
+);
+
+function writeConfig(count: number, settings: object): readonly string[] {
+  const masters = Array.from({ length: count }, (_, i) => ({
+    name: `m${i + 1}`,
+    client: `127.0.0.1:${i + 1}2379`,
+    peer: `127.0.0.1:${i + 1}2380`,
+  }));
+  at.write("c.yaml", JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec: { masters, ...settings } }));
+  return ["--config", "c.yaml"];
+}
+
+test("a store that allows no learners does not grow, and keeps serving", async () => {
+  await done(...NEW_STORE, ...writeConfig(1, { store: { maxLearners: 0 } }));
+  await done("kv", "put", "kept", "value");
+  expect(await refusal("resize", "3")).toContain("store.maxLearners is 0");
+  await expectVoters("m1");
+});
+
+test(
+  "a master that has retired while the only other still needs its vote is started again",
+  async () => {
+    await done(...NEW_STORE, ...writeConfig(2, {}));
+    await done("kv", "put", "kept", "value");
+    // This is what release 0.9.0 could leave: a retired master, and another with an entry that it does not know to be committed.
+    const [survivor, retired] = (await readStatus()).members.toSorted((a, b) => Number(b.role === "leader") - Number(a.role === "leader"));
+    const { socket = "" } = at.clusterFile("d").masters.find(({ name }) => name === survivor?.name) ?? {};
+    const name = retired?.name ?? "";
+    await controlPost(socket, "/faults", { peers: "all", drop: true });
+    await controlPost(socket, "/probe", {}, { timeoutMs: 1_000 }).catch(() => {});
+    await done("kill", name);
+    at.write(`d/${name}/removed`, "");
+    await controlPost(socket, "/faults", { clear: true });
+
+    await until("status names the way out", async () =>
+      (await at.run(["status", "--data-dir", "d"])).stdout.includes(`${name} was removed, but`),
+    );
+    await done("start", name);
+    await expectVoters("m1 m2");
   },
   TIMEOUT_MS,
 );

@@ -17,7 +17,7 @@ export interface BugHooks {
   /** A seed that is known to expose the bug. Tests try it first, and then search from seed 1. */
   readonly seed: number;
   /** The scenario that exposes the bug. The default is "safety". */
-  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops" | "guarantees";
+  readonly scenario?: "starts" | "resize" | "liveness" | "kubernetes" | "writes" | "loops" | "guarantees";
   /** The scenario "guarantees" plays only this story. */
   readonly story?: StoryName;
   /** Turns off the check of syncs, which would report this bug before the checker that it is meant to test. */

@@ -24,6 +24,24 @@ const TABLE = {
       });
     },
   },
+  changeAppliedBeforeSync: {
+    says: "a change of members is applied before its commit is on the disk",
+    scenario: "resize",
+    caughtAs: /the resize to 1 does not end/,
+    seed: 42,
+    raft: (config, start) => createCore({ ...config, syncsChanges: false }, start, {}),
+  },
+  removalStoredUnconfirmed: {
+    says: "a member retires for good as soon as its own log has its removal",
+    scenario: "resize",
+    caughtAs: /the resize to 1 does not end/,
+    seed: 9,
+    member: (member) => {
+      const views = member.peers.views.bind(member.peers);
+      member.peers.views = () =>
+        views().map((view) => (member.state.members.wasRemoved(member.id) ? { ...view, saysRemoved: true } : view));
+    },
+  },
   ownCopyBeforeSync: {
     says: "a leader counts its own copy of an entry before it is durable",
     caughtAs: /counts its own copy/,

@@ -5,7 +5,7 @@ import { violation } from "../kit/violation.js";
 import type { Found, Scenario, SweepOptions } from "./sweep.js";
 
 /** How many of a commit's new seeds `npm test` plays. */
-export const QUICK_SEEDS: Partial<Record<Scenario, number>> = { safety: 5, starts: 2, liveness: 3 };
+export const QUICK_SEEDS: Partial<Record<Scenario, number>> = { safety: 5, starts: 2, resize: 3, liveness: 3 };
 
 /** Runs `sweep` from a bundle. In Vitest's modules each use of an import calls a getter, which makes a seed two fifths slower. */
 export async function sweep(options: SweepOptions): Promise<Found | undefined> {

@@ -3,6 +3,7 @@ import { RULES } from "../../src/store/etcd/member/index.js";
 import { ACCIDENTS } from "./accidents.js";
 import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
 import { ENDINGS } from "./endings.js";
+import { RESIZE_FAULTS } from "./resize.js";
 import { SICKNESSES } from "./sicknesses.js";
 import { HISTORIES } from "./starts/histories.js";
 
@@ -21,7 +22,7 @@ const START_RULES = [
 /** For each scenario, what must happen, and seeds in which all of it does. `npm run sim -- SCENARIO --cover` finds such seeds. */
 export const COVERAGE = {
   safety: {
-    seeds: [1, 2, 3, 4, 5, 6, 8, 9, 12, 16, 17, 23, 24, 25, 26, 27, 30, 39, 46, 58],
+    seeds: [1, 2, 3, 4, 5, 6, 8, 9, 10, 12, 16, 17, 23, 24, 25, 26, 27, 30, 39, 46, 58],
     required: [
       ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
       ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],
@@ -34,6 +35,10 @@ export const COVERAGE = {
   starts: {
     seeds: [1, 2, 3, 4, 5, 6, 7, 8, 9],
     required: [...Object.keys(HISTORIES), ...START_RULES.map(asRule)],
+  },
+  resize: {
+    seeds: [1, 2, 3],
+    required: RESIZE_FAULTS,
   },
   liveness: {
     seeds: [1, 2, 3, 4, 5, 6, 7, 8, 11, 12, 14, 16, 17, 21, 24, 29, 31, 37, 38, 41, 42, 63, 78],

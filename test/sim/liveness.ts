@@ -217,11 +217,15 @@ class Liveness {
     // A paused leader sends its waiting writes at the instant that it resumes, before it can learn of its successor. That is not catch-up.
     await stage.sleep(0);
     const [beganMs, sentBefore] = [world.nowMs, new Map([...sick.keys()].map((node) => [node, world.net.bytesSentTo(node.name)]))];
+    const countSnapshots = (): number => stage.nodes.reduce((sum, { member }) => sum + (member?.counters.snapshotsSent ?? 0), 0);
+    const snapshotsBefore = countSnapshots();
     await this.#settle("after everything healed");
     for (const [node, before] of sentBefore) {
       const entries = world.record.log((appliedBefore.get(node) ?? 0) + 1 < 2 ? 2 : (appliedBefore.get(node) ?? 0) + 1);
       const logBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
-      const missing = logBytes + (node.member?.counters.snapshotsInstalled ? node.member.mvcc.sizeBytes() : 0);
+      // A snapshot is not installed if an acknowledgement that was held up in a pause shows that the log suffices after all.
+      const mayHaveGotSnapshot = (node.member?.counters.snapshotsInstalled ?? 0) > 0 || countSnapshots() > snapshotsBefore;
+      const missing = logBytes + (mayHaveGotSnapshot ? (node.member?.mvcc.sizeBytes() ?? 0) : 0);
       const sent = world.net.bytesSentTo(node.name) - before;
       // Clients go on writing: an entry that is not committed yet has been sent, but is not in the record.
       const isUnderWay = (stage.leader?.member?.raft.status().lastIndex ?? 0) > world.record.highest;

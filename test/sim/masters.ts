@@ -120,7 +120,7 @@ export class Masters {
         ready = found.ready;
         return ready !== undefined ? "ready" : found.silent.length > 0 ? "inconclusive" : "noneReady";
       },
-      promptReconnect: ({ endsWatches }) => endsWatches && gate.endWatches(),
+      sendAway: ({ endsWatches }) => endsWatches && gate.endWatches(),
       stepAside: (why) => {
         this.#stage.world.note(`${name} steps aside: ${why}`);
         gate.stepAside(why);
@@ -131,7 +131,7 @@ export class Masters {
           this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
         );
       },
-      resumeServing: () => {
+      comeBack: () => {
         gate.comeBack();
         loops?.setSuspended(false);
       },

@@ -138,7 +138,7 @@ export const RECOVERY_BUGS = {
   },
   damagedLeaderStays: {
     says: "a leader that finds damage while it sends a snapshot only logs it",
-    seed: 48,
+    seed: 10,
     caughtAs: /has read damaged data, and goes on/,
     backend: (backend) => {
       const snapshot = backend.snapshot.bind(backend);
@@ -158,7 +158,7 @@ export const RECOVERY_BUGS = {
   },
   replacementStuck: {
     says: "after one snapshot that could not be written, all later ones are refused",
-    seed: 2,
+    seed: 8,
     caughtAs: NOT_WHOLE,
     backend: (backend) => {
       const begin = backend.beginReplace.bind(backend);

@@ -3,6 +3,7 @@ import { runLastingSeed } from "./lasting/run.js";
 import { runSickSeed } from "./liveness.js";
 import { runGuaranteesSeed } from "./loops/guarantees.js";
 import { runLoopsSeed } from "./loops/run.js";
+import { runResizeSeed } from "./resize.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
 import { runStartsSeed } from "./starts/run.js";
 import { runWritesSeed } from "./writes/run.js";
@@ -12,6 +13,7 @@ export { simulateHistories } from "./loops/guarantees.js";
 export const SCENARIOS = {
   safety: runSeed,
   starts: runStartsSeed,
+  resize: runResizeSeed,
   liveness: runSickSeed,
   kubernetes: runKubernetesSeed,
   writes: runWritesSeed,

@@ -16,6 +16,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     up: ["start a cluster on this machine, one process per master", "up", "up --masters 1 --runtime containers --detach"],
     down: ["stop all masters; the data stays", "down"],
     start: ["start stopped masters and container nodes", "start m2", "start --all"],
+    stop: ["stop the named masters without failing their clients' calls, and leave them down", "stop m2", "stop leader"],
     restart: [
       "restart the named masters, even on other machines; by default, restart all local processes but keep containers running",
       "restart --rolling",
@@ -145,9 +146,6 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     clients: ["show the clients with their watches, lag, faults and API misuse", "clients"],
   },
 };
-
-/** Maps commands that other tools have to their equivalents in Trimast. */
-export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([["stop", "trimast down"]]);
 
 export const formatExamples = (examples: readonly string[]): string =>
   `\nExamples:\n${examples.map((example) => `  trimast ${example}`).join("\n")}`;

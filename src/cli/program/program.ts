@@ -5,7 +5,7 @@ import type { Out } from "../out.js";
 import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.js";
 import { addArgumentChecks } from "./argument-checks.js";
 import { addTestingCommands } from "./clients.js";
-import { addHelp, COMMAND_SUGGESTIONS } from "./help.js";
+import { addHelp } from "./help.js";
 import { addKeyCommands } from "./keys.js";
 import { addStore, withConnection, withStoreCredentials } from "./kv.js";
 import { addMachineCommands } from "./machines.js";
@@ -16,8 +16,6 @@ export async function runProgram(args: readonly string[], out: Out): Promise<Exi
   if (args[0] === "etcd") return (await import("../verbs/etcd.js")).etcd(args.slice(1), out);
   if (args[0] === "etcdctl") return (await import("../verbs/etcdctl.js")).etcdctl(args.slice(1), out);
   if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.js")).kubeApiserver(args.slice(1), out);
-  const instead = COMMAND_SUGGESTIONS.get(args[0] ?? "");
-  if (instead !== undefined) throw new CliError("TE0001", `unknown command '${args[0]}'`, { fix: instead });
   if (args[0] === "help") return runProgram([...args.slice(1), "--help"], out);
   const result: { code: ExitCode } = { code: EXIT.done };
   const program = buildProgram(out, (code) => {
@@ -256,6 +254,9 @@ function addLife(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("start [names...]"))
     .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
+  addClusterSelectionFlags(program.command("stop [masters...]")).action(async (names, flags) =>
+    done(await (await import("../verbs/stop.js")).stop(names, flags, out)),
+  );
   addClusterSelectionFlags(program.command("restart [names...]"))
     .option("--rolling", "restart one master at a time, the leader last, so that the quorum holds")
     .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));

@@ -42,6 +42,8 @@ export interface MasterStatus {
   readonly members: readonly ClusterMember[];
   /** The part of its data that the member must fetch from its peers. */
   readonly repairing?: "state" | "log";
+  /** The reason why the member cannot receive a snapshot, if its disk is too full. */
+  readonly lackOfRoom?: string;
   /** The reason why the member serves no client: "corrupt" if its data differs from the majority's. */
   readonly outOfService?: string;
   /** `blockers` are the members that run an earlier release, or are not connected to this one. */
@@ -157,6 +159,9 @@ export type FaultRequest =
 export interface StopRequest {
   readonly transfer: boolean;
 }
+
+/** A master that is stopping refuses every request with this text. Its socket stays open until the process ends. */
+export const STOPPING = "the master is stopping";
 
 /** POST /start, to a detached cluster's supervisor. */
 export interface StartRequest {

@@ -12,12 +12,17 @@ import { removeControlSocket, toTemporarySocketPath } from "./socket-link.js";
 export type ControlRoutes = Readonly<Record<string, (body: unknown) => Promise<unknown> | unknown>>;
 
 export interface ControlServer {
+  /** Keeps listening, but refuses every later request with this reason. */
+  refuseAll(why: string): void;
   close(): Promise<void>;
 }
 
 /** Listens on a Unix socket (a named pipe on Windows). A socket file that a dead process left behind is replaced. */
 export async function serveControl(socket: string, routes: ControlRoutes): Promise<ControlServer> {
-  const server = createServer((request, response) => void answer(routes, request, response));
+  let refusal: string | undefined;
+  const server = createServer((request, response) =>
+    refusal === undefined ? void answer(routes, request, response) : end(response, 503, `${refusal}\n`),
+  );
   const boundPath = await listen(server, socket);
   // The temporary directory may be cleaned at any time. Without its socket, a healthy master would count as unreachable.
   const renew = (): void => {
@@ -27,6 +32,9 @@ export async function serveControl(socket: string, routes: ControlRoutes): Promi
   };
   const renewal = resolvePath(dirname(boundPath)) === resolvePath(tmpdir()) ? setInterval(renew, SOCKET_LOOK_MS).unref() : undefined;
   return {
+    refuseAll: (why) => {
+      refusal = why;
+    },
     close: () =>
       new Promise((resolve) => {
         clearInterval(renewal);

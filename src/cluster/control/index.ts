@@ -20,6 +20,7 @@ export {
   type ProbeAnswer,
   type ProbeRequest,
   type RivalStatus,
+  STOPPING,
   type StartRefusal,
   type StartRequest,
   type StopRequest,

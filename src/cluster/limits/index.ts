@@ -37,7 +37,11 @@ export const PORT_BLOCKS_HELD_MAX = 16;
 export const STOP_MS_MAX = 4_000;
 /** A master that leaves waits this long for its clients' calls. */
 export const DRAIN_MS_MAX = 3_000;
-/** This limits a whole planned stop, which hands over the leadership and drains first. Docker kills a container after 10 s. */
+/** A load balancer with HAProxy's defaults gives a server up after three failed checks, which are 2 s apart. */
+export const LOAD_BALANCER_DELAY_MS = 7_000;
+/** With the rest of a stop, this stays within the 30 s after which a service manager kills the master. */
+export const SHUTDOWN_DELAY_MS_MAX = 20_000;
+/** This limits a planned stop after its shutdown delay. The stop hands over the leadership and drains first. Docker kills a container after 10 s. */
 export const HAND_OVER_MS_MAX = DRAIN_MS_MAX + STOP_MS_MAX;
 /** The same for processes beside the masters: containers that ignore their signal are killed before. */
 export const PROCESS_STOP_MS_MAX = 25_000;

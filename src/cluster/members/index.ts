@@ -1,4 +1,5 @@
 export { findApiProblems, servesApi } from "./api-problems.js";
+export { findRetiredTooEarly } from "./change-problems.js";
 export {
   ClientFaultError,
   describeClientFault,
@@ -12,11 +13,13 @@ export { createDeadlockCheck } from "./deadlock.js";
 export {
   ElectionDeadlocked,
   MasterEnded,
+  MasterLacksRoom,
   MasterStuck,
   restartMasters,
   restoreSupervisor,
   startMasters,
   stopMasterProcesses,
+  stopMasters,
 } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
@@ -38,8 +41,10 @@ export {
   computeQuorum,
   hasQuorum,
   isHealthy,
+  isSameMember,
   isUnreachableRemote,
   listAlarms,
+  listMemberHealth,
   verdictOf,
 } from "./quorum.js";
 export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.js";

@@ -3,6 +3,7 @@ import {
   type ClusterFile,
   detectClusterKind,
   findLiveSupervisor,
+  isPidAmbiguous,
   isRemovedMaster,
   listLiveMasters,
   MasterFailed,
@@ -18,7 +19,7 @@ import {
 import * as CLUSTER_LIMITS from "../limits/index.js";
 import { throwIfInOtherContainer } from "../lock/index.js";
 import { ownProgram } from "../processes/index.js";
-import type { ClusterSpec } from "../settings/index.js";
+import { type ClusterSpec, longestShutdownDelayMs } from "../settings/index.js";
 import { createDeadlockCheck } from "./deadlock.js";
 import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS } from "./limits.js";
 import { observeMembers } from "./observe.js";
@@ -49,6 +50,13 @@ export class MasterEnded extends MasterStuck {
 export class ElectionDeadlocked extends MasterStuck {
   constructor(names: readonly string[]) {
     super("start", `${names.join(",")} runs, but no leader can be elected`);
+  }
+}
+
+/** A master runs, but cannot store the state that it must get from the others. */
+export class MasterLacksRoom extends MasterStuck {
+  constructor(name: string, why: string) {
+    super("start", `${name} cannot catch up: ${why}`);
   }
 }
 
@@ -124,6 +132,8 @@ async function answering(dataDir: string, file: ClusterFile, names: readonly str
     areRunning = mine.every((m) => m.state === "running");
     isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
     if (!areRunning) return undefined;
+    for (const { name, status } of mine)
+      if (status?.isWaiting && status.lackOfRoom !== undefined) throw new MasterLacksRoom(name, status.lackOfRoom);
     if (isDeadlocked(view) && !isFetching) return "deadlocked";
     const hasState = view.members.some((m) => m.state === "connected" || (m.state === "running" && m.status?.repairing !== "state"));
     return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? "settled" : undefined;
@@ -136,21 +146,35 @@ async function answering(dataDir: string, file: ClusterFile, names: readonly str
 
 /** Stops processes and waits for their end. After a time limit they are killed. */
 export async function stopMasterProcesses(dataDir: string, masters: readonly MasterProcess[], request: StopRequest): Promise<void> {
-  await Promise.all(
-    masters.map(async (m) => {
-      signal(m, "SIGCONT");
-      await controlPost(m.socket, "/stop", request).catch(() => signal(m, "SIGTERM"));
-      const limit = request.transfer ? EXIT_TIMEOUT_MS : CLUSTER_LIMITS.STOP_MS_MAX;
-      const gone = (ms: number) => pollUntil(ms, () => (processState(m) === "gone" ? true : undefined));
-      if (await gone(limit)) return;
-      signal(m, "SIGKILL");
-      if (!(await gone(EXIT_TIMEOUT_MS))) throw new MasterStuck("end", `${m.name} (pid ${m.pid}) does not end`);
-    }),
-  );
+  const spec = readClusterFile(dataDir)?.spec;
+  const limitMs = request.transfer ? EXIT_TIMEOUT_MS + (spec ? longestShutdownDelayMs(spec) : 0) : CLUSTER_LIMITS.STOP_MS_MAX;
+  await Promise.all(masters.map((master) => stopMasterProcess(master, request, limitMs)));
   updateClusterFileUnlessDiskFull(
     dataDir,
     (file) => file && { ...file, masters: file.masters.filter((m) => !masters.some((x) => x.name === m.name && x.pid === m.pid)) },
   );
+}
+
+async function stopMasterProcess(master: MasterProcess, request: StopRequest, limitMs: number): Promise<void> {
+  if (processState(master) === "gone") return;
+  signal(master, "SIGCONT");
+  await controlPost(master.socket, "/stop", request).catch(() => signal(master, "SIGTERM"));
+  // On Windows only the control pipe identifies a master, and the pipe closes before the process has let go of its files.
+  const hasEnded = (): true | undefined => (processState(master) === "gone" && !isPidAmbiguous(master)) || undefined;
+  if (await pollUntil(limitMs, hasEnded)) return;
+  signal(master, "SIGKILL");
+  if ((await pollUntil(EXIT_TIMEOUT_MS, hasEnded)) || processState(master) === "gone") return;
+  throw new MasterStuck("end", `${master.name} (pid ${master.pid}) does not end`);
+}
+
+/** Stops the named masters so that no supervisor starts them again. The caller holds the command lock. */
+export async function stopMasters(dataDir: string, file: ClusterFile, names: readonly string[]): Promise<void> {
+  const foreground = findLiveSupervisor(file);
+  if (foreground) await askForeground(foreground, "/expect", names);
+  // The masters that stop may be the only ones that can give a new supervisor the shared socket.
+  else await ensureDetachedSupervisor(dataDir);
+  const masters = listLiveMasters(file).filter((m) => names.includes(m.name));
+  await stopMasterProcesses(dataDir, masters, { transfer: names.length < file.spec.masters.length });
 }
 
 /** Stops and starts masters together. While others go on, leadership is transferred first. */
@@ -163,12 +187,7 @@ export async function restartMasters(
 ): Promise<void> {
   const stop = async (file: ClusterFile): Promise<void> => {
     await check();
-    const foreground = findLiveSupervisor(file);
-    if (foreground) await askForeground(foreground, "/expect", names);
-    // The masters that stop may be the only ones that can give a new supervisor the shared socket.
-    else await ensureDetachedSupervisor(dataDir);
-    const masters = listLiveMasters(file).filter((m) => names.includes(m.name));
-    await stopMasterProcesses(dataDir, masters, { transfer: names.length < file.spec.masters.length });
+    await stopMasters(dataDir, file, names);
   };
   await startMasters(dataDir, from, names, { prepare: stop });
 }

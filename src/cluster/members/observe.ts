@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { freeBytesAt } from "../../lib/host/folders/index.js";
 import { rssBytesOf } from "../../lib/host/process/index.js";
-import { ControlUnreachable, controlGet, type MasterStatus } from "../control/index.js";
+import { ControlRefused, ControlUnreachable, controlGet, type MasterStatus, STOPPING } from "../control/index.js";
 import {
   argumentsPath,
   type ClusterFile,
@@ -22,6 +22,7 @@ import { containerNodes, getNodeView, processPlans } from "../processes/index.js
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
 import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
 import { findBackupProblems } from "./backup-problems.js";
+import { diagnoseUnfinishedChange, findResizeProblems } from "./change-problems.js";
 import { describeClientFault, listClientFaults, listMastersWithout } from "./client-faults.js";
 import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
@@ -67,7 +68,8 @@ async function memberView(dataDir: string, file: ClusterFile, spec: ClusterSpec[
     return { ...at, process: entry, state: "running", status, rssBytes: status.rssBytes ?? rssBytes };
   } catch (error) {
     const isStarting = error instanceof ControlUnreachable && error.isClosed && wasJustSpawned(dataDir, spec.name);
-    return { ...at, process: entry, state: "unreachable", status: undefined, rssBytes, isStarting };
+    const isStopping = error instanceof ControlRefused && error.message === STOPPING;
+    return { ...at, process: entry, state: "unreachable", status: undefined, rssBytes, isStarting, ...(isStopping && { isStopping }) };
   }
 }
 
@@ -160,11 +162,6 @@ function rotationFaults({ members }: ClusterView): readonly ClusterProblem[] {
   return [{ what, fix: `unless that command still runs: trimast rotate ${kind}` }];
 }
 
-function findResizeProblems({ file: { resizingTo } }: ClusterView): readonly ClusterProblem[] {
-  if (resizingTo === undefined) return [];
-  return [{ what: `a resize to ${resizingTo} is unfinished, or still running`, fix: `trimast resize ${resizingTo}` }];
-}
-
 /** Returns the end of the advice for an unreachable machine of `init`. A member can be removed only while there is a leader. */
 function adviseIfGone({ quorum, urlsWithInvalidCertificate }: ClusterView, { name, clientUrl }: MemberView): string {
   if (urlsWithInvalidCertificate?.includes(clientUrl)) return "";
@@ -188,7 +185,8 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   if (unfinished !== undefined) broken.push(unfinished);
   broken.push(...rotationFaults(view), ...findClockProblems(view), ...findDeadlockProblems(view, kind));
   for (const m of view.members) {
-    if (m.state === "down" && unfinished === undefined) broken.push(downMaster(view, kind, m.name));
+    if (m.state === "down" && unfinished === undefined)
+      broken.push(diagnoseUnfinishedChange(view, kind, m) ?? downMaster(view, kind, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
     if (m.state === "removed")
       broken.push({
@@ -207,6 +205,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${isService ? adviseIfGone(view, m) : ""}`,
       });
     else if (m.isStarting) broken.push({ what: `${m.name} is starting`, fix: "trimast wait --for ready" });
+    else if (m.isStopping) broken.push({ what: `${m.name} is stopping`, fix: `once it has ended: ${advise("down", kind, m)}` });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
     broken.push(...findStoreProblems(m, { view, isDiskFull }), ...findBackupProblems(m), ...findSplitBrainProblems(m, view.members));
     if (m.status?.front?.failure !== undefined)

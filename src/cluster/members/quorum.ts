@@ -1,5 +1,6 @@
 import { majority } from "../../lib/base/index.js";
-import type { ClusterMember } from "../control/index.js";
+import { type ClusterMember, isHealthy as isHealthyMaster } from "../control/index.js";
+import { keepsQuorum, type MemberHealth } from "../membership/index.js";
 import { diagnoseLink } from "./link-problems.js";
 import type { ClusterView, MemberView, Quorum } from "./view.js";
 
@@ -66,12 +67,32 @@ const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((o
  */
 export function checkSafeToStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
   const voters = votersOf(members, clusterMembers(members));
-  const running = voters.filter(({ view }) => view?.state !== "down" && view?.state !== "paused");
-  const others = running.filter((voter) => voter.name !== name);
-  if (others.length === running.length) return "safe";
+  const mayRun = ({ view }: Voter): boolean => view?.state !== "down" && view?.state !== "paused";
+  if (!voters.some((voter) => voter.name === name && mayRun(voter))) return "safe";
   if (voters.length === 1) return "onlyVoter";
-  if (others.length < majority(voters.length)) return "losesQuorum";
-  return largest(others.filter((voter) => voter.isUp && isWhole(voter))) >= majority(voters.length) ? "safe" : "notYet";
+  const survivesStop = (isCounted: (voter: Voter) => boolean): boolean =>
+    keepsQuorum(
+      voters.map((voter) => ({ name: voter.name, isLearner: false, isHealthy: isCounted(voter) })),
+      { kind: "stop", name },
+    );
+  if (!survivesStop(mayRun)) return "losesQuorum";
+  // Only voters that are connected to the same candidate can elect it.
+  const ready = voters.filter((voter) => voter.name !== name && voter.isUp && isWhole(voter));
+  const canLead = (candidate: Voter): boolean =>
+    survivesStop((voter) => ready.includes(voter) && (voter === candidate || reaches(candidate, voter)));
+  return ready.some(canLead) ? "safe" : "notYet";
+}
+
+/** Combines the store's member list, which alone says who votes, with each master's health. It is empty while no member answers. */
+export function listMemberHealth(members: readonly MemberView[]): readonly MemberHealth[] {
+  return (clusterMembers(members) ?? []).map((member) => {
+    const view = members.find((m) => isSameMember(m, member));
+    return {
+      name: view?.name ?? (member.name || member.peerUrls.join()),
+      isLearner: member.isLearner,
+      isHealthy: isHealthyMaster(view?.status),
+    };
+  });
 }
 
 /** The cluster's members, from the master that has applied the most entries; undefined while none answers. */

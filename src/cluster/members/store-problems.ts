@@ -24,6 +24,8 @@ export function findStoreProblems(
   }));
   if (status.outOfService === "corrupt")
     return [{ what: `${name} is out of service: its data differs from the others'`, fix: "trimast verify" }, ...alarms];
+  if (status.lackOfRoom !== undefined)
+    return [{ what: `${name} cannot catch up: ${status.lackOfRoom}`, fix: "clears when disk space is freed" }, ...alarms];
   if (status.repairing === undefined) return [...findDiskProblems(member), ...findHealthProblems(member, view), ...alarms];
 
   const hasLostDatabase = status.repairing === "state";

@@ -40,6 +40,8 @@ export interface MemberView {
   readonly rssBytes: number;
   /** True for an `unreachable` local master that was started a moment ago, and has not opened its control socket. */
   readonly isStarting?: boolean;
+  /** True for an `unreachable` local master that is finishing its calls before it exits. */
+  readonly isStopping?: boolean;
 }
 
 /** The outcome of a request for /readyz. */

@@ -92,10 +92,15 @@ export function throwIfPeerTlsAdded(stored: ClusterSpec, next: ClusterSpec): voi
 }
 
 /** Keeps a master's stored hosts and ports, but applies the requested TLS settings, which may change the scheme of its client URLs. */
-function withRequestedTls({ tls: _tls, ...stored }: MasterSpec, requested: MasterSpec): MasterSpec {
+function withRequestedTls({ tls: _tls, tlsTemplate: _template, ...stored }: MasterSpec, requested: MasterSpec): MasterSpec {
   const scheme = requested.clientUrls.some(isSecure) ? "https:" : "http:";
   const clientUrls = stored.clientUrls.map((url) => url.replace(/^https?:/, scheme));
-  return { ...stored, clientUrls, advertiseClientUrls: clientUrls, ...omitUndefined({ tls: requested.tls }) };
+  return {
+    ...stored,
+    clientUrls,
+    advertiseClientUrls: clientUrls,
+    ...omitUndefined({ tls: requested.tls, tlsTemplate: requested.tlsTemplate }),
+  };
 }
 
 const mastersMismatchError = ({ stored, requested }: RestartRequest): SettingsRefused =>

@@ -57,6 +57,7 @@ export {
   readSettingsFile,
   resolveConfigPath,
 } from "./shipped.js";
+export { longestShutdownDelayMs } from "./shutdown-delay.js";
 export type { SpecSources } from "./sources.js";
 export {
   type ClusterSpec,
@@ -70,6 +71,7 @@ export {
   type ServiceCommand,
   type ServingSettings,
 } from "./spec.js";
+export { forMaster } from "./tls.js";
 export { tlsFiles } from "./tls-files.js";
 export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.js";
 export { oneOf } from "./values.js";

@@ -1,5 +1,5 @@
 import type { AutoCompaction } from "../../store/etcd/member/index.js";
-import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX } from "../limits/index.js";
+import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX, SHUTDOWN_DELAY_MS_MAX } from "../limits/index.js";
 import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audit-webhook.js";
 import { BACKUP_KEYS, type BackupSettings, parseBackupSettings } from "./backups.js";
 import { AUTO_COMPACTION, compactionOf } from "./compaction.js";
@@ -297,6 +297,12 @@ export const CLUSTER_WIDE_SETTINGS = {
     about:
       "one healthy master at a time adds the IP of front to its link and announces it; needs Linux, perl, CAP_NET_ADMIN, CAP_NET_RAW and one subnet for all masters",
     assumed: false,
+  }),
+  shutdownDelayMs: key({
+    key: "shutdownDelay",
+    type: value.durationUpTo(SHUTDOWN_DELAY_MS_MAX),
+    about: "how long a master keeps serving at a planned stop while /readyz fails, so that a load balancer notices; up to 20s",
+    defaultNote: "`7s` if `front` is a load balancer's address, otherwise `0s`",
   }),
   tlsSan: key({
     type: value.hosts,

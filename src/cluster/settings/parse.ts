@@ -127,6 +127,7 @@ function masterOf(part: Part<typeof MASTER_KEY_DEFINITIONS>, tls: TlsSettings | 
     advertisePeerUrls: [advertisePeer === undefined ? peer : urlOf(part, "advertisePeer", tls)],
     ...(apiUrl === undefined ? {} : { apiUrl }),
     ...(tls === undefined ? {} : { tls: forMaster(tls, name) }),
+    ...((tls?.client?.kind === "files" || tls?.peer?.kind === "files") && { tlsTemplate: tls }),
   };
 }
 

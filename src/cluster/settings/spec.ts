@@ -19,6 +19,8 @@ export interface MasterSpec {
   readonly apiUrl?: string;
   /** Certificates for addresses that are https or unixs. */
   readonly tls?: TlsSettings;
+  /** `tls` as the file has it, with "{name}" in its paths, for the masters that `resize` adds. Releases before 0.10.0 did not store it. */
+  readonly tlsTemplate?: TlsSettings;
   readonly serving?: ServingSettings;
 }
 

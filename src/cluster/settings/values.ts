@@ -63,6 +63,11 @@ export const duration = single(
   { type: "string", pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$" },
   (value) => parseDuration(value) ?? new InvalidValue(`${value} is not a duration such as 100ms, 5s, 10m or 1h`),
 );
+export const durationUpTo = (maximumMs: number) =>
+  single(duration.schema, (value) => {
+    const ms = parseDuration(value);
+    return ms !== undefined && ms <= maximumMs ? ms : new InvalidValue(`${value} is not a duration from 0s to ${maximumMs / 1_000}s`);
+  });
 const UNITS_BYTES: Readonly<Record<string, number>> = { "": 1, Ki: 1024, Mi: 1024 ** 2, Gi: 1024 ** 3 };
 export const bytes = single({ type: ["string", "integer"], pattern: "^[0-9]+(Ki|Mi|Gi)?$" }, (value) => {
   const match = /^(\d+)(Ki|Mi|Gi|)$/.exec(value);

@@ -89,6 +89,6 @@ export function ignoredAddressWarnings({ requested }: SpecSources, spec: Cluster
 export function masterCountWarnings({ command, requested }: SpecSources): readonly string[] {
   const count = requested.masters.length;
   if (count % 2 === 1) return [];
-  const advice = command === "up" ? "trimast up cannot change the number of masters later, so begin with 1, 3 or 5" : "add another one";
+  const advice = command === "up" ? "begin with 1, 3 or 5, or change the number later with trimast resize" : "add another one";
   return [`${count} masters tolerate no more failures than ${count - 1} would: ${advice}`];
 }

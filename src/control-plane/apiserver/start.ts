@@ -168,6 +168,8 @@ export interface RunningApiServer extends StepAsideControl {
   requestsElsewhere(): number;
   /** One more socket: the shared front, once it is free. */
   listen(at: ListenAt): Promise<Listener>;
+  /** Makes /readyz fail from now on, so that load balancers send no more connections. Requests are still served. */
+  reportUnready(): void;
   /**
    * Prepares a planned stop. The server fails /readyz, accepts no connections, tells its clients to move and ends their watches.
    * This resolves when the other requests have finished, and has no time limit.
@@ -515,7 +517,10 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       return registerListener(more as Listener, listeners, asideGate);
     },
     ...createStepAsideControl(asideGate, listeners, addresses),
-    drain: () => drain(life, { listeners, asideGate, addresses }),
+    reportUnready: () => {
+      life.isDraining = true;
+    },
+    drain: () => drain(life, { listeners, asideGate, addresses, clock: options.clock }),
     stop: async () => {
       life.isStopping = true;
       life.startGate.abandon();
@@ -534,14 +539,15 @@ interface Drained {
   readonly listeners: readonly Listener[];
   readonly asideGate: StepAsideGate;
   readonly addresses: ApiAddresses;
+  readonly clock: ApiServerOptions["clock"];
 }
 
-async function drain(life: Life, { listeners, asideGate, addresses }: Drained): Promise<void> {
+async function drain(life: Life, { listeners, asideGate, addresses, clock }: Drained): Promise<void> {
   life.isDraining = true;
   addresses.setSteppedAside(true);
   // Clients must be sent away before their watches end, or they would resume them on the same connections.
   const drained = listeners.map((listener) => listener.drain());
-  asideGate.drain();
+  asideGate.drain(clock);
   await Promise.all(drained);
 }
 

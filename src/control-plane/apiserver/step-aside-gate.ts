@@ -1,5 +1,6 @@
 import { failure, type StatusError, tooManyRequests } from "../../kube/meta/index.js";
 import { Slots } from "../../lib/base/index.js";
+import type { Clock } from "../../lib/host/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -19,6 +20,8 @@ import { flag } from "./streams/index.js";
 /** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
 const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
+/** A watch that begins during a drain ends after this time. One that ends within a second would make client-go's reflector relist. */
+const LATE_WATCH_MS = 1_100;
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface PendingRequest {
@@ -42,7 +45,8 @@ export class StepAsideGate {
   readonly #watchTerminators = new Set<() => void>();
   readonly #followedLogs = new Set<ApiRequest>();
   #stepAsideReason: string | undefined;
-  #isDraining = false;
+  /** This is set once the server drains. */
+  #drainClock: Pick<Clock, "after"> | undefined;
 
   get hasSteppedAside(): boolean {
     return this.#stepAsideReason !== undefined;
@@ -69,8 +73,8 @@ export class StepAsideGate {
   }
 
   /** Ends the requests that would never end by themselves, now and from now on. All others are still served. */
-  drain(): void {
-    this.#isDraining = true;
+  drain(clock: Pick<Clock, "after">): void {
+    this.#drainClock = clock;
     this.endWatches();
     // A regular end would tell the client that the container has finished.
     for (const request of [...this.#followedLogs]) request.reset?.();
@@ -113,12 +117,11 @@ export class StepAsideGate {
     const info = parseRequestInfo(request);
     const isFollowedLog = info.subresource === "log" && flag(info.query, "follow");
     if (info.verb !== "watch" && !isFollowedLog) return response;
-    if (this.#isDraining) {
+    if (!isFollowedLog) return this.#trackWatch(request, response);
+    if (this.#drainClock !== undefined) {
       discardStream(response);
-      // client-go repeats the request after a 429, whereas a watch that ends at once would make its reflector relist.
       return buildErrorResponse(request, info, tooManyRequests("this master is stopping", RETRY_SECONDS), RETRY_ELSEWHERE_HEADERS);
     }
-    if (!isFollowedLog) return this.#trackWatch(request, response);
     this.#followedLogs.add(request);
     return whenEnded(response, () => this.#followedLogs.delete(request));
   }
@@ -146,6 +149,8 @@ export class StepAsideGate {
       };
 
       this.#watchTerminators.add(terminate);
+      // A client may resume its watch on the same connection, and not every library repeats a request that is refused.
+      this.#drainClock?.after(LATE_WATCH_MS, terminate);
       const streamHandlers = response.start(new EndingSink(clientSink, onStreamEnd));
       return { drained: () => streamHandlers.drained(), closed: onClientDisconnect };
     };

@@ -1,5 +1,5 @@
 export { chooseDefaultAddress, findReplacementAddress, httpsUrl, type LinkAddress, listLocalAddresses } from "./address.js";
-export { hasPeerUrl } from "./join/admission.js";
+export { addJoiningMember, JoinRejectedError } from "./join/add-member.js";
 export { isNameBound, releaseNodeName } from "./join/node-names.js";
 export { type JoinRequest, type MasterJoinResponse, validateMachineName, type WorkerJoinResponse } from "./join/protocol.js";
 export { handleJoin, type JoinDependencies } from "./join/route.js";
@@ -14,7 +14,6 @@ export {
 } from "./join/token.js";
 export * as MACHINE_LIMITS from "./limits.js";
 export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.js";
-export { addJoiningMember, JoinRejectedError, retryStoreRequest } from "./membership-changes.js";
 export { MembershipReconciler } from "./membership-reconciler.js";
 export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.js";
 export {

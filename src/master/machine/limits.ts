@@ -12,13 +12,6 @@ export const MASTERS_MAX = 9;
 export const MASTER_TOKEN_TTL_MS = 60 * 60_000;
 export const WORKER_TOKEN_TTL_MS = 24 * 60 * 60_000;
 
-/**
- * Timeout for a membership change. Changes are rejected until the peer connections have been up for 5 s, and while
- * another change is in progress.
- */
-export const MEMBERSHIP_CHANGE_MS_MAX = 20_000;
-export const MEMBERSHIP_CHANGE_RETRY_MS = 500;
-
 /** How often a master reconciles its voter status and address with the member list. */
 export const MEMBERSHIP_RECONCILE_MS = 500;
 /** A master counts as caught up if at most this many committed entries are unapplied. */

@@ -1,4 +1,5 @@
 import { isHealthy, type MasterStatus } from "../../cluster/control/index.js";
+import { promote } from "../../cluster/membership/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
@@ -136,7 +137,7 @@ export class MembershipReconciler {
     await member.readable(/* context */ {});
     if (votersFingerprint(member.state.members.list()) !== votersFingerprint(membersAtDecision)) return;
 
-    if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);
+    if (change.kind === "promote") await promote(this.#api, AS_ROOT, ({ id }) => id === member.id);
     else await changeMembers(member, AS_ROOT, { kind: "demote", id: member.id });
     this.#log.info(change.kind === "promote" ? "promoted to a voter" : "demoted to a learner: the number of voters was even", {});
   }

@@ -37,14 +37,19 @@ export interface WatchedMember {
   readonly service?: ServiceCommand | undefined;
   readonly backups?: { readonly status: BackupStatus } | undefined;
   readonly front?: { readonly status: FrontStatus } | undefined;
-  readonly departure?: { readonly hasBegun: boolean; leave(): Promise<void> };
+  readonly departure: { readonly hasBegun: boolean };
+  /** True while the client ports are still closed, because the member started without a state. */
+  readonly isWaiting: () => boolean;
+  readonly lacksSharedSocket: (() => boolean) | undefined;
 }
 
-export interface ControlOptions extends WatchedMember {
+export interface ControlledMaster extends Pick<WatchedMember, "member" | "faults" | "links"> {
+  /** The administrative calls that the admin service has too. */
+  readonly adminRoutes: ControlRoutes;
+}
+
+export interface ControlOptions extends ControlledMaster {
   readonly socket: string;
-  /** True while the client port is still closed because the member started without a state. */
-  readonly isWaiting?: () => boolean;
-  readonly lacksSharedSocket: () => boolean;
   readonly moreRoutes: ControlRoutes;
   readonly stop: (request: StopRequest) => void;
 }
@@ -52,7 +57,7 @@ export interface ControlOptions extends WatchedMember {
 /** What people and the supervisor ask of one master while it runs. */
 export async function openControl(options: ControlOptions): Promise<ControlServer> {
   return serveControl(options.socket, {
-    "GET /status": (): MasterStatus => ({ ...statusOf(options), ...(options.lacksSharedSocket() && { lacksSharedSocket: true }) }),
+    ...options.adminRoutes,
     "GET /store": () => storeOf(options.member),
     "POST /faults": async (body) => {
       setLinks(options, body as FaultRequest);
@@ -80,10 +85,6 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       return {};
     },
     "POST /probe": (body) => probe(options, (body ?? {}) as ProbeRequest),
-    "POST /leave": async () => {
-      if (options.isWaiting?.()) throw new Error(`${options.name} is still starting, and serves no clients yet`);
-      await options.departure?.leave();
-    },
     ...options.moreRoutes,
     "POST /stop": (body) => {
       // After the answer left: the process ends.
@@ -95,9 +96,9 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf(watched: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
+export function statusOf(watched: WatchedMember): MasterStatus {
   const { member, name, isWaiting, guard, faults, links, metrics, service, backups, front, departure } = watched;
-  const repairing = isWaiting?.() ? "state" : member.repairing;
+  const repairing = isWaiting() ? "state" : member.repairing;
   const status = member.status;
   const { syncMs } = metrics;
   const { deadlock } = member.quorum;
@@ -130,11 +131,12 @@ export function statusOf(watched: WatchedMember & Pick<ControlOptions, "isWaitin
       .map((v) => ({ name: nameOf(member, v.id), up: v.up, url: v.url, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
     members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
-    ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
+    ...omitUndefined({ repairing, outOfService: member.outOfService, sickness: member.health.sickness, lackOfRoom: member.lackOfRoom }),
     ...omitUndefined({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...omitUndefined({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
-    ...(departure?.hasBegun && { hasLeft: true }),
-    ...(isWaiting?.() && { isWaiting: true }),
+    ...(departure.hasBegun && { hasLeft: true }),
+    ...(watched.lacksSharedSocket?.() && { lacksSharedSocket: true }),
+    ...(isWaiting() && { isWaiting: true }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { ControlServer, MasterFailure, MasterMessage } from "../../cluster/control/index.js";
+import { type ControlServer, type MasterFailure, type MasterMessage, STOPPING } from "../../cluster/control/index.js";
 import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import {
@@ -9,7 +9,7 @@ import {
   receiveSockets,
   type SpawnArguments,
 } from "../../cluster/processes/index.js";
-import type { MasterArguments } from "../../cluster/settings/index.js";
+import { longestShutdownDelayMs, type MasterArguments } from "../../cluster/settings/index.js";
 import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
 import { classifyWriteFailure, resolveIfOutsideCwd } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
@@ -18,7 +18,7 @@ import { createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { nameOf, openControl, type WatchedMember } from "./control.js";
+import { type ControlledMaster, nameOf, openControl } from "./control.js";
 import { startMaster } from "./master.js";
 import type { MasterOptions, RunningMaster } from "./master-options.js";
 import { supervisorRoutes } from "./supervisor-routes.js";
@@ -49,8 +49,8 @@ async function startProcess(
   disposers: Disposers,
 ): Promise<RunningMaster> {
   setYoungCollector(collectYoungGeneration);
-  const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
-  const stop = stopper(running);
+  const running: { master?: RunningMaster; control?: ControlServer; watched?: ControlledMaster } = {};
+  const stop = stopper(running, longestShutdownDelayMs(args.cluster));
   for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {
     const handler = (): void => stop({ transfer: event !== "disconnect" });
     process.on(event, handler);
@@ -62,14 +62,17 @@ async function startProcess(
     log.info("exiting to restart; the service manager will start the installed version", { member: args.name });
     stop({ transfer: true });
   };
+  const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
+  // A socket that a master has bound itself is closed when it steps aside, so that suffices only for a single master.
+  const lacksSharedSocket = () => args.lacksSharedSocket === true && (args.cluster.masters.length > 1 || frontFd() === undefined);
   const control = async (): Promise<void> => {
     if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
-    const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
-    // A socket that a master has bound itself is closed when it steps aside, so that suffices only for a single master.
-    const lacksSharedSocket = () => args.lacksSharedSocket === true && (args.cluster.masters.length > 1 || frontFd() === undefined);
-    const sharing = { moreRoutes: supervisorRoutes(args, frontFd), lacksSharedSocket, stop };
-    const isWaiting = (): boolean => running.master === undefined;
-    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, ...sharing });
+    running.control = await openControl({
+      ...running.watched,
+      socket: args.controlSocket,
+      moreRoutes: supervisorRoutes(args, frontFd),
+      stop,
+    });
     controlled();
   };
   // The wait lasts as long as the other members are down, so `status` must be able to report it.
@@ -78,7 +81,7 @@ async function startProcess(
     tell({ kind: "waiting" });
     return control();
   };
-  const opened = (watched: WatchedMember): void => {
+  const opened = (watched: ControlledMaster): void => {
     running.watched = watched;
   };
   const locked = (): void => {
@@ -95,6 +98,7 @@ async function startProcess(
     fatal,
     removed,
     restart,
+    isWithoutSharedSocket: lacksSharedSocket,
   });
   disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
@@ -134,13 +138,15 @@ function die(log: Log, error: unknown, code?: string): never {
 }
 
 /** The second request ends the process at once. */
-function stopper(running: { readonly master?: RunningMaster; readonly control?: ControlServer }) {
+function stopper(running: { readonly master?: RunningMaster; readonly control?: ControlServer }, shutdownDelayMs: number) {
   let stopping = false;
   return ({ transfer }: { readonly transfer: boolean }): void => {
     if (stopping || !running.master) process.exit(running.master ? 1 : 0);
     stopping = true;
-    setTimeout(() => process.exit(0), transfer ? CLUSTER_LIMITS.HAND_OVER_MS_MAX : CLUSTER_LIMITS.STOP_MS_MAX).unref();
-    void running.control?.close();
+    setTimeout(() => process.exit(0), transfer ? shutdownDelayMs + CLUSTER_LIMITS.HAND_OVER_MS_MAX : CLUSTER_LIMITS.STOP_MS_MAX).unref();
+    // Where the system cannot identify a process, commands take a master for ended as soon as its socket is closed.
+    running.control?.refuseAll(STOPPING);
+    process.once("exit", () => void running.control?.close());
     running.master.stop({ transfer }).then(
       () => process.exit(0),
       () => process.exit(1),

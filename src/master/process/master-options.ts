@@ -4,7 +4,7 @@ import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
 import type { ClientPort } from "../../store/etcd/rpc/index.js";
 import type { BackupScheduler } from "../backups/index.js";
 import type { MasterFaults } from "../faults/index.js";
-import type { WatchedMember } from "./control.js";
+import type { ControlledMaster } from "./control.js";
 import type { LaunchFields, LaunchMode } from "./start/launch-mode.js";
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
@@ -19,8 +19,10 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly loaded?: (isStoreOnly: boolean) => void;
   /** Called when the member is open but has not published its name and client URLs yet. A rejection aborts startup. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
-  /** Called when the member is open, with the components that `trimast status` reports on. Startup continues, and may still fail. */
-  readonly opened?: (statusSources: WatchedMember) => void;
+  /** Called when the member is open, with the parts that the control socket serves. Startup continues, and may still fail. */
+  readonly opened?: (master: ControlledMaster) => void;
+  /** Tells whether the master lacks the shared socket that its supervisor should have passed to it. */
+  readonly isWithoutSharedSocket?: () => boolean;
   /** Called if the member has no applied state yet, and must receive it from its peers before serving clients. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** Called before the client ports open. A rejection aborts startup. */

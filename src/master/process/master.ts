@@ -11,11 +11,11 @@ import type { BackupScheduler } from "../backups/index.js";
 import { MasterFaults } from "../faults/index.js";
 import { checkVip, type VipAssignment, VipManager, type VipManagerOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
-import { adminMethods } from "./admin-methods.js";
+import { type AdminCalls, type AdminDependencies, createAdminCalls } from "./admin-calls.js";
 import type { ApiThread } from "./api/api-thread-host.js";
 import { createBackupScheduler } from "./backup-setup.js";
 import { serveContainerHealth } from "./container-health.js";
-import { statusOf } from "./control.js";
+import { statusOf, type WatchedMember } from "./control.js";
 import { Departure, type DepartureParts } from "./departure.js";
 import { startKeyMaintenance } from "./key-maintenance.js";
 import { startApiThreadIfNeeded } from "./master-api-thread.js";
@@ -24,6 +24,7 @@ import type { MasterOptions, RunningMaster, StartOptions } from "./master-option
 import { serveClients } from "./master-ports.js";
 import { Metrics } from "./metrics.js";
 import { PeerProber } from "./peer-prober.js";
+import { findShutdownDelayMs } from "./shutdown-delay.js";
 import { getServiceCommand, toLaunchMode } from "./start/launch-mode.js";
 import { PredecessorNotifier } from "./start/predecessor-notifier.js";
 import { capRequestSize, checkPublishLimits, publishWhenPossible } from "./start/publish.js";
@@ -117,32 +118,32 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
   const internalStoreApi = new MemberApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = createBackupScheduler(options, { member, api: storeApi, metrics, host });
   const vipManager = createVipManager(resources, oldMasterNotifier, { member, store: storeApi, host, electionMs: config.electionMs });
-  const departure = createDeparture({ member, clientPorts, thread }, { vipManager, backups }, disposers);
+  const findDelayMs = () => findShutdownDelayMs(cluster, spec, thread?.frontFd() !== undefined);
+  const departure = createDeparture({ member, clientPorts, thread, findDelayMs }, { vipManager, backups }, disposers);
   disposers.use(faults.clients.store);
   // Clear any injected disk fault first, because a hung disk would block the shutdown.
   disposers.defer(() => faults.setDisk(undefined));
   const components = { name: spec.name, member, metrics, backups, faults, departure, service: getServiceCommand(options.start) };
   // `trimast status` reports on these components. The field `guard` supplies the masters of a conflicting cluster (it is not the
   // `StartGuard`), `front` supplies the state of the virtual IP, and `links` supplies the state of the connections to peers.
-  const statusSources = { ...components, guard: oldMasterNotifier, front: vipManager, links: disposers.use(new PeerProber(member)) };
-  options.opened?.(statusSources);
-  const admin = adminMethods(member, storeApi, {
-    status: () => statusOf(statusSources),
-    // Only a service can be restarted remotely, because its service manager starts it again after it exits.
-    restart: components.service === undefined ? undefined : options.restart,
-    checkNextStart: options.checkNextStart,
-    departure,
-    backups,
-  });
+  const wait = { isWaiting: false };
+  const links = disposers.use(new PeerProber(member));
+  const watched = { ...components, guard: oldMasterNotifier, front: vipManager, links, isWaiting: () => wait.isWaiting };
+  const admin = createAdmin(options, watched, { storeApi, departure, backups });
+  options.opened?.({ member, faults, links, adminRoutes: admin.routes });
   void oldMasterNotifier.runUntilStopped();
   await guard.waitUntilSafeToServe();
   const published = publishWhenPossible(member, spec);
   // A joining member has an empty store, and must not serve yet. It publishes its name and client URLs through Raft, so
   // it has caught up once it has applied that entry.
-  if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
+  wait.isWaiting = member.state.appliedIndex === 0;
+  if (wait.isWaiting) await Promise.all([options.waiting?.(member), published]);
   await options.beforeServing?.(member, storeApi);
   const probed = { member, api: internalStoreApi, metrics, departure };
-  await serveClients({ cluster, spec, security, admit: localUserFilter, clientPorts, probed }, { ...components, storeApi, admin });
+  await serveClients(
+    { cluster, spec, security, admit: localUserFilter, clientPorts, probed },
+    { ...components, storeApi, admin: admin.methods },
+  );
   const storeServices = { member, methods: etcdMethods(internalStoreApi), nowMs: () => host.clock.monotonicMs() };
   const kubeApi = await thread?.startServer(storeServices, options.mayServe);
   disposers.use(await serveContainerHealth(probed, kubeApi?.ready));
@@ -152,6 +153,7 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
   if (kubeApi !== undefined) vipManager?.start(kubeApi.ready);
   // A removed member can complete no write, so its clients must move at once. An error is reported by the stop that follows.
   member.onRemoved(() => void departure.leave().catch(() => {}));
+  wait.isWaiting = false;
   return {
     member,
     api: storeApi,
@@ -167,6 +169,21 @@ async function serveMaster(options: StartOptions, spec: MasterSpec, resources: S
       return requestedStop.transfer ? departure.leave().finally(disposers.dispose) : disposers.dispose();
     },
   };
+}
+
+function createAdmin(
+  options: StartOptions,
+  watched: Omit<WatchedMember, "lacksSharedSocket">,
+  { storeApi, departure, backups }: Pick<AdminDependencies, "departure" | "backups"> & { readonly storeApi: MemberApi },
+): AdminCalls {
+  return createAdminCalls(watched.member, storeApi, {
+    status: () => statusOf({ ...watched, lacksSharedSocket: options.isWithoutSharedSocket }),
+    // Only a service can be restarted remotely, because its service manager starts it again after it exits.
+    restart: watched.service === undefined ? undefined : options.restart,
+    checkNextStart: options.checkNextStart,
+    departure,
+    backups,
+  });
 }
 
 function createDeparture(

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { connect, isIP } from "node:net";
 import { JOIN_PATH } from "../../cluster/directory/index.js";
+import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.js";
 import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
 import { parseHostAndPort } from "../../lib/base/index.js";
 import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.js";
@@ -66,7 +67,7 @@ function findLocalAddress(server: string): Promise<string> {
 }
 
 export function sendJoinRequest<JoinResponse>({ clientOptions }: JoinEndpoint, request: JoinRequest): Promise<JoinResponse> {
-  const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX);
+  const signal = AbortSignal.timeout(3 * MEMBERSHIP_CHANGE_MS_MAX);
   return withClient(clientOptions, "trimast", (client) =>
     client.json<JoinResponse>({ method: "POST", path: JOIN_PATH, body: request, signal }),
   ).catch((error: unknown) => Promise.reject(toJoinError(clientOptions.server, error)));

@@ -3,3 +3,4 @@ export { restartNodes, splitNodeAndMasterNames, startNodes, wrapNodeError } from
 export { type DeleteOptions, deleteClusterFiles, resetCluster } from "./reset.js";
 export { readStartSettings, type StartEvent, selectLocalMembers, startCluster, startStoppedComponents } from "./start.js";
 export { stopCluster } from "./stop.js";
+export { stopNamedMasters } from "./stop-masters.js";

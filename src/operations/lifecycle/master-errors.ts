@@ -1,5 +1,5 @@
 import { MasterFailed } from "../../cluster/directory/index.js";
-import { ElectionDeadlocked, MasterEnded, MasterStuck, SupervisorSilent } from "../../cluster/members/index.js";
+import { ElectionDeadlocked, MasterEnded, MasterLacksRoom, MasterStuck, SupervisorSilent } from "../../cluster/members/index.js";
 import { OperationError } from "../base/index.js";
 import { exitedAfterStartError } from "../observe/index.js";
 
@@ -14,6 +14,8 @@ function toOperationError(dataDir: string, error: unknown): unknown {
   if (error instanceof SupervisorSilent)
     return new OperationError("noResponse", error.message, { fix: "if it is suspended, resume it; otherwise repeat the command" });
   if (error instanceof MasterEnded) return exitedAfterStartError(dataDir, [error.master]);
+  if (error instanceof MasterLacksRoom)
+    return new OperationError("diskFull", error.message, { fix: "free that space, then repeat the command" });
   if (error instanceof ElectionDeadlocked) return new OperationError("notReady", error.message, { fix: "trimast status" });
   if (error instanceof MasterStuck) {
     const isStuckExiting = error.during === "end";

@@ -1,5 +1,8 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import {
   type ClusterFile,
+  findStoreFolder,
   hasLostData,
   hasTrimastWal,
   isRemoteMaster,
@@ -7,10 +10,19 @@ import {
   listLiveMasters,
   listLiveProcesses,
   masterDirectory,
+  REMOVED_FILE,
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
-import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.js";
+import {
+  type ClusterView,
+  findLinkProblems,
+  findRetiredTooEarly,
+  hasQuorum,
+  pollUntil,
+  restoreSupervisor,
+  startMasters,
+} from "../../cluster/members/index.js";
 import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
@@ -68,6 +80,7 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
   // Only a master without data here can be running with another directory, and its peers know whether it does.
   const members = requested.every((name) => hasDataHere(dataDir, name)) ? [] : (await observeLocalCluster(dataDir)).members;
+  await recallIfNeeded(dataDir, requested);
   const localNames = selectLocalMembers(dataDir, { file, members }, requested, { hasExplicitNames: !all });
   const stoppedNames = localNames.filter((name) => !runningNames.has(name));
 
@@ -84,6 +97,14 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
 
   report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
   started.throwIfAnyExited();
+}
+
+/** Lets a removed master start once more if the other still needs its vote. It retires again as soon as the other confirms the removal. */
+async function recallIfNeeded(dataDir: string, names: readonly string[]): Promise<void> {
+  if (!names.some((name) => isRemovedMaster(dataDir, name))) return;
+  const needed = findRetiredTooEarly(await observeLocalCluster(dataDir));
+  if (needed === undefined || !names.includes(needed.name) || !hasDataHere(dataDir, needed.name)) return;
+  rmSync(join(findStoreFolder(masterDirectory(dataDir, needed.name)), REMOVED_FILE));
 }
 
 /** Starts the named masters. Returns a tracker of their processes, so that the command can fail if one of them exits later. */

@@ -1,11 +1,12 @@
 import { type MachineFile, masterDirectory, writeMachineFile } from "../../cluster/directory/index.js";
 import { pollUntil } from "../../cluster/members/index.js";
+import { retryStoreRequest } from "../../cluster/membership/index.js";
 import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { retryStoreRequest, updateRecoveryRecord } from "../../master/machine/index.js";
+import { updateRecoveryRecord } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
 import { createJoinCommand, type JoinCommand } from "../tokens/index.js";
 import { readLocalMaster, recordSpec } from "./settings.js";

@@ -1,9 +1,10 @@
 import { findStoreFolder, hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
 import { whileLocked } from "../../cluster/lock/index.js";
+import { hasPeerUrl } from "../../cluster/membership/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { hexId } from "../../lib/base/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
-import { addJoiningMember, hasPeerUrl, JoinRejectedError } from "../../master/machine/index.js";
+import { addJoiningMember, JoinRejectedError } from "../../master/machine/index.js";
 import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
 import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
 import { writeIdentity } from "../../store/etcd/guard/index.js";
@@ -56,8 +57,8 @@ type MemberEntry = MemberAndClusterId & { readonly replacedMember?: Member | und
 
 /** Finds a member that an interrupted call added but that never started. Its ID is safe to use, because it has never voted. */
 async function findUnstartedMember({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<MemberEntry | undefined> {
-  // This read is not linearizable, because the interrupted call may have cost the cluster its quorum. If no more learners are allowed,
-  // the new member is added as a voter. A cluster that had one voter then has two, and no quorum until the new member starts.
+  // This read is not linearizable, because the interrupted call may have cost the cluster its quorum. At the limit of learners the
+  // new member is added as a voter, and a cluster that loses another master then has no quorum until the new member starts.
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => hasPeerUrl(m, master.advertisePeerUrls));
   if (entry === undefined || (await mayHaveStarted(dataDir, entry))) return undefined;

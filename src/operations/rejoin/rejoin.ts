@@ -10,11 +10,10 @@ import {
 } from "../../cluster/directory/index.js";
 import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
+import { promote, retryStoreRequest } from "../../cluster/membership/index.js";
 import { acceptsConnections, isOwnAddress } from "../../cluster/processes/index.js";
 import { type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.js";
 import { assertDefined, hexId } from "../../lib/base/index.js";
-import { retryStoreRequest } from "../../master/machine/index.js";
-import { EtcdError } from "../../store/etcd/api/index.js";
 import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { type StartEvent, startCluster } from "../lifecycle/index.js";
@@ -77,11 +76,7 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
 
 /** The master also promotes itself, but only some time after it has caught up, and the command reports a voter. */
 async function promoteLearner(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
-  await retryStoreRequest(async (context) => {
-    const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
-    if (learner !== undefined) await api.memberPromote(context, learner.id);
-  }).catch((error: Error) => {
-    if (error instanceof EtcdError && error.code === "notLearner") return;
+  await retryStoreRequest((context) => promote(api, context, (member) => hexId(member.id) === id)).catch((error: Error) => {
     const fix = `if it is not promoted automatically, run: trimast etcdctl member promote ${id}`;
     report({ kind: "warning", text: `the master is still a non-voting learner: ${error.message}   fix: ${fix}` });
   });

@@ -1,9 +1,8 @@
-import { controlPost, isHealthy } from "../../cluster/control/index.js";
-import { DRAIN_MS_MAX, HAND_OVER_MS_MAX } from "../../cluster/limits/index.js";
-import { type ClusterView, type MemberView, pause } from "../../cluster/members/index.js";
-import { majority, omitUndefined } from "../../lib/base/index.js";
-import { retryStoreRequest } from "../../master/machine/index.js";
-import { type CallContext, EtcdError, type Member } from "../../store/etcd/api/index.js";
+import { controlPost } from "../../cluster/control/index.js";
+import { DRAIN_MS_MAX, HAND_OVER_MS_MAX, SHUTDOWN_DELAY_MS_MAX } from "../../cluster/limits/index.js";
+import { type ClusterView, isSameMember, listMemberHealth, type MemberView, pause } from "../../cluster/members/index.js";
+import { decideRemoval, promote, remove, retryStoreRequest } from "../../cluster/membership/index.js";
+import { omitUndefined } from "../../lib/base/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { OperationError } from "../base/index.js";
 import { clusterClientOptions, type TlsFlags } from "../store-tls/index.js";
@@ -11,28 +10,21 @@ import { clusterClientOptions, type TlsFlags } from "../store-tls/index.js";
 // Each master (control-plane process) runs one member of the etcd-compatible store. These steps of `trimast remove` and `resize`
 // take that member out of the Raft cluster without losing the quorum.
 
-const isRespondingVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
-
-export function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, leaving: MemberView): void {
-  if (!isRespondingVoter(leaving)) return;
-  const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
-  const voterCount = quorum.members;
-  if (voterCount === 1) {
-    // The only voter may leave if a healthy learner can be promoted in its place.
-    if (healthy.length > 0) return;
-    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could keep the cluster running`, {
+export function throwIfQuorumWouldBeLost({ members }: ClusterView, { name, status }: MemberView): void {
+  // A master that does not respond has no vote that the others could miss.
+  if (status === undefined) return;
+  const decision = decideRemoval(listMemberHealth(members), name);
+  if (decision.kind === "onlyMaster")
+    throw new OperationError("machineNeeded", `${name} is the only master that could keep the cluster running`, {
       fix: "to delete the whole cluster, run: trimast uninstall",
     });
-  }
-
-  const keepsQuorum = healthy.filter(isRespondingVoter).length >= majority(voterCount - 1);
-  if (keepsQuorum) return;
-  const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
+  if (decision.kind !== "losesQuorum") return;
+  const { unhealthy } = decision;
   throw new OperationError(
     "machineNeeded",
-    `without ${leaving.name} there would be no quorum, because these masters are unhealthy: ${down.join(", ")}`,
+    `without ${name} there would be no quorum, because these masters are unhealthy: ${unhealthy.join(", ")}`,
     {
-      fix: `first start the unhealthy masters, or remove them: trimast remove ${down[0] ?? "NAME"}`,
+      fix: `first start the unhealthy masters, or remove them: trimast remove ${unhealthy[0] ?? "NAME"}`,
     },
   );
 }
@@ -52,7 +44,7 @@ export interface StoreClients {
 /** Runs `work` with functions that open store clients, and closes all of them afterwards. */
 export async function withStoreClients<T>(
   dataDir: string,
-  { file }: ClusterView,
+  { file, members: allMembers }: ClusterView,
   work: (clients: StoreClients) => Promise<T>,
   access = DEFAULT_ACCESS,
 ): Promise<T> {
@@ -63,10 +55,13 @@ export async function withStoreClients<T>(
     opened.push(client);
     return client;
   };
+  const voters = listMemberHealth(allMembers).flatMap(({ name, isLearner }) => (isLearner ? [] : [name]));
   const connectTo = (members: readonly MemberView[]): RemoteEtcd => {
     // Prefer voters, because a learner rejects membership changes. If only a learner is left, it is about to be
     // promoted.
-    const servingVoters = members.filter((m) => isRespondingVoter(m) && !m.status?.hasLeft);
+    const servingVoters = members.filter(
+      (m) => voters.includes(m.name) && m.status !== undefined && !m.status.hasLeft && !m.status.isWaiting,
+    );
     return open(RemoteEtcd, servingVoters.length > 0 ? servingVoters : members);
   };
   return work({ connectTo, connectToAdmin: (member) => open(RemoteAdmin, [member]) }).finally(() => {
@@ -78,33 +73,24 @@ export async function withStoreClients<T>(
  * Removes the store member, after its master has moved its clients to the others. If it is the only voter, a learner is promoted first.
  * A removed leader transfers its leadership itself.
  */
-export async function removeMember({ members, quorum }: ClusterView, leaving: MemberView, clients: StoreClients): Promise<void> {
+export async function removeMember({ members }: ClusterView, leaving: MemberView, clients: StoreClients): Promise<void> {
   const remaining = members.filter((m) => m !== leaving);
-  const isOnlyVoter = quorum.members === 1 && isRespondingVoter(leaving);
-  const learnerToPromote = isOnlyVoter ? remaining.find((m) => isHealthy(m.status)) : undefined;
+  const decision = decideRemoval(listMemberHealth(members), leaving.name);
+  const successor = remaining.find(({ name }) => decision.kind === "promoteFirst" && name === decision.learner);
   // The promotion is sent to the leaving member, because no other voter exists yet.
-  if (learnerToPromote !== undefined) await promoteMember(clients.connectTo([leaving]), learnerToPromote);
+  if (successor !== undefined) await promoteMember(clients.connectTo([leaving]), successor);
   await moveClientsAway(leaving, clients);
 
-  const remainingClient = clients.connectTo(remaining);
-  await retryStoreRequest(async (context) => {
-    const leavingEntry = await findInMemberList(context, remainingClient, leaving);
-    if (leavingEntry !== undefined) await remainingClient.memberRemove(context, leavingEntry.id);
-  });
+  const client = clients.connectTo(remaining);
+  await retryStoreRequest((context) => remove(client, context, (member) => isSameMember(leaving, member)));
 }
 
-/** Makes a learner a voter as soon as it has caught up, unless it has promoted itself by then. */
-export function promoteMember(client: RemoteEtcd, learner: MemberView): Promise<void> {
-  return retryStoreRequest(async (context) => {
-    const entry = await findInMemberList(context, client, learner);
-    if (entry?.isLearner) await client.memberPromote(context, entry.id);
-  }).catch((error: unknown) => {
-    if (!(error instanceof EtcdError && error.code === "notLearner")) throw error;
-  });
-}
+/** Makes a learner a voter as soon as it has caught up. */
+export const promoteMember = (client: RemoteEtcd, learner: MemberView): Promise<void> =>
+  retryStoreRequest((context) => promote(client, context, (member) => isSameMember(learner, member)));
 
-/** A master's departure ends within `HAND_OVER_MS_MAX`, and the rest is for a busy machine. */
-const LEAVE_MS_MAX = 2 * HAND_OVER_MS_MAX;
+/** A master's departure ends within its shutdown delay and `HAND_OVER_MS_MAX`, and the rest is for a busy machine. */
+const LEAVE_MS_MAX = SHUTDOWN_DELAY_MS_MAX + 2 * HAND_OVER_MS_MAX;
 
 /**
  * Asks a running master to finish its calls, because it can complete none after its removal. A master that cannot do that is removed
@@ -117,16 +103,8 @@ async function moveClientsAway(leaving: MemberView, clients: StoreClients): Prom
     return;
   }
   const admin = clients.connectToAdmin(leaving);
-  const hasBegun = await admin.leave({ deadlineMonotonicMs: performance.now() + LEAVE_MS_MAX }).then(
-    () => true,
-    () => false,
-  );
+  const response = await admin.leave({ deadlineMonotonicMs: performance.now() + LEAVE_MS_MAX }).catch(() => undefined);
   admin.close();
-  // A master on another machine cannot report the end of its departure, because its client port is closed by then.
-  if (hasBegun) await pause(DRAIN_MS_MAX);
-}
-
-async function findInMemberList(context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> {
-  const { members } = await client.memberList(context, { linearizable: true });
-  return members.find((m) => m.name === name || m.peerUrls.includes(peerUrl));
+  // A master of release 0.9.0 responds before its calls have finished.
+  if (response?.hasLeft === false) await pause(DRAIN_MS_MAX);
 }

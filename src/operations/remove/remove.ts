@@ -1,12 +1,13 @@
 import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.js";
 import { type ClusterView, hasQuorum, type MemberView } from "../../cluster/members/index.js";
+import { retryStoreRequest } from "../../cluster/membership/index.js";
 import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
 import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
 import { nearest } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
-import { forgetOldMaster, hostOf, isNameBound, releaseNodeName, retryStoreRequest } from "../../master/machine/index.js";
+import { forgetOldMaster, hostOf, isNameBound, releaseNodeName } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";

@@ -5,6 +5,7 @@ import { advise, VERSION } from "../../cluster/settings/index.js";
 import { endpointOf } from "../../lib/host/index.js";
 import { OperationError } from "../base/index.js";
 import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.js";
+import type { Step } from "./plan.js";
 
 /** Throws unless `up` has started the cluster, and all of its masters are on this machine. */
 export function throwIfNotResizable(dataDir: string): void {
@@ -41,4 +42,11 @@ export async function throwIfOtherRelease({ file, members }: ClusterView): Promi
 export function throwIfStopped(dataDir: string, view: ClusterView): void {
   if (verdictOf(view) === "stopped")
     throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: "trimast up, then repeat the command" });
+}
+
+export function throwIfLearnersForbidden({ file }: ClusterView, steps: readonly Step[]): void {
+  if (file.spec.store.learnersMax === 0 && steps.some(({ kind }) => kind === "add"))
+    throw new OperationError("wrongMachineState", "resize adds masters as learners, and store.maxLearners is 0", {
+      fix: "trimast down, raise that setting, trimast up --config FILE; then repeat the command",
+    });
 }

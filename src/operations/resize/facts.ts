@@ -28,6 +28,7 @@ export function collectFacts(dataDir: string, view: ClusterView, members: readon
     name,
     isListed: view.file.spec.masters.some((m) => m.name === name),
     membership: member === undefined ? "none" : member.isLearner ? "learner" : "voter",
+    isNew: member?.name === "",
     state: judgeState(view, master),
     hasData: hasMemberData(masterDirectory(dataDir, name)),
   }));

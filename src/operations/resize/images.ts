@@ -2,8 +2,8 @@ import { constants, copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { masterDirectory, moveDurably, syncFile } from "../../cluster/directory/index.js";
 import { DIRECTORY_MODE } from "../../cluster/limits/index.js";
+import { retryStoreRequest } from "../../cluster/membership/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import { retryStoreRequest } from "../../master/machine/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 

@@ -1,8 +1,17 @@
-import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { type ClusterFile, type SpareMaster, updateClusterFile } from "../../cluster/directory/index.js";
 import { findPortsInUse, freePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, defaultClusterSpec, type MasterSpec, type SettingsLayer, withBindUrls } from "../../cluster/settings/index.js";
+import {
+  type ClusterSpec,
+  defaultClusterSpec,
+  forMaster,
+  type MasterSpec,
+  type SettingsLayer,
+  withBindUrls,
+} from "../../cluster/settings/index.js";
 import { assertDefined, omitUndefined } from "../../lib/base/index.js";
+import type { TlsSide } from "../../lib/host/index.js";
+import { OperationError } from "../base/index.js";
 
 // These functions choose the names and addresses of new masters, and move masters between the two lists of cluster.json: `spec.masters`,
 // which commands start and report, and `spareMasters`.
@@ -15,40 +24,38 @@ function withPort(url: string | undefined, port: number | string | undefined): s
 }
 const portOf = (url: string | undefined): string | undefined => url && new URL(url).port;
 
-const WORD_CHARACTER = /[a-z\d]/i;
-
-function replaceName(path: string, oldName: string, newName: string): string {
-  const folderStart = dirname(dirname(path)).length;
-  return path.replaceAll(oldName, (_, at: number) => {
-    const neighbors = path.charAt(at - 1) + path.charAt(at + oldName.length);
-    return at >= folderStart && !WORD_CHARACTER.test(neighbors) ? newName : oldName;
+/** Returns a new master's certificates for one port. Without a stored template, only settings that all masters share can be used. */
+function deriveTlsSide(spec: ClusterSpec, side: "client" | "peer", name: string): TlsSide | undefined {
+  const { name: firstName, tls, tlsTemplate } = firstMasterOf(spec);
+  const first = tls?.[side];
+  if (tlsTemplate !== undefined && isDeepStrictEqual(forMaster(tlsTemplate, firstName)[side], first))
+    return forMaster(tlsTemplate, name)[side];
+  const others = spec.masters.slice(1);
+  const isShared =
+    others.length > 0
+      ? others.every((master) => isDeepStrictEqual(master.tls?.[side], first))
+      : !JSON.stringify(first ?? null).includes(firstName);
+  if (first?.kind !== "files" || isShared) return first;
+  throw new OperationError("wrongMachineState", `the stored settings do not say which TLS files ${name} should use`, {
+    fix: "trimast down, then trimast up --config FILE, which stores where the paths have {name}; then repeat the command",
   });
 }
 
-/**
- * The stored settings no longer show where a path had "{name}". That is assumed wherever the first master's name is a word in the name of
- * a file or of its folder, unless another master has the same path.
- */
 function deriveTls(spec: ClusterSpec, name: string): MasterSpec["tls"] {
-  const { name: firstName, tls } = firstMasterOf(spec);
-  const othersText = JSON.stringify(spec.masters.slice(1).map((master) => master.tls));
-  const rename = (key: string, value: unknown): unknown =>
-    key.endsWith("File") && typeof value === "string" && !othersText.includes(JSON.stringify(value))
-      ? replaceName(value, firstName, name)
-      : value;
-  return tls && (JSON.parse(JSON.stringify(tls), rename) as MasterSpec["tls"]);
+  const { tls } = firstMasterOf(spec);
+  return tls && { ...tls, ...omitUndefined({ client: deriveTlsSide(spec, "client", name), peer: deriveTlsSide(spec, "peer", name) }) };
 }
 
 /** A new master has the settings of the first one. Client TLS and the roles may have changed since the spare got its addresses. */
 export function toMasterSpec(spec: ClusterSpec, { name, clientUrl, peerUrl, apiUrl }: SpareMaster): MasterSpec {
-  const { clientUrls, advertiseClientUrls, peerUrls, apiUrl: firstApiUrl, serving } = firstMasterOf(spec);
+  const { clientUrls, advertiseClientUrls, peerUrls, apiUrl: firstApiUrl, tlsTemplate, serving } = firstMasterOf(spec);
   return {
     name,
     clientUrls: [withPort(clientUrls[0], portOf(clientUrl))],
     advertiseClientUrls: [withPort(advertiseClientUrls[0], portOf(clientUrl))],
     peerUrls: [withPort(peerUrls[0], portOf(peerUrl))],
     advertisePeerUrls: [peerUrl],
-    ...omitUndefined({ apiUrl: firstApiUrl && apiUrl, tls: deriveTls(spec, name), serving }),
+    ...omitUndefined({ apiUrl: firstApiUrl && apiUrl, tls: deriveTls(spec, name), tlsTemplate, serving }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { majority } from "../../lib/base/index.js";
+import { applyChange, hasHealthyMajority, keepsQuorum, listUnhealthyVoters, type MemberHealth } from "../../cluster/membership/index.js";
 
 /** Describes the state of one master, which is either part of the cluster or a spare. */
 export interface MasterFacts {
@@ -9,6 +9,8 @@ export interface MasterFacts {
   /** A master is `left` if it votes but has sent its clients away, and `unhealthy` if its process exists but cannot be counted on. */
   readonly state: "down" | "unhealthy" | "left" | "healthy";
   readonly hasData: boolean;
+  /** True if the master is a member that has never run. */
+  readonly isNew?: boolean;
 }
 
 export interface Step {
@@ -33,27 +35,32 @@ export function planResize(masters: readonly MasterFacts[], count: number, isStr
   const surplus = masters.slice(count).toReversed();
   const departing = REMOVAL_ORDER.flatMap((state) => surplus.filter((m) => m.state === state));
   const steps = [...masters.slice(0, count).flatMap(planArrival), ...departing.flatMap(planDeparture)];
-  const voters = new Map(masters.filter((m) => m.membership === "voter").map((m) => [m.name, m.state === "healthy" || m.state === "left"]));
+  let members: readonly MemberHealth[] = masters
+    .filter(({ membership }) => membership !== "none")
+    .map(({ name, membership, state }) => ({
+      name,
+      isLearner: membership === "learner",
+      isHealthy: state === "healthy" || state === "left",
+    }));
   for (const step of steps) {
-    if (step.kind === "promote") voters.set(step.name, true);
-    if (step.kind === "remove") voters.delete(step.name);
-    const unhealthy = [...voters].flatMap(([name, isHealthy]) => (isHealthy ? [] : [name]));
-    if (voters.size - unhealthy.length < majority(voters.size)) return { kind: "losesQuorum", step, unhealthy };
+    const { kind, name } = step;
+    if (kind === "promote" || kind === "remove") members = applyChange(members, { kind, name });
+    const unhealthy = listUnhealthyVoters(members);
+    if (!hasHealthyMajority(members)) return { kind: "losesQuorum", step, unhealthy };
     if (unhealthy.length === 0) continue;
     // Two voters cannot avoid a short outage in a restart, so it is refused only if a repair would avoid it.
-    if (step.kind === "restart" && voters.has(step.name) && voters.size - unhealthy.length - 1 < majority(voters.size))
-      return { kind: "losesQuorum", step, unhealthy };
-    if (step.kind === "add" && isStrict) return { kind: "needsAllVoters", step, unhealthy };
+    if (kind === "restart" && !keepsQuorum(members, { kind: "stop", name })) return { kind: "losesQuorum", step, unhealthy };
+    if (kind === "add" && isStrict) return { kind: "needsAllVoters", step, unhealthy };
   }
   return { kind: "steps", steps };
 }
 
-/** A voter that is down stays down, because the user may have stopped it on purpose. */
-function planArrival({ name, isListed, membership, state }: MasterFacts): readonly Step[] {
+/** A voter that has run before stays down, because the user may have stopped it on purpose. */
+function planArrival({ name, isListed, membership, state, isNew }: MasterFacts): readonly Step[] {
   const toSteps = (...kinds: readonly Step["kind"][]): readonly Step[] => kinds.map((kind) => ({ kind, name }));
   if (membership === "none" || !isListed) return toSteps("add", "start", "promote");
   const revival = state === "left" ? toSteps("restart") : [];
-  if (membership === "voter") return revival;
+  if (membership === "voter" && !(isNew && state === "down")) return revival;
   return [...(state === "down" ? toSteps("start") : revival), ...toSteps("promote")];
 }
 

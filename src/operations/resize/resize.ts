@@ -1,17 +1,17 @@
 import { join } from "node:path";
-import { type ClusterMember, isHealthy } from "../../cluster/control/index.js";
+import type { ClusterMember } from "../../cluster/control/index.js";
 import { CommandLockTimeout, lockCommands, type Unlock, updateClusterFile, withCommandLock } from "../../cluster/directory/index.js";
-import { type ClusterView, pause } from "../../cluster/members/index.js";
+import { type ClusterView, listMemberHealth, pause } from "../../cluster/members/index.js";
+import { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "../../cluster/membership/index.js";
 import type { MastersCount } from "../../cluster/settings/index.js";
-import { MACHINE_LIMITS, retryStoreRequest } from "../../master/machine/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { observeLocalCluster } from "../observe/index.js";
 import { toStoreOperationError } from "../observe/remote/index.js";
 import { type StoreAccess, type StoreClients, withStoreClients } from "../remove/index.js";
-import { throwIfNotResizable, throwIfOtherRelease, throwIfStopped } from "./checks.js";
+import { throwIfLearnersForbidden, throwIfNotResizable, throwIfOtherRelease, throwIfStopped } from "./checks.js";
 import { collectFacts } from "./facts.js";
 import { type Plan, planResize } from "./plan.js";
-import { type ResizeEvent, STEPS } from "./steps.js";
+import { type ResizeEvent, STEPS, throwIfStoppedMeanwhile } from "./steps.js";
 
 export interface ResizeOptions extends StoreAccess {
   readonly dataDir: string;
@@ -37,10 +37,22 @@ export async function resizeCluster(options: ResizeOptions): Promise<ClusterView
   try {
     // A restart plans with the masters that it finds at its beginning, and could stop one that a removal has made indispensable.
     const unlockRestarts = await lockCommands(dataDir, { scope: "restarts", report });
-    return await takeAllSteps(options).finally(unlockRestarts);
+    return await takeAllSteps(options)
+      .catch(async (error: unknown) => {
+        await throwIfStoppedByDown(dataDir, error);
+        throw error;
+      })
+      .finally(unlockRestarts);
   } finally {
     unlock();
   }
+}
+
+/** A step that `down` interrupts fails in many ways. `down` holds the command lock until all masters have ended. */
+async function throwIfStoppedByDown(dataDir: string, error: unknown): Promise<void> {
+  if (error instanceof CommandLockTimeout || (error instanceof OperationError && error.reason === "notRunning")) return;
+  const unlock = await lockCommands(dataDir).catch(() => undefined);
+  await throwIfStoppedMeanwhile(dataDir).finally(unlock);
 }
 
 async function takeAllSteps(options: ResizeOptions): Promise<ClusterView> {
@@ -80,6 +92,7 @@ async function takeStep(options: ResizeOptions, unlock: Unlock): Promise<"done" 
     const facts = collectFacts(dataDir, view, await readMembers(view, clients), count);
     const plan = planResize(facts, count, view.file.spec.store.strictReconfigCheck !== false);
     if (plan.kind !== "steps") throw quorumError(plan);
+    throwIfLearnersForbidden(view, plan.steps);
     const [step] = plan.steps;
     recordTarget(dataDir, view, step && count);
     if (step === undefined) return "done";
@@ -88,12 +101,13 @@ async function takeStep(options: ResizeOptions, unlock: Unlock): Promise<"done" 
   };
   return withStoreClients(dataDir, view, planAndAct, options).catch((error: unknown) => {
     const endpoints = view.members.map(({ clientUrl }) => clientUrl);
-    throw toStoreOperationError(error, endpoints, MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX);
+    throw toStoreOperationError(error, endpoints, MEMBERSHIP_CHANGE_MS_MAX);
   });
 }
 
 async function readMembers(view: ClusterView, clients: StoreClients): Promise<readonly ClusterMember[]> {
-  const serving = view.members.filter(({ status }) => isHealthy(status) && status.role !== "learner" && !status.hasLeft);
+  const voters = listMemberHealth(view.members).flatMap(({ name, isLearner, isHealthy }) => (isHealthy && !isLearner ? [name] : []));
+  const serving = view.members.filter(({ name, status }) => voters.includes(name) && !status?.hasLeft);
   const [first] = serving;
   if (first === undefined)
     throw new NotYet("noQuorum", "a resize needs a healthy master that serves clients, and the cluster has none", {

@@ -8,10 +8,10 @@ import {
   startMasters,
   stopMasterProcesses,
 } from "../../cluster/members/index.js";
+import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.js";
 import { hasLiveMasters } from "../../cluster/processes/index.js";
 import type { MasterSpec } from "../../cluster/settings/index.js";
 import { assertDefined } from "../../lib/base/index.js";
-import { MACHINE_LIMITS } from "../../master/machine/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import { readStartSettings, wrapMasterError } from "../lifecycle/index.js";
 import { pinIdentity, rejoinMember, retireMember } from "../member-data/index.js";
@@ -64,7 +64,7 @@ async function addLearner(name: string, context: StepContext): Promise<void> {
   const master = await reserveAddresses(name, context);
   await validateReferencedFiles({ ...spec, masters: [...spec.masters, master] });
   const api = clients.connectTo(view.members);
-  const timeoutMs = MACHINE_LIMITS.MEMBERSHIP_CHANGE_MS_MAX / 2;
+  const timeoutMs = MEMBERSHIP_CHANGE_MS_MAX / 2;
   const { setAside } = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs });
   if (setAside !== undefined) report({ kind: "dataSetAside", name, path: setAside });
   await pinIdentities(context);
@@ -73,7 +73,7 @@ async function addLearner(name: string, context: StepContext): Promise<void> {
 }
 
 /** A start takes the command lock itself, so `down` may come first. No master must be started after it. */
-async function throwIfStoppedMeanwhile(dataDir: string): Promise<void> {
+export async function throwIfStoppedMeanwhile(dataDir: string): Promise<void> {
   if (!hasLiveMasters(dataDir)) throw new OperationError("notRunning", `the cluster in ${dataDir} was stopped`);
 }
 

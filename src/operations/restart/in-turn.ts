@@ -1,4 +1,4 @@
-import { checkSafeToStop, pollUntil } from "../../cluster/members/index.js";
+import { checkSafeToStop, pause, pollUntil } from "../../cluster/members/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import type { StartedProcesses } from "../observe/index.js";
 import { observeWholeCluster } from "../observe/index.js";
@@ -12,6 +12,8 @@ const NO_RESPONSE_TIMEOUT_MS = 120_000;
 const READY_TIMEOUT_MS = 600_000;
 /** How long to wait until the next member can be stopped safely. After a restart, peer connections need a moment to recover. */
 const SAFE_TO_STOP_TIMEOUT_MS = 30_000;
+/** gRPC redials an address that was refused after a second, and again 1.6 s later. Until then its clients have one master fewer. */
+const CLIENTS_RETURN_MS = 2_000;
 const POLL_MS = 250;
 
 export interface RestartedEvent {
@@ -54,6 +56,7 @@ interface RestartContext {
 export async function restartSequentially(processes: readonly Restartable[], context: RestartContext): Promise<void> {
   const { report } = context;
   for (const target of processes) {
+    if (context.preservesQuorum && target !== processes[0]) await pause(CLIENTS_RETURN_MS);
     if (context.preservesQuorum) await waitUntilSafeToStop(target.name, context);
     const beganMs = performance.now();
     await target.restart();

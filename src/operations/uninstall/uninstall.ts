@@ -1,6 +1,5 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { isHealthy } from "../../cluster/control/index.js";
 import {
   type LocalVolume,
   localVolumes,
@@ -11,7 +10,7 @@ import {
   readMachineFile,
   writeMachineFile,
 } from "../../cluster/directory/index.js";
-import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
+import { type ClusterView, checkSafeToStop, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { observeWholeCluster } from "../observe/index.js";
 import { nodeRoot, removeUnit, stopService, throwIfServiceInOtherContainer } from "../service/index.js";
@@ -80,11 +79,9 @@ async function removePods(dataDir: string): Promise<void> {
 }
 
 function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: MachineFile): void {
-  const localStatus = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
-  const isHealthyVoter = isHealthy(localStatus) && localStatus.role !== "learner";
-  const cannotLoseVoter = hasQuorum(quorum) && quorum.canLose === 0;
-  if (isHealthyVoter && hasOthers && cannotLoseVoter)
+  // A cluster that has no quorum cannot lose one, and the only voter takes its cluster with it unless there are learners.
+  if (hasOthers && hasQuorum(quorum) && checkSafeToStop(members, name) !== "safe")
     throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
       fix: `trimast remove ${name}, then repeat the command`,
     });

@@ -169,7 +169,6 @@ describe("a recovery on a", () => {
       [answer("a", { ...five, lastTerm: 2 }), answer("b", { ...five, lastTerm: 3, raftIndex: 9 })],
       "more recent log",
     ],
-    ["b reports no term", true, [answer("a", { ...five, lastTerm: 2 }), answer("b", { ...five, raftIndex: 11 })], "more recent log"],
     [
       "all answer, and two have lost entries",
       true,

@@ -34,8 +34,8 @@ function master(others: OtherMastersState) {
       return world.areSlow && path.includes("unlessSlow") ? "noneReady" : world.others;
     },
     stepAside: (why) => acts.push(`aside ${why}`),
-    resumeServing: () => acts.push("back"),
-    promptReconnect: ({ endsWatches }) => acts.push(endsWatches ? "end watches" : "goaway"),
+    comeBack: () => acts.push("back"),
+    sendAway: ({ endsWatches }) => acts.push(endsWatches ? "end watches" : "goaway"),
   });
   const become = async (sickness: Sickness | undefined, forMs: number): Promise<void> => {
     health.sickness = sickness;

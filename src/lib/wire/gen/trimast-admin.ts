@@ -110,18 +110,24 @@ export const LeaveRequest = {
 };
 
 export interface LeaveResponse {
+  hasLeft: boolean;
 }
 export interface LeaveResponseInit {
+  readonly hasLeft?: boolean | undefined;
 }
 export const LeaveResponse = {
-  encode(_m: LeaveResponseInit, w: Writer = Writer.create()): Writer {
+  encode(m: LeaveResponseInit, w: Writer = Writer.create()): Writer {
+    if (m.hasLeft) w.uint32(8).bool(m.hasLeft);
     return w;
   },
   decode(r: Reader, end: number = r.len): LeaveResponse {
-    const m: LeaveResponse = {  };
+    const m: LeaveResponse = { hasLeft: false };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
+        case 8:
+          m.hasLeft = r.bool();
+          break;
         default:
           r.skipType(tag & 7);
       }

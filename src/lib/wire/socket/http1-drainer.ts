@@ -44,7 +44,8 @@ export class Http1Drainer {
       if (connection.kind === "idle") this.#closeIdle(socket, performance.now() - connection.sinceMs);
       else if (connection.response.writableFinished) this.#closeIdle(socket, 0);
       else if (!connection.response.headersSent) connection.response.shouldKeepAlive = false;
-      else connection.response.once("finish", () => socket.destroySoon());
+      // Its headers have promised to keep the connection, so a client whose watch ends sends its next request on it.
+      else connection.response.once("finish", () => this.#closeIdle(socket, 0));
     }
     this.#connections.clear();
   }

@@ -1,3 +1,4 @@
+export { acceptBacklog } from "./backlog.js";
 export { readThroughStream, serveHttp1 } from "./http1.js";
 export { Http1Drainer } from "./http1-drainer.js";
 export {

@@ -67,3 +67,7 @@ export const WEBSOCKET_UNREAD_MAX = 16;
 export const NEXT_REQUEST_MS_MAX = 200;
 /** A server that is closing waits this long for the first request of a connection, which includes a TLS handshake. */
 export const FIRST_REQUEST_MS_MAX = 1_000;
+/** A server that is closing accepts its backlog of connections for at most this long. */
+export const ACCEPT_BACKLOG_MS_MAX = 100;
+/** In a longer turn of the event loop, a connection is too likely to have arrived unnoticed. */
+export const QUIET_TURN_MS_MAX = 0.1;

@@ -40,6 +40,9 @@ export class OpenSockets implements Iterable<Socket> {
     return true;
   }
 
+  get size(): number {
+    return this.#all.size;
+  }
   has(socket: Socket): boolean {
     return this.#all.has(socket);
   }

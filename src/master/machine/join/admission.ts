@@ -1,3 +1,4 @@
+import { hasPeerUrl } from "../../../cluster/membership/index.js";
 import { hexId } from "../../../lib/base/index.js";
 import type { Member } from "../../../store/etcd/api/index.js";
 import { MASTERS_MAX } from "../limits.js";
@@ -18,8 +19,6 @@ export type JoinDecision =
   /** The machine replaces the members that have its name or its peer URL, so those must be removed first. */
   | { readonly kind: "add"; readonly membersToRemove: readonly Member[] }
   | { readonly kind: "refuse"; readonly why: string };
-
-export const hasPeerUrl = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
 
 /**
  * Decides on a machine's request to join as a master. `isDisconnected` returns true if the deciding master has no

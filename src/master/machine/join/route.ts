@@ -9,8 +9,8 @@ import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
 import { httpsUrl } from "../address.js";
-import { addJoiningMember, JoinRejectedError } from "../membership-changes.js";
 import { deriveMasterSettings, readSettingsText } from "../settings.js";
+import { addJoiningMember, JoinRejectedError } from "./add-member.js";
 import { consumeToken, NEW_TOKEN_ADVICE, verifyMasterToken } from "./master-token.js";
 import { ignoreNotFound, isNameBound } from "./node-names.js";
 import {

@@ -68,6 +68,8 @@ export type ApiThreadCommand =
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** Makes the thread reload its private keys and certificates. `serial` is a request ID. */
   | { readonly kind: "keys"; readonly serial: number }
+  /** Makes /readyz fail, while all requests are still served. */
+  | { readonly kind: "reportUnready" }
   /** Makes the API server finish its requests and release its Leases. The event "drained" follows. */
   | { readonly kind: "drain" }
   | { readonly kind: "stop" };

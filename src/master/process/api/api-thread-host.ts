@@ -59,6 +59,7 @@ export interface ApiThread {
    * undefined if this master has not bound it.
    */
   frontFd(): number | undefined;
+  reportUnready(): void;
   /** Resolves when the API has finished its requests and released its Leases. It has no time limit. */
   drain(): Promise<void>;
   stop(): Promise<void>;
@@ -127,6 +128,7 @@ export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOption
     },
     reloadKeys: () => keyReloader.request(),
     frontFd: () => frontFd,
+    reportUnready: () => sendCommand({ kind: "reportUnready" }),
     drain: () => {
       isStopping = true;
       sendCommand({ kind: "drain" });

@@ -208,6 +208,8 @@ mainThread.on("message", (command: ApiThreadCommand) => {
       return void respondToInjectorRequest(command);
     case "keys":
       return void reloadKeys(command.serial);
+    case "reportUnready":
+      return void apiPromise?.then((api) => api.reportUnready()).catch(() => {});
     case "drain":
       return void drain();
     case "stop":

@@ -213,8 +213,7 @@ function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, targets
     health,
     host,
     probeOtherMasters: (path) => others.probe(path),
-    // `sendAway` asks clients to reconnect (with GOAWAY on HTTP/2), while the server keeps serving.
-    promptReconnect: api.sendAway,
+    sendAway: api.sendAway,
     stepAside: (why) => {
       // Stop accepting first, so that clients that receive GOAWAY do not reconnect to this master.
       for (const listener of sharedListeners) listener.setSuspended(true);
@@ -223,7 +222,7 @@ function stepAsideWhenUnhealthy({ name, health, host }: ServeApiOptions, targets
       loops.setSuspended(true);
       others.withReadyClient((client) => releaseLeases(client, name)).catch(logReleaseFailure);
     },
-    resumeServing: () => {
+    comeBack: () => {
       // Accept requests and connections again, and let the control loops compete for leadership.
       api.comeBack();
       for (const listener of sharedListeners) listener.setSuspended(false);

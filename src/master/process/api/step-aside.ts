@@ -54,9 +54,9 @@ export interface StepAsideOptions {
   /** Requests `path` from the other masters. It never rejects, and ends in a bounded time. */
   readonly probeOtherMasters: (path: string) => Promise<OtherMastersState>;
   readonly stepAside: (why: Sickness) => void;
-  readonly resumeServing: () => void;
+  readonly comeBack: () => void;
   /** Sends GOAWAY to the clients and optionally ends their watches, but keeps serving. */
-  readonly promptReconnect: (what: { readonly endsWatches: boolean }) => void;
+  readonly sendAway: (what: { readonly endsWatches: boolean }) => void;
 }
 
 /** An uninterrupted period in which the member is unhealthy. The cause may change during it. */
@@ -93,7 +93,7 @@ export class StepAside {
     const { health, host } = this.#options;
     if (health.sickness === undefined) {
       this.#endOutage();
-      this.#resumeServing("this master is healthy");
+      this.#comeBack("this master is healthy");
       return;
     }
     this.#healthChangedMs = host.clock.monotonicMs();
@@ -107,12 +107,12 @@ export class StepAside {
 
   /** Resolves with true if probing is finished, and with false if the task must repeat it. */
   async #probeOthers(): Promise<boolean> {
-    const { health, host, probeOtherMasters, promptReconnect } = this.#options;
+    const { health, host, probeOtherMasters, sendAway } = this.#options;
     const outage = this.#outage;
     if (outage === undefined) return true;
 
     // The timer is set once per outage. That happens before the probe, so that the timer also fires while the probe hangs.
-    outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => promptReconnect({ endsWatches: false }));
+    outage.goawayTimer ??= host.clock.after(GOAWAY_DELAY_MS, () => sendAway({ endsWatches: false }));
     const others = await probeOtherMasters(this.#needsFastMaster(outage) ? READY_AND_FAST_PATH : "/readyz");
     // The member may have recovered during the probe.
     if (outage !== this.#outage || health.sickness === undefined) return true;
@@ -125,7 +125,7 @@ export class StepAside {
       outage.watchesEndedMs = nowMs;
       this.#stepAside(health.sickness);
     } else {
-      this.#resumeServing("no other master is ready");
+      this.#comeBack("no other master is ready");
       this.#endWatchesIfDue(outage, others, nowMs);
     }
     return false;
@@ -135,7 +135,7 @@ export class StepAside {
     const watchLifetimeMs = others === "inconclusive" ? OTHERS_UNKNOWN_WATCH_LIFETIME_MS : NO_QUORUM_WATCH_LIFETIME_MS;
     if (nowMs - outage.watchesEndedMs < watchLifetimeMs) return;
     outage.watchesEndedMs = nowMs;
-    this.#options.promptReconnect({ endsWatches: true });
+    this.#options.sendAway({ endsWatches: true });
   }
 
   #needsFastMaster(outage: Outage): boolean {
@@ -153,10 +153,10 @@ export class StepAside {
     this.#options.host.log.warn("the API steps aside: another master is ready", { why });
     this.#options.stepAside(why);
   }
-  #resumeServing(why: string): void {
+  #comeBack(why: string): void {
     if (!this.#hasSteppedAside) return;
     this.#hasSteppedAside = false;
     this.#options.host.log.info("the API serves again", { why });
-    this.#options.resumeServing();
+    this.#options.comeBack();
   }
 }

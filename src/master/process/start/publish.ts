@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { requestLimitWarning } from "../../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
+import { promote } from "../../../cluster/membership/index.js";
 import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/settings/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
@@ -67,7 +68,7 @@ async function promoteSelfIfRejoining(member: StoreMember): Promise<void> {
     const identity = await readIdentityFile(member.parts.host.disk);
     const isAbsentOrDamaged = typeof identity !== "object";
     if (isAbsentOrDamaged) return;
-    if (identity.wantsVote && member.isLearner) await internalApi.memberPromote({ user: "root" }, member.id);
+    if (identity.wantsVote && member.isLearner) await promote(internalApi, { user: "root" }, ({ id }) => id === member.id);
   });
 }
 

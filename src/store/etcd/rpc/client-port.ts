@@ -2,6 +2,7 @@ import { createServer as createHttp, type Server as HttpServer, type RequestList
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.js";
 import {
+  acceptBacklog,
   declineUpgradesWithBody,
   FIRST_REQUEST_MS_MAX,
   getMemoryBudget,
@@ -26,8 +27,11 @@ export interface ClientPort {
   readonly port: number;
   /** Bytes of all connections so far. */
   traffic(): { readonly receivedBytes: number; readonly sentBytes: number };
+  countConnections(): number;
   /** Prompts clients to reconnect. Calls in progress continue. */
   sendAway(): void;
+  /** Accepts the connections that are waiting. Call `drain` as soon as this resolves, so that it resets none. */
+  acceptBacklog(): Promise<void>;
   /** Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
   drain(): Promise<void>;
   close(): Promise<void>;
@@ -106,10 +110,12 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
   return {
     port: typeof address === "object" && address !== null ? address.port : 0,
     traffic: () => addTraffic(past, sockets),
+    countConnections: () => sockets.size,
     sendAway: () => {
       grpc.sendAway?.();
       drainer.sendAway();
     },
+    acceptBacklog: () => acceptBacklog(server),
     drain: () => drainConnections(server, { grpc, drainer, undecided }),
     close: async () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));

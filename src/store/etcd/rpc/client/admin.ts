@@ -2,6 +2,7 @@ import {
   AdminService,
   type BackUpResponse,
   type FinishUpgradeResponse,
+  type LeaveResponse,
   type StatusResponse,
 } from "../../../../lib/wire/gen/trimast-admin.js";
 import type { CallContext } from "../../api/index.js";
@@ -34,8 +35,8 @@ export class RemoteAdmin {
     await this.#connection.unary(AdminService.restart, context, {}, NOT_RETRYABLE);
   }
 
-  async leave(context: CallContext): Promise<void> {
-    await this.#connection.unary(AdminService.leave, context, {}, RETRYABLE);
+  leave(context: CallContext): Promise<LeaveResponse> {
+    return this.#connection.unary(AdminService.leave, context, {}, RETRYABLE);
   }
 
   close(): void {

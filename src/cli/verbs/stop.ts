@@ -1,0 +1,28 @@
+import { splitNodeAndMasterNames, stopNamedMasters } from "../../operations/lifecycle/index.js";
+import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
+import { CliError, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { resolveNonServiceDataDir } from "../resolve.js";
+import { printStartEvents } from "../start-events.js";
+import { chooseAll, reportFault, resolveName } from "./kill.js";
+import type { LifecycleFlags } from "./lifecycle.js";
+
+/** Implements `trimast stop`, the counterpart of `trimast start NAME`. A master that is down already is no error. */
+export async function stop(requested: readonly string[], flags: LifecycleFlags, out: Out): Promise<ExitCode> {
+  if (requested.length === 0)
+    throw new CliError("TE0002", "stop needs the name of a master", { fix: "trimast stop m2; to stop the whole cluster: trimast down" });
+  const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
+  const { nodes, masters } = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), requested);
+  if (nodes[0] !== undefined)
+    throw new CliError("TE0002", `${nodes[0].name} is a node, and stop takes only masters`, { fix: `trimast kill ${nodes[0].name}` });
+  const before = await observeLocalCluster(dataDir);
+  const isDown = (who: string): boolean => before.members.some(({ name, state }) => name === resolveName(before, who) && state === "down");
+  const running = chooseAll(
+    before,
+    masters.filter((who) => !isDown(who)),
+  ).map(({ name }) => name);
+  if (running.length > 0) await stopNamedMasters(dataDir, running, printStartEvents(dataDir, out));
+  const names = [...running, ...masters.filter(isDown)];
+  const what = `${names.join(", ")} ${names.length === 1 ? "is" : "are"} stopped`;
+  return reportFault(what, `trimast start ${names.join(" ")}`, await observeLocalCluster(dataDir), out);
+}

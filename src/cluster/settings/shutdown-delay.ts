@@ -1,0 +1,14 @@
+import { parseHostAndPort } from "../../lib/base/index.js";
+import { LOAD_BALANCER_DELAY_MS } from "../limits/index.js";
+import { isLoopback } from "./loopback.js";
+import type { ClusterSpec } from "./spec.js";
+
+/**
+ * Returns the shutdown delay, or its default if the shared address may be a load balancer's. Only a master can rule that out, by finding
+ * the address on its own machine. The default is not stored, because release 0.9.0 refuses a cluster with a setting that it does not know.
+ */
+export function longestShutdownDelayMs({ shutdownDelayMs, front, holdFront }: ClusterSpec): number {
+  if (shutdownDelayMs !== undefined) return shutdownDelayMs;
+  const isHeldByMasters = front === undefined || holdFront === true || isLoopback(parseHostAndPort(front).host);
+  return isHeldByMasters ? 0 : LOAD_BALANCER_DELAY_MS;
+}

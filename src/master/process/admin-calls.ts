@@ -1,0 +1,119 @@
+import type { ControlRoutes, MasterStatus } from "../../cluster/control/index.js";
+import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
+import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
+import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.js";
+import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.js";
+import type { BackupFailed, BackupScheduler } from "../backups/index.js";
+import type { Departure } from "./departure.js";
+
+export interface AdminDependencies {
+  readonly status: () => MasterStatus;
+  /** Exits this master (the control-plane process), so that systemd restarts it. It is undefined if no service manager runs the master. */
+  readonly restart: (() => void) | undefined;
+  /** Validates the current settings, and rejects if the master would fail to start with them. */
+  readonly checkNextStart?: (() => Promise<void>) | undefined;
+  readonly backups: BackupScheduler | undefined;
+  readonly departure: Pick<Departure, "leave">;
+}
+/** The delay lets the response be sent before the restart. */
+const RESTART_AFTER_MS = 50;
+
+/**
+ * Builds the error for a rejected restart. The suggested fix is appended to the message, because that is the only field
+ * that all CLI versions print.
+ */
+function restartRefusedError(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {
+  const advice = typeof fix === "string" ? `   fix: on ${name}, ${fix}` : "";
+  return new RpcError(GRPC.failedPrecondition, `${name} keeps running, because its next start would fail: ${message}${advice}`);
+}
+
+/** An administrative call. Its `route` on the control socket is absent if only commands on other machines need the call. */
+interface AdminCall {
+  readonly method: RpcMethod;
+  readonly route?: ControlRoutes;
+}
+
+export interface AdminCalls {
+  /** The admin service on the client ports. gRPC reflection does not list it, so that it shows only etcd's services. */
+  readonly methods: readonly RpcMethod[];
+  readonly routes: ControlRoutes;
+}
+
+/**
+ * Returns a master's administrative calls for both of their transports. The admin service rejects callers without etcd's root role,
+ * and the control socket is protected by its file mode.
+ */
+export function createAdminCalls(member: StoreMember, api: MemberApi, deps: AdminDependencies): AdminCalls {
+  const calls = listAdminCalls(member, api, deps);
+  return {
+    methods: calls.map(({ method }) => method),
+    routes: Object.fromEntries(calls.flatMap(({ route = {} }) => Object.entries(route))),
+  };
+}
+
+function listAdminCalls(member: StoreMember, api: MemberApi, deps: AdminDependencies): readonly AdminCall[] {
+  const { status, restart, checkNextStart, backups, departure } = deps;
+  const asRoot =
+    <Response>(run: () => Promise<Response> | Response) =>
+    async (context: CallContext): Promise<Response> => {
+      await member.gate.admin(context);
+      return run();
+    };
+  const leave = async (caller: { readonly usesClientPort: boolean }): Promise<{ hasLeft: true }> => {
+    const { name, isWaiting } = status();
+    if (isWaiting) throw new RpcError(GRPC.failedPrecondition, `${name} is still starting, and serves no clients yet`);
+    await departure.leave(caller);
+    return { hasLeft: true };
+  };
+  const exitToRestart = async (): Promise<object> => {
+    if (restart === undefined) throw new RpcError(GRPC.failedPrecondition, "this master is not managed by a service that would restart it");
+    await checkNextStart?.().catch((error: Error) => {
+      throw restartRefusedError(status().name, error);
+    });
+    setTimeout(restart, RESTART_AFTER_MS);
+    return {};
+  };
+  const backUp = async () => {
+    // The response has `path` on success, `why` and `fix` on failure, and neither if backups are disabled.
+    const saved = await backups?.save("upgrade").catch(({ message, fix }: BackupFailed) => ({ why: message, fix }));
+    return { name: status().name, path: "", why: "", fix: "", ...saved };
+  };
+  return [
+    {
+      route: { "GET /status": status },
+      method: unary(
+        AdminService.status,
+        asRoot(() => ({ json: JSON.stringify(status()) })),
+      ),
+    },
+    {
+      route: { "POST /leave": () => leave({ usesClientPort: false }) },
+      method: unary(
+        AdminService.leave,
+        asRoot(() => leave({ usesClientPort: true })),
+      ),
+    },
+    { method: unary(AdminService.restart, asRoot(exitToRestart)) },
+    { method: unary(AdminService.backUpForUpgrade, asRoot(backUp)) },
+    { method: finishUpgradeMethod(member, api) },
+  ];
+}
+
+function finishUpgradeMethod(member: StoreMember, api: MemberApi): RpcMethod {
+  const raiseClusterVersion = (context: CallContext): Promise<boolean> =>
+    api.finishUpgrade(context).catch((error: unknown) => {
+      throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
+    });
+  return unary(AdminService.finishUpgrade, async (context, { dryRun }) => {
+    if (member.isLearner) throw new EtcdError("notForLearner");
+    // `outOfService` is the error code of a member that has stopped serving, for example because its data is corrupt.
+    if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
+    await member.gate.admin(context);
+    // Wait for a linearizable read barrier, so that the members' versions are up to date.
+    await member.readable(context);
+    const raised = !dryRun && (await raiseClusterVersion(context));
+    // `blockers` lists the members that prevent raising the cluster version to the newest one that this release supports.
+    const { cluster: clusterVersion, newest: newestVersion, blockers } = member.versions;
+    return { clusterVersion, newestVersion, raised, blockers: [...blockers] };
+  });
+}
