@@ -82,9 +82,9 @@ class ClientRecord {
       harm: (kind) => this.#harms.add(kind),
       knownRevision: () => storeFeeder.history.at(-1)?.revision ?? 0,
     };
-    if (command === undefined) void findRow(name).run(context);
+    if (command === undefined) void findRow(name).run?.(context);
     else
-      startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#receive(parseReceipt(line)));
+      startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#readLine(line));
     return this;
   }
 
@@ -96,6 +96,12 @@ class ClientRecord {
     if (repeated > 0) this.#harms.add("repeated");
     const longestStallMs = Math.max(this.#longestStallMs, servedMs - this.lastProgressMs);
     return { harms: [...this.#harms], longestStallMs, hasCaughtUp: this.lastProgressMs > lastFaultMs };
+  }
+
+  #readLine(line: string): void {
+    if (line === "progress") this.#noteProgress();
+    else if (line.startsWith("harm ")) this.#harms.add(line.slice("harm ".length) as Harm);
+    else this.#receive(parseReceipt(line));
   }
 
   #receive(receipt: Receipt): void {

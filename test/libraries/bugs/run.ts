@@ -34,7 +34,7 @@ async function playSeed(rows: readonly Row[], options: BugsOptions, signal: Abor
 export async function runBugs(options: BugsOptions) {
   const correct = ROWS.filter(({ bug }) => bug === undefined).map(({ name }) => name);
   const names = options.names.flatMap((name) => (name === "correct" ? correct : [name, findRow(name).bug?.twin]));
-  const rows = ROWS.filter(({ name }) => names.length === 0 || names.includes(name));
+  const rows = ROWS.filter(({ name }) => names.length === 0 || names.includes(name)).map((row) => ({ ...row, ...(row.install && { command: row.install() }) }));
   const stopping = new AbortController();
   process.once("exit", () => stopping.abort());
   const seeds = Array.from({ length: options.seeds }, (_, i) => options.seed + i);

@@ -11,17 +11,24 @@ import {
 } from "../../../src/library/entries/client.js";
 import { connect, type Hold } from "../../../src/library/entries/kv.js";
 import { startClientProcess } from "../client-process.js";
+import { readTlsFiles } from "../store-calls.js";
 import { LIVE_OBJECTS } from "../writers.js";
 import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.js";
 
+export function connectKv(endpoints: readonly string[]) {
+  const { STORE_USER: name, STORE_PASSWORD: password = "" } = process.env;
+  const tls = readTlsFiles();
+  return connect({ endpoints, ...(tls && { tls }), ...(name && { user: { name, password } }) }).kv;
+}
+
 export async function watchWithKv({ scope, endpoints, record }: Context): Promise<void> {
-  for await (const change of connect({ endpoints }).kv.watch(scope, { prefix: true, initial: true }))
+  for await (const change of connectKv(endpoints).watch(scope, { prefix: true, initial: true }))
     if (change.type === "reset") record("list", change.revision);
     else record(change.type, change.revision, change.key);
 }
 
 export async function lockWithKv({ scope, endpoints, progress, harm }: Context): Promise<void> {
-  const { kv } = connect({ endpoints });
+  const kv = connectKv(endpoints);
   let count = 0;
   const work = async (hold: Hold): Promise<void> => {
     for (; !hold.signal.aborted; await sleep(WORK_EVERY_MS)) {

@@ -15,12 +15,12 @@ import {
 import { callUnary, connect, openStream, prefixRange } from "../store-calls.js";
 import { type Context, LEASE_SECONDS, RETRY_MS, WORK_EVERY_MS } from "./context.js";
 
-const DEADLINE_MS = 3_000;
-const PINGS = { "grpc.keepalive_time_ms": 6_000, "grpc.keepalive_timeout_ms": DEADLINE_MS };
+export const DEADLINE_MS = 3_000;
+export const PINGS = { "grpc.keepalive_time_ms": 6_000, "grpc.keepalive_timeout_ms": DEADLINE_MS };
 const FLOOD = { pauseMs: 5, attemptsPerSecond: 20 };
 
 /** The channels of one client, which stays with a master until that one fails. */
-class Masters {
+export class Masters {
   pauseMs = RETRY_MS;
   deadlineMs = DEADLINE_MS;
   readonly #clients: readonly Client[];
@@ -52,14 +52,14 @@ class Masters {
   }
 }
 
-function requireLeader(): Metadata {
+export function requireLeader(): Metadata {
   const metadata = new Metadata();
   metadata.set("hasleader", "true");
   return metadata;
 }
 
 /** Throws when the stream ends. The first response has a deadline, because there are no pings until a connection is made. */
-async function* readResponses<Response>(stream: ClientReadableStream<Response>): AsyncGenerator<Response> {
+export async function* readResponses<Response>(stream: ClientReadableStream<Response>): AsyncGenerator<Response> {
   const deadline = setTimeout(() => stream.cancel(), DEADLINE_MS);
   try {
     for await (const response of stream) {

@@ -1,3 +1,4 @@
+import { CORRECT_PROGRAMS } from "../correct/table.js";
 import type { Side } from "../record.js";
 import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.js";
 import type { Context, Harm } from "./context.js";
@@ -29,7 +30,9 @@ interface Bug {
 }
 
 export interface Row extends Participant {
-  readonly run: (context: Context) => Promise<void>;
+  readonly run?: (context: Context) => Promise<void>;
+  /** A program in another language has this instead of `run`. It returns the program's command. */
+  readonly install?: () => readonly string[];
   readonly bug?: Bug & { readonly twin: string };
 }
 
@@ -93,6 +96,7 @@ export const ROWS: readonly Row[] = [
   { name: "command-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithCommand },
   { name: "client-informer", side: "api", watches: true, run: shipped.watchWithInformer },
   { name: "client-create", side: "api", watches: false, run: shipped.createWithClient },
+  ...CORRECT_PROGRAMS,
 ];
 
 export function findRow(name: string): Row {
