@@ -1,8 +1,9 @@
 // Tier change: it is cheap for its folder.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Change, CommittedLog } from "../../src/faults/chaos/index.js";
+import type { Change } from "../../src/faults/chaos/index.js";
 import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
+import { CommittedLog } from "./committed-log.js";
 import {
   emptyHistory,
   type History,

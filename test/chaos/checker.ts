@@ -1,4 +1,5 @@
-import type { Change, CommittedLog } from "../../src/faults/chaos/index.js";
+import type { Change } from "../../src/faults/chaos/index.js";
+import type { CommittedLog } from "./committed-log.js";
 import { type History, LEASED_KEY_PREFIX, type Operation, type Read, type WatchRecord, type Write } from "./history.js";
 
 // Checks the consistency of the store after a chaos test, in the style of Jepsen. The history holds what the test's

@@ -64,6 +64,7 @@ const { values, positionals } = parseArgs({
     masters: TEXT,
     seed: TEXT,
     seeds: TEXT,
+    setup: TEXT,
     workers: TEXT,
     faults: TEXT,
     folder: TEXT,
@@ -253,6 +254,7 @@ async function bugs(): Promise<void> {
     names: positionals.slice(1),
     faults: values.only ?? "all",
     seeds: Number(values.seeds ?? 1),
+    setup: values.setup ?? "plain",
   });
   process.stdout.write(`${text}\n${wrong.join("\n") || "enough bugs are named, and no correct client fails"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;

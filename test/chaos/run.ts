@@ -1,4 +1,4 @@
-import { type Change, CommittedLog, type FaultRecord, type Gap, Nemesis, readChanges } from "../../src/faults/chaos/index.js";
+import { type Change, type FaultRecord, type Gap, Nemesis, readChanges } from "../../src/faults/chaos/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { TestMaster } from "../kit/masters.js";
@@ -6,6 +6,7 @@ import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
 import { Leaseholder, Worker } from "./clients.js";
+import { CommittedLog } from "./committed-log.js";
 import { Field, wait } from "./field.js";
 import { attacksOn } from "./harsh-attacks.js";
 import { emptyHistory, type History, LEASED_KEY_PREFIX } from "./history.js";

@@ -3,13 +3,13 @@ import {
   type AcknowledgedChange,
   type Change,
   type ChangesPage,
-  CommittedLog,
   MINORITY_ATTACKS,
   Nemesis,
   WriteAudit,
 } from "../../src/faults/chaos/index.js";
 import { formatRange } from "../../src/faults/store/subjects.js";
 import { seededRandom } from "../../src/lib/base/index.js";
+import { CommittedLog } from "../chaos/committed-log.js";
 
 async function play(seed: number, count: number, leader: string | undefined) {
   const harmed = new Set<string>();

@@ -11,7 +11,9 @@ const FAULTS = ["watch-drop", "compaction", "lease-loss", "lost-response"];
 const RUN_MS_MAX = 400_000;
 
 describe.skipIf(lacks(missingLinux()))("run --chaos --faults", () => {
-  const rows = ROWS.filter(({ side, bug, install }) => side === "store" && install === undefined && (bug === undefined || FAULTS.includes(bug.fault)));
+  const rows = ROWS.filter(
+    ({ side, bug, install }) => side === "store" && install === undefined && (bug === undefined || FAULTS.includes(bug.fault)),
+  );
   const stopping = new AbortController();
   let played: Played;
   const describeRun = (): string => `${played.report}\n${formatResults(played.results)}`;

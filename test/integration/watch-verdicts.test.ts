@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
-import { type Calibration, calibrate, conductFindings, type Outcome } from "../libraries/calibrate.js";
+import { type Calibration, calibrate, listOtherFailures, type Outcome } from "../libraries/calibrate.js";
 import { NODE_SUBJECTS } from "../libraries/subjects.js";
 
 /** With this seed, the first fault kills the leader and the fifth kills another master. */
@@ -33,7 +33,7 @@ describe.skipIf(lacks(missingLinux())).each(["store", "api"] as const)("the verd
   });
 
   test("blame no client for its conduct", () => {
-    expect(calibration.report).toMatch(/watches: \d+ terminated by faults; \d+ resumed without skipping events/);
-    expect(conductFindings(calibration.report)).toEqual([]);
+    expect(calibration.report).toMatch(/faults ended \d+ watches, [1-9]\d* resumed without a gap/);
+    expect(listOtherFailures(calibration)).toEqual([]);
   });
 });

@@ -1,11 +1,12 @@
 // Checks the watch findings of `run --chaos` against the events that the clients actually received.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import type { ChaosJson } from "../../src/cli/chaos/json.js";
 import { PROGRAM } from "../kit/api.js";
 import { bundleOf } from "../kit/bundle.js";
 import type { Plan } from "./driver.js";
 import { installClient } from "./install.js";
-import type { Side, WatcherRecord } from "./record.js";
+import { RESULT_MARKER, type Side, type WatcherRecord } from "./record.js";
 import { type Finding, findDisagreements, parseFindings } from "./report.js";
 import type { Subject } from "./subjects.js";
 
@@ -25,6 +26,7 @@ export interface Outcome {
 export interface Calibration {
   /** The text that `run --chaos` printed. */
   readonly report: string;
+  readonly json: ChaosJson;
   readonly outcomes: readonly Outcome[];
 }
 
@@ -36,14 +38,21 @@ interface CalibrationOptions {
   readonly signal: AbortSignal;
 }
 
-/** Starts a driver under `trimast run`, with its plan as JSON. */
+/** Starts a driver under `trimast run`, with its plan as JSON. The driver prints its result as one line. */
 export function runDriver(entry: string, plan: unknown, flags: readonly string[], signal: AbortSignal) {
   const driver = [process.execPath, bundleOf(entry), JSON.stringify(plan)];
-  return promisify(execFile)(process.execPath, [PROGRAM, "run", "--no-recording", ...flags, "--", ...HOLD_PARENT, ...driver], {
+  // The clients have bugs, and the driver's own writes bypass the relay, so the run's exit code would say nothing.
+  const run = ["run", "--no-recording", "--no-strict", "--no-require-verdict", "-o", "json", ...flags];
+  const running = promisify(execFile)(process.execPath, [PROGRAM, ...run, "--", ...HOLD_PARENT, ...driver], {
     env: { ...process.env, NO_COLOR: "1" },
     maxBuffer: OUTPUT_BYTES_MAX,
     signal,
   });
+  const ended = running.then(({ stdout, stderr }) => {
+    const [line = "", result = ""] = new RegExp(`^${RESULT_MARKER}(.*)\n`, "m").exec(stderr) ?? [];
+    return { json: JSON.parse(stdout) as ChaosJson, result: JSON.parse(result) as unknown, report: stderr.replace(line, "") };
+  });
+  return { child: running.child, ended };
 }
 
 /** Runs store clients or API clients together in one `run --chaos`, each on its own keys. */
@@ -51,15 +60,16 @@ export async function calibrate({ side, subjects, seed, kills, signal }: Calibra
   const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
   const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
   const flags = [...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`];
-  const { stdout, stderr: report } = await runDriver("test/libraries/driver.ts", plan, flags, signal);
-  const [allRecords, allFindings] = [JSON.parse(stdout) as readonly WatcherRecord[], parseFindings(report)];
+  const { json, result, report } = await runDriver("test/libraries/driver.ts", plan, flags, signal).ended;
+  const [allRecords, allFindings] = [result as readonly WatcherRecord[], parseFindings(json)];
   const outcomes = subjects.map((subject) => {
     const records = allRecords.filter(({ client }) => client === subject.name);
     const findings = allFindings.filter(({ scope }) => records.some((record) => record.scope === scope));
     return { subject, records, findings, disagreements: findDisagreements(subject, records, findings) };
   });
-  return { report, outcomes };
+  return { report, json, outcomes };
 }
 
-/** Returns the report's "conduct" findings. No client here breaks those rules, so each is a false positive. */
-export const conductFindings = (report: string): readonly string[] => report.match(/conduct: (?!no broken).*/g) ?? [];
+/** Returns the failures that are not about watches. No client here has such a bug, so each is a false positive. */
+export const listOtherFailures = ({ json }: Calibration): readonly string[] =>
+  json.findings.filter(({ level, kind }) => level === "failure" && kind !== "skipped" && kind !== "deaf").map(({ text }) => text);

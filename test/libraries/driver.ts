@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { startClientProcess } from "./client-process.js";
-import { readCluster, resumeFaults } from "./held-run.js";
+import { printResult, readCluster, resumeFaults } from "./held-run.js";
 import { compareWithHistory, lastRevision, parseReceipt, type Receipt, type Side, type WatcherRecord } from "./record.js";
 import { ApiWriter, storeWriter, type Writer } from "./writers.js";
 
@@ -98,4 +98,4 @@ const records = watchers.map((watcher): WatcherRecord => {
   const changes = history.filter((change) => change.scope === scope && change.revision > startRevision);
   return { client: client.name, scope, canFailOver, isDeaf: isBehind(watcher), ...compareWithHistory(receipts, changes) };
 });
-process.stdout.write(JSON.stringify(records), () => process.exit());
+printResult(records);

@@ -77,3 +77,6 @@ export function compareWithHistory(receipts: readonly Receipt[], history: readon
     longestGapMs,
   };
 }
+
+/** A driver's output is mixed with the report, so the line with its result begins with this. */
+export const RESULT_MARKER = "result of the driver: ";

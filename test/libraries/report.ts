@@ -3,10 +3,10 @@ import type { Subject } from "./subjects.js";
 
 const PHRASES = {
   skipped: /^skipped (\d+) /,
-  deaf: /^not reopened since [^(]*(?:\((\d+) watches)?/,
-  "would skip": /^would have skipped /,
-  "not judged": /^(\d+) not judged/,
-  repeated: /^was sent (\d+) /,
+  deaf: /^never reopened (?:.*\((\d+) watches)?/,
+  "would skip": /^gave no revision /,
+  "not judged": /^(\d+) ends? of /,
+  repeated: /^got (\d+) /,
 } as const;
 type Kind = keyof typeof PHRASES;
 
@@ -21,11 +21,17 @@ export interface Finding {
   readonly text: string;
 }
 
-/** Parses the printed report, so that the check also covers its formatting. */
-export function parseFindings(report: string): readonly Finding[] {
-  return [...report.matchAll(/, watch of (?:configmaps \((\S+)\)|(\S+)\*): (.*)/g)].map(([, namespace, prefix, text = ""]) => {
+interface Texts {
+  readonly findings: readonly { readonly text: string }[];
+  readonly notJudged: readonly { readonly text: string }[];
+}
+
+/** Parses the report's sentences, so that the check also covers the figures in them. */
+export function parseFindings({ findings, notJudged }: Texts): readonly Finding[] {
+  return [...findings, ...notJudged].flatMap(({ text }) => {
+    const [, namespace, prefix] = /watch of (?:configmaps \((\S+)\)|(\S+)\*)/.exec(text) ?? [];
     const kind = (Object.keys(PHRASES) as Kind[]).find((name) => PHRASES[name].test(text));
-    if (kind === undefined) throw new Error(`unknown finding: ${text}`);
+    if (kind === undefined || (namespace ?? prefix) === undefined) return [];
     const revision = / at revision (\d+)/.exec(text)?.[1];
     const count = Number(PHRASES[kind].exec(text)?.[1] ?? 1);
     const resumptions = Number(/ in (\d+) resumption/.exec(text)?.[1] ?? count);

@@ -1,6 +1,6 @@
 import { table } from "../../src/cli/style.js";
 import { formatShortDuration } from "../../src/faults/table/index.js";
-import { type Calibration, calibrate, conductFindings, type Outcome } from "./calibrate.js";
+import { type Calibration, calibrate, listOtherFailures, type Outcome } from "./calibrate.js";
 import { installClient } from "./install.js";
 import { LONG_RUNS, playLongFaults } from "./long-faults.js";
 import type { Side, WatcherRecord } from "./record.js";
@@ -59,7 +59,7 @@ async function playFaults(side: Side, all: readonly Subject[], faults: number, s
     const kills = Math.ceil(left / FAULTS_PER_KILL);
     const calibration = await calibrate({ side, subjects, seed: seed + calibrations.length, kills, signal: stopping.signal });
     calibrations.push(calibration);
-    left -= Number(/(\d+) faults? in /.exec(calibration.report)?.[1] ?? left);
+    left -= calibration.json.faults.length || left;
   }
   return calibrations;
 }
@@ -73,7 +73,7 @@ async function playShortFaults(all: readonly Subject[], { faults, seed, progress
   const reports = calibrations.map(({ report }) => report);
   return {
     text: [...reports, table([HEADER, ...all.map((subject) => toRow(subject, outcomes))], "")].join("\n"),
-    wrong: [...outcomes.flatMap(({ disagreements }) => disagreements), ...reports.flatMap(conductFindings)],
+    wrong: [...outcomes.flatMap(({ disagreements }) => disagreements), ...calibrations.flatMap(listOtherFailures)],
   };
 }
 

@@ -1,10 +1,12 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { decide, type Outcome, type Policy } from "../../faults/verdict/index.js";
 import { assertDefined } from "../../lib/base/index.js";
 import {
   Application,
   type ChaosReport,
   type ConnectedInstances,
+  collectEvidence,
   type Instances,
   journalsPath,
   prepareJournals,
@@ -16,13 +18,10 @@ import { exitCodeOfSignal, type RunningCommand, startCommand } from "../../testi
 import { saveReport } from "../../testing/try/index.js";
 import { CliError, EXIT } from "../errors.js";
 import type { Out } from "../out.js";
-import { bad, ok, warn } from "../style.js";
+import { ok, warn } from "../style.js";
 import { junitErrorText } from "../try/junit.js";
 import { redactChaosReport, redactCommand } from "../try/redact.js";
 import { parseDurationFlag } from "../verbs/faults.js";
-import { applicationLines } from "./application.js";
-import { experienceLines, policyLines } from "./experience.js";
-import { type FailurePolicy, listFindings, parsePolicy, type ReportedFinding, toReplayFault } from "./findings.js";
 import {
   type ApplicationSettings,
   type ChaosFlags,
@@ -32,12 +31,14 @@ import {
   parseApplicationFlags,
   parseFaults,
   parseSeed,
+  toReplayFault,
 } from "./flags.js";
 import { toChaosHtml } from "./html.js";
 import { toChaosJson } from "./json.js";
 import { JUNIT_TITLE, toChaosJunit } from "./junit.js";
-import { formatChaosReport, hasVerdict } from "./report.js";
-import { type ChaosResult, findFailedCheck } from "./result.js";
+import { parsePolicy } from "./policy.js";
+import { formatChaosReport } from "./report.js";
+import type { ChaosResult } from "./result.js";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MASTERS_MIN = 3;
@@ -69,20 +70,19 @@ function saveReportFile(flag: string, file: string | undefined, toText: () => st
   }
 }
 
-function toRunResult(end: Awaited<Application["ended"]>): RunResult {
-  switch (end.kind) {
-    case "covered":
-      return { code: EXIT.done, wasInterrupted: false };
-    case "exited":
-      return { code: end.code, wasInterrupted: false };
-    case "interrupted":
-      return { code: exitCodeOfSignal(end.signal), wasInterrupted: true };
-    case "failed":
-      return { code: EXIT.failed, wasInterrupted: false, failureReason: `the application did not survive ${end.fault}` };
-    case "no verdict":
-      return { code: EXIT.notReady, wasInterrupted: false, lacksVerdict: true };
-  }
+/** If the run itself ended the application, the command has not failed. */
+function toCommandEnd(end: Awaited<Application["ended"]>): RunResult {
+  if (end.kind === "interrupted") return { code: exitCodeOfSignal(end.signal), wasInterrupted: true };
+  return { code: end.kind === "exited" ? end.code : EXIT.done, wasInterrupted: false };
 }
+
+/** A command that has failed keeps its own exit code. */
+const RUN_RESULTS: Readonly<Record<Outcome, Partial<RunResult>>> = {
+  passed: {},
+  "command failed": {},
+  failed: { code: EXIT.failed, failureReason: "the run has failed" },
+  "not judged": { code: EXIT.notReady, lacksVerdict: true },
+};
 
 /**
  * Adds `--chaos` to `trimast run`: while the user's command runs, a minority of the masters (control-plane processes) is killed,
@@ -92,7 +92,7 @@ export class ChaosRun {
   readonly #seed: number;
   readonly #flags: ChaosFlags;
   readonly #faults: ChosenFaults;
-  readonly #policy: FailurePolicy;
+  readonly #policy: Policy;
   readonly #maxWaitMs: number | undefined;
   readonly #settings: ApplicationSettings | undefined;
   readonly #out: Out;
@@ -101,7 +101,7 @@ export class ChaosRun {
   constructor(seed: string | true, flags: ChaosFlags, command: readonly string[], out: Out) {
     this.#flags = flags;
     this.#faults = parseFaults(flags.faults ?? "short");
-    this.#policy = parsePolicy(flags);
+    this.#policy = parsePolicy(flags, this.#faults);
     this.#maxWaitMs = parseDurationFlag(flags.maxWait, "--max-wait");
     this.#seed = parseSeed(seed);
     this.#settings = parseApplicationFlags(flags);
@@ -128,19 +128,18 @@ export class ChaosRun {
       const stdout = (this.#flags.output === "json" ? process.stderr : process.stdout).fd;
       const options = { ...commandOptions, env: instances.replicaEnvs[0] ?? cluster.env, stdout };
       const application = await this.#startApplication(instances, options);
-      const ended = application?.ended.then(toRunResult) ?? (await startCommand(options)).ended;
+      const ended = application?.ended.then(toCommandEnd) ?? (await startCommand(options)).ended;
       const report = await redactChaosReport(
         await this.#injectFaultsUntil(ended, { ...cluster, ...instances }, application),
         cluster.dataDir,
       );
-      const findings = listFindings(report, this.#policy);
-      return this.#print(report, findings, options.command, await ended);
+      return this.#print(report, options.command, await ended);
     } finally {
       await instances.relay.stop();
     }
   }
 
-  #print(report: ChaosReport, findings: readonly ReportedFinding[], command: readonly string[], ended: RunResult): RunResult {
+  #print(report: ChaosReport, command: readonly string[], ended: RunResult): RunResult {
     const formatReplay = (args: readonly string[], index: number | undefined): string => {
       const fault = report.faults[index ?? -1];
       return formatReplayCommand(
@@ -151,18 +150,10 @@ export class ChaosRun {
       );
     };
     const replayCommand = (index: number | undefined): string => formatReplay(process.argv.slice(2), index);
-    const { note, ...judged } = this.#judge(report, findings, ended);
-    const result: ChaosResult = { report, findings, command, exitCode: judged.code, replayCommand };
-    const style = this.#out.errorStyle;
-    const failedCheck = findFailedCheck(report);
-    const lines = [
-      ...experienceLines(style, report),
-      formatChaosReport(style, report),
-      ...policyLines(style, result, this.#policy),
-      ...applicationLines(style, report, failedCheck === undefined ? undefined : replayCommand(failedCheck)),
-      ...(note === undefined ? [] : [bad(style, note)]),
-    ];
-    this.#printToStderr(lines.join("\n"));
+    const verdict = decide(collectEvidence(report, ended.code), this.#policy);
+    const judged = { ...ended, ...RUN_RESULTS[verdict.outcome] };
+    const result: ChaosResult = { report, verdict, command, exitCode: judged.code, replayCommand };
+    this.#printToStderr(formatChaosReport(this.#out.errorStyle, result));
     // The commands on the terminal are for pasting. Files are published, so their commands have no secrets.
     const redactedArgs = redactCommand(process.argv.slice(2));
     const shared: ChaosResult = { ...result, command: redactCommand(command), replayCommand: (index) => formatReplay(redactedArgs, index) };
@@ -179,17 +170,6 @@ export class ChaosRun {
     for (const signal of STOP_SIGNALS) options.signals.on(signal, () => application.end({ kind: "interrupted", signal }));
     await application.start();
     return application;
-  }
-
-  #judge(report: ChaosReport, findings: readonly ReportedFinding[], result: RunResult): RunResult & { readonly note?: string } {
-    if (report.audit.lost > 0) return { code: EXIT.failed, wasInterrupted: result.wasInterrupted, failureReason: "a write was lost" };
-    // A command that has failed by itself keeps its own exit code.
-    if (result.code !== 0) return result;
-    if (findings.some(({ fails }) => fails))
-      return { ...result, code: EXIT.failed, failureReason: "the command misused the API, missed watch events or mishandled a fault" };
-    if (!this.#flags.requireVerdict || hasVerdict(report)) return result;
-    const note = "no reaction to a fault could be judged; fix: let the command use the cluster for longer, with --faults all";
-    return { ...result, code: EXIT.notReady, lacksVerdict: true, note };
   }
 
   #checkCluster({ spec }: RunningCluster): void {

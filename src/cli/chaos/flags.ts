@@ -1,5 +1,13 @@
 import { randomInt } from "node:crypto";
-import { AIMED_FAULT_NAMES, expandFaultName, FAULT_NAMES, VICTIM_ROLES, VICTIM_SEPARATOR } from "../../faults/chaos/index.js";
+import {
+  AIMED_FAULT_NAMES,
+  expandFaultName,
+  FAULT_NAMES,
+  type FaultRecord,
+  toFlagName,
+  VICTIM_ROLES,
+  VICTIM_SEPARATOR,
+} from "../../faults/chaos/index.js";
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
@@ -13,11 +21,11 @@ const REPLICAS_MAX = 9;
 
 /** These flags of `trimast run` require `--chaos`. */
 export interface ChaosFlags {
-  /** The run also fails if the command misuses the API or misses watch events. */
+  /** If this is false, a proven failure does not fail the run. */
   readonly strict?: boolean;
   /** This lists the names of faults or of their groups, separated by commas. */
   readonly faults?: string;
-  /** The run fails if nothing could be judged. */
+  /** If this is false, the run passes even if it could not judge what it had to. */
   readonly requireVerdict?: boolean;
   /** These two list kinds of findings, separated by commas. */
   readonly failOn?: string;
@@ -50,12 +58,15 @@ export function parseSeed(text: string | true): number {
 
 export interface ChosenFaults {
   readonly names: readonly string[];
+  /** These were named by themselves, and not through a group. */
+  readonly singleNames: readonly string[];
   /** This has the text after "@" of each fault that names its victims. */
   readonly victims: ReadonlyMap<string, string>;
 }
 
 export function parseFaults(list: string): ChosenFaults {
   const victims = new Map<string, string>();
+  const singleNames: string[] = [];
   const names = list.split(",").flatMap((item) => {
     const [name = "", ...aims] = item.trim().split("@");
     const expanded = expandFaultName(name);
@@ -68,9 +79,10 @@ export function parseFaults(list: string): ChosenFaults {
         fix: `name them once, for any of ${AIMED_FAULT_NAMES.join(",")}`,
       });
     if (aims.length > 0) victims.set(name, aims.join("@"));
+    if (expanded.length === 1) singleNames.push(...expanded);
     return expanded;
   });
-  return { names, victims };
+  return { names, singleNames, victims };
 }
 
 /** The names of the masters are known only when the cluster runs. */
@@ -101,6 +113,11 @@ export function parseApplicationFlags(flags: ChaosFlags): ApplicationSettings | 
   const always = parseHook("--always", flags.always)[0]?.commandLine;
   if (hooks.length === 0 && always === undefined && replicas === undefined && !endsWhenCovered) return undefined;
   return { hooks, always, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
+}
+
+/** Returns the value of `--faults` that plays this fault alone, on the same victims. */
+export function toReplayFault({ name, outcome }: FaultRecord): string {
+  return outcome?.victimsAgain === undefined ? toFlagName(name) : `${toFlagName(name)}@${outcome.victimsAgain}`;
 }
 
 /** Returns the typed command line with only this fault. `args` are all of Trimast's arguments, which end with `command`. */

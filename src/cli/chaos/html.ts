@@ -1,15 +1,22 @@
 import { toHtml } from "hast-util-to-html";
 import { type Child, h } from "hastscript";
-import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
+import { toFlagName } from "../../faults/chaos/index.js";
+import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
 import { shellQuote } from "../hints.js";
-import { EXPERIENCE_COLUMNS, listExperienceRows } from "./experience.js";
-import type { ReportedFinding } from "./findings.js";
-import { listProblems } from "./json.js";
-import { formatClient } from "./report.js";
-import { type ChaosResult, findFailedCheck } from "./result.js";
+import type { ChaosResult } from "./result.js";
 import { drawTimeline } from "./timeline.js";
+import {
+  FAULT_COLUMNS,
+  formatFacts,
+  formatFaultsOf,
+  formatFinding,
+  formatHeadline,
+  formatTotals,
+  listFaultRows,
+  listNotes,
+  listOpenCells,
+  listReplayCommands,
+} from "./wording.js";
 
 // Formats a chaos run as one page. It has no script and loads nothing, and its policy forbids both, because clients choose many of its texts.
 
@@ -50,62 +57,57 @@ const element = (name: string, content: Child, kind?: string): ReturnType<typeof
 const section = (title: string, parts: readonly Markup[]): readonly Markup[] =>
   parts.length === 0 ? [] : [element("h2", title), ...parts];
 
-function formatHeader({ report, command, exitCode }: ChaosResult): readonly Markup[] {
-  const { faults, relay, client, audit, seed, startMs, endMs } = report;
-  const facts = `${pluralize(faults.length, "fault")} and ${pluralize(relay.callCount, "call")} in ${formatShortDuration(endMs - startMs)}, with seed ${seed}.`;
-  const losses =
-    audit.lost > 0
-      ? `At least ${pluralize(audit.lost, "acknowledged write")} lost.`
-      : `No loss was found among ${pluralize(client.writes, "acknowledged write")}.`;
-  const verdict = element("span", exitCode === 0 ? "passed" : `exit code ${exitCode}`, exitCode === 0 ? "passed" : "failure");
+function formatHeader(result: ChaosResult): readonly Markup[] {
+  const { report, command, verdict } = result;
   return [
-    element("h1", ["trimast run --chaos: ", verdict]),
+    element("h1", ["trimast run --chaos: ", element("span", formatHeadline(result), verdict.outcome === "passed" ? "passed" : "failure")]),
     element("p", element("code", command.map((word) => shellQuote(word)).join(" "))),
-    element("p", `${facts} ${losses}`, "dim"),
+    element("p", `${formatFacts(report)}; ${formatTotals(report)}.`, "dim"),
   ];
 }
 
-function formatFinding(
-  result: ChaosResult,
-  { kind, level, fails, client, text, count, fix, fault }: ReportedFinding,
-  index: number,
-): Markup {
-  const times = count > 1 ? ` (${count} times)` : "";
-  const title = element("strong", fails ? `${kind} (fails the run)` : kind, fails ? "failure" : level);
-  const advice = fix === undefined ? null : element("p", `Fix: ${fix}.`);
-  return h(
-    "li",
-    { id: `finding-${index + 1}` },
-    title,
-    `: ${formatClient(client)} ${text}${times}`,
-    advice,
-    element("pre", result.replayCommand(fault)),
-  );
+/** The findings keep their numbers across the sections, because the timeline shows those. */
+function listFindings({ verdict, report }: ChaosResult, fails: boolean): readonly Markup[] {
+  const toItem = (finding: JudgedFinding, index: number): Markup => {
+    const [kind = "", ...rest] = formatFinding(finding).split(": ");
+    const allowed = !fails && finding.level === "failure" ? " (allowed)" : "";
+    const when = finding.faults.length === 0 ? "" : `Found after fault ${formatFaultsOf(finding, report)}. `;
+    return h("li", { id: `finding-${index + 1}`, value: index + 1 }, [
+      element("strong", `${kind}${allowed}`, fails ? "failure" : "warning"),
+      `: ${rest.join(": ")}`,
+      finding.details ? element("pre", finding.details) : null,
+      element("p", `${when}Fix: ${finding.fix}.`, "dim"),
+    ]);
+  };
+  const items = verdict.findings.flatMap((finding, i) => (finding.fails === fails ? [toItem(finding, i)] : []));
+  return items.length === 0 ? [] : [element("ol", items)];
 }
 
-function listFindings(result: ChaosResult): readonly Markup[] {
-  const end = result.report.application?.end;
-  const items = result.findings.map((finding, i) => formatFinding(result, finding, i));
-  const list = items.length === 0 ? [] : [element("ol", items)];
-  if (end === undefined || !("text" in end)) return list;
-  const title = element("strong", end.kind === "failed" ? `${end.text} after ${end.fault}` : `no verdict: ${end.text}`, "failure");
-  const blocks = [end.output, result.replayCommand(findFailedCheck(result.report))].filter(Boolean).map((block) => element("pre", block));
-  return [element("p", title), ...blocks, ...list];
-}
+const formatGap = ({ text, fix, details, isRequired }: JudgedGap): Markup =>
+  element("div", [
+    element("p", `${text}.${fix === undefined ? "" : ` Fix: ${fix}.`}`, isRequired ? "warning" : "dim"),
+    details ? element("pre", details) : null,
+  ]);
 
-function formatTable({ report }: ChaosResult): readonly Markup[] {
-  const formatRow = (cells: readonly string[], name: "th" | "td"): Markup =>
-    element(
+function formatTable(result: ChaosResult): readonly Markup[] {
+  const rows = listFaultRows(result).map((row) =>
+    h(
       "tr",
-      cells.map((cell) => element(name, cell)),
-    );
-  const rows = listExperienceRows(report).map((row) => formatRow(row, "td"));
-  return rows.length === 0 || report.relay.callCount === 0 ? [] : [element("table", [formatRow(EXPERIENCE_COLUMNS, "th"), ...rows])];
+      {},
+      row.map((cell) => element("td", cell, cell === "FAILED" ? "failure" : undefined)),
+    ),
+  );
+  const head = h(
+    "tr",
+    {},
+    FAULT_COLUMNS.map((column) => element("th", column)),
+  );
+  return rows.length === 0 ? [] : [element("table", [head, ...rows]), ...listOpenCells(result).map((text) => element("p", text, "dim"))];
 }
 
 function listDetails(result: ChaosResult): readonly Markup[] {
   const { faults, relay, startMs, endMs } = result.report;
-  const hasFinding = (index: number): boolean => result.findings.some(({ fault }) => fault === index);
+  const hasFinding = (index: number): boolean => result.verdict.findings.some((finding) => finding.faults.includes(index));
   const shown = [...faults.keys()].sort((a, b) => Number(hasFinding(b)) - Number(hasFinding(a))).slice(0, DETAILED_FAULTS_MAX);
   return faults.flatMap((fault, i) => {
     if (!shown.includes(i)) return [];
@@ -119,8 +121,6 @@ function listDetails(result: ChaosResult): readonly Markup[] {
 
 export function toChaosHtml(result: ChaosResult): string {
   const { report } = result;
-  const untried = listUntriedFaults(report).filter(({ name }) => report.faultNames.includes(name));
-  const gaps = [...listProblems(report), ...untried.map(({ name, why }) => `not tried: ${name} (${why})`)];
   const legend = LEGEND.flatMap(([kind, meaning]) => [element("span", [element("b", "■", kind), ` ${meaning}`]), " "]);
   const howToRead = "A call lies higher the longer it waited. Quick calls share one mark for each second. Point at a mark for its details.";
   const head = element("head", [
@@ -132,14 +132,13 @@ export function toChaosHtml(result: ChaosResult): string {
   ]);
   const main = element("main", [
     ...formatHeader(result),
+    ...section("Failures", [...listFindings(result, true), ...listReplayCommands(result).map((command) => element("pre", command))]),
+    ...section("Not judged", result.verdict.gaps.map(formatGap)),
+    ...section("Warnings", [...listFindings(result, false), ...listNotes(report).map((text) => element("p", text))]),
+    element("h2", "Timeline"),
     drawTimeline(result, { fromMs: report.startMs, toMs: report.endMs }),
     element("p", [...legend, h("br"), howToRead], "legend dim"),
-    ...section("Findings", listFindings(result)),
-    ...section("What the client went through", formatTable(result)),
-    ...section(
-      "Not judged",
-      gaps.map((text) => element("p", text)),
-    ),
+    ...section("Faults", formatTable(result)),
     ...section("Each fault", listDetails(result)),
   ]);
   return `<!doctype html>\n${toHtml(h("html", { lang: "en" }, head, element("body", main)))}\n`;

@@ -1,33 +1,35 @@
 import { waitOf } from "../../faults/calls/index.js";
-import { listUntriedFaults, toFlagName } from "../../faults/chaos/index.js";
-import type { FaultExperience } from "../../faults/experience/index.js";
-import type { ClientId } from "../../faults/findings/index.js";
-import { findWatchGapMs } from "../../faults/resumption/index.js";
-import { type ChaosReport, gapDurationMs } from "../../testing/chaos/index.js";
-import { listIdentityProblems } from "./application.js";
-import { listUnmeasured } from "./experience.js";
-import { hasVerdict } from "./report.js";
-import { type ChaosResult, findFailedCheck } from "./result.js";
+import { toFlagName } from "../../faults/chaos/index.js";
+import { type FaultExperience, lengthOf, type Outage } from "../../faults/experience/index.js";
+import type { JudgedFinding } from "../../faults/verdict/index.js";
+import type { ChaosResult } from "./result.js";
+import { listNotes } from "./wording.js";
 
-// Builds the report of `trimast run --chaos -o json`. A time that is unknown becomes null.
+// Builds the report of `trimast run --chaos -o json`. A value that is unknown becomes null.
 
-const toClientJson = ({ side, user, agent = "" }: ClientId) => ({ side, user, agent });
+function toOutageJson(outage: Outage) {
+  const { call, keys, failures } = outage;
+  return { ms: lengthOf(outage), method: call.method, keys, master: call.master || null, failures };
+}
 
-function toExperienceJson({ calls, failed, cancelled, longestWait: call, servedAgainMs, noConnectionMs }: FaultExperience) {
+function toExperienceJson({ calls, failed, cancelled, longestWait: call, longestOutage, servedAgainMs, noConnectionMs }: FaultExperience) {
   return {
     calls,
     failed,
     cancelled,
-    longestWait: call === undefined ? null : { ms: waitOf(call), method: call.method, master: call.master || null, outcome: call.outcome },
+    longestWait:
+      call === undefined
+        ? null
+        : { ms: waitOf(call), method: call.method, key: call.key, master: call.master || null, outcome: call.outcome },
+    longestOutage: longestOutage === undefined ? null : toOutageJson(longestOutage),
     noConnectionMs: noConnectionMs ?? null,
     wasDisturbed: servedAgainMs !== undefined,
     servedAgainMs: servedAgainMs !== undefined && Number.isFinite(servedAgainMs) ? servedAgainMs : null,
   };
 }
 
-function listFaults({ report: { faults, client, relay }, replayCommand }: ChaosResult) {
+function listFaults({ report: { faults, relay }, verdict, replayCommand }: ChaosResult) {
   return faults.map((fault, i) => {
-    const gap = client.requestGaps.get(fault);
     const experience = relay.callCount === 0 ? undefined : relay.byFault[i];
     return {
       name: toFlagName(fault.name),
@@ -36,49 +38,37 @@ function listFaults({ report: { faults, client, relay }, replayCommand }: ChaosR
       durationMs: fault.endMs - fault.startMs,
       recoveryMs: fault.healedMs - fault.endMs,
       hadEffect: fault.outcome?.hadEffect ?? false,
-      requestGapMs: gap === undefined ? null : gapDurationMs(gap),
-      watchGapMs: findWatchGapMs(client.watches.lateEventsByFault.get(i)) ?? null,
+      account: verdict.account[i] ?? null,
       experience: experience === undefined ? null : toExperienceJson(experience),
       replayCommand: replayCommand(i),
     };
   });
 }
 
-const toProblems = (report: ChaosReport): readonly string[] =>
-  [
-    report.masterProblems,
-    report.journalProblem ?? [],
-    report.audit.uncheckedReasons,
-    report.client.refusals,
-    listIdentityProblems(report),
-  ].flat();
-
-/** Lists everything that limits the run's verdict. */
-export const listProblems = (report: ChaosReport): readonly string[] => [...toProblems(report), ...listUnmeasured(report)];
+const toFindingJson = ({ client, atMs, ...finding }: JudgedFinding) => ({
+  ...finding,
+  client: client ?? null,
+  at: atMs === undefined ? null : new Date(atMs).toISOString(),
+  fault: finding.faults[0] ?? null,
+});
 
 export function toChaosJson(result: ChaosResult) {
-  const { report, exitCode } = result;
+  const { report, verdict, exitCode } = result;
   const { seed, client, audit, application, relay } = report;
-  const replayCommand = application?.end.kind === "failed" ? result.replayCommand(findFailedCheck(report)) : undefined;
+  const failedCheck = verdict.findings.find(({ kind }) => kind === "check");
   return {
     seed,
     exitCode,
-    hasVerdict: hasVerdict(report),
+    outcome: verdict.outcome,
+    findings: verdict.findings.map(toFindingJson),
+    notJudged: verdict.gaps,
+    notes: listNotes(report),
     faults: listFaults(result),
-    notTried: listUntriedFaults(report),
-    findings: result.findings.map(({ client: id, atMs, fault, ...finding }) => ({
-      ...finding,
-      client: toClientJson(id),
-      at: atMs === undefined ? null : new Date(atMs).toISOString(),
-      fault: fault ?? null,
-    })),
     requests: { total: client.requests, serverErrors: client.serverErrors },
-    // These are not among the problems, so that a program which demands that there are none still passes with a client that bypasses the relay.
-    relay: { calls: relay.callCount, notJudged: listUnmeasured(report) },
+    relay: { calls: relay.callCount, ownResets: relay.ownResets },
     watches: client.watches.verdicts,
     writes: { acknowledged: client.writes, lost: audit.lost },
-    problems: toProblems(report),
-    application: application && { ...application, replayCommand },
+    application: application && { ...application, replayCommand: failedCheck && result.replayCommand(failedCheck.faults[0]) },
   };
 }
 

@@ -1,92 +1,75 @@
 import { toFlagName } from "../../faults/chaos/index.js";
+import { toKindFlag } from "../../faults/findings/index.js";
+import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
 import { type JunitCase, toJunitXml } from "../try/junit.js";
-import { EXPERIENCE_COLUMNS, listExperienceRows } from "./experience.js";
-import { listProblems } from "./json.js";
-import { formatClient } from "./report.js";
-import { type ChaosResult, findFailedCheck } from "./result.js";
+import type { ChaosResult } from "./result.js";
+import { FAULT_COLUMNS, formatFinding, formatHeadline, listFaultRows, listNotes } from "./wording.js";
 
 // Formats a chaos run as JUnit XML, with a case for each fault and one for the run as a whole.
 
 export const JUNIT_TITLE = "trimast run --chaos";
 
-interface TestCase {
-  readonly name: string;
-  readonly tookMs: number;
-  /** The first line of each failure is its message. */
-  readonly failures: readonly { readonly type: string; readonly text: string }[];
-  readonly skipped: string | undefined;
-  readonly notes: readonly string[];
+/** A message must not begin with "skipped", which a CI server would show like a skipped test. */
+const toMessage = (finding: JudgedFinding): string => `found ${formatFinding(finding)}`;
+const formatGap = ({ text, fix, details }: JudgedGap): string =>
+  [`not judged: ${text}`, details, fix && `fix: ${fix}`].filter(Boolean).join("\n");
+
+function describeFindings({ verdict, replayCommand }: ChaosResult, fault: number | undefined) {
+  const own = verdict.findings.filter(({ faults }) => (fault === undefined ? faults.length === 0 : faults.includes(fault)));
+  const toText = (finding: JudgedFinding): string =>
+    [toMessage(finding), finding.details, `fix: ${finding.fix}`].filter(Boolean).join("\n");
+  const failing = own.filter(({ fails }) => fails);
+  const [first] = failing;
+  return {
+    failure: first && {
+      type: toKindFlag(first.kind),
+      message: toMessage(first),
+      text: [...failing.map(toText), replayCommand(fault)].join("\n\n"),
+    },
+    warnings: own.filter(({ fails }) => !fails).map(toText),
+  };
 }
 
-function describeFindings({ findings, replayCommand }: ChaosResult, fault: number | undefined): Pick<TestCase, "failures" | "notes"> {
-  const own = findings
-    .filter((finding) => finding.fault === fault)
-    .map(({ kind, client, text, fix, fails }) => {
-      const lines = [`${kind}: ${formatClient(client)} ${text}`, ...(fix === undefined ? [] : [`fix: ${fix}`]), replayCommand(fault)];
-      return { type: kind, text: lines.join("\n"), fails };
-    });
-  return { failures: own.filter(({ fails }) => fails), notes: own.flatMap(({ fails, text }) => (fails ? [] : text)) };
-}
-
-function listFaultCases(result: ChaosResult): readonly TestCase[] {
-  const { report } = result;
-  const rows = listExperienceRows(report);
-  const end = report.application?.end;
-  return report.faults.map(({ name, victims, startMs, healedMs, outcome }, i) => {
-    const { failures, notes } = describeFindings(result, i);
-    const checks = end?.kind === "failed" && findFailedCheck(report) === i ? [end] : [];
-    const measured = EXPERIENCE_COLUMNS.map((column, at) => `${column}: ${rows[i]?.[at]}`).slice(2);
+/** A case's name has no victim, because that changes between runs, and a CI server follows a test by its name. */
+function listFaultCases(result: ChaosResult): readonly JunitCase[] {
+  const { report, verdict } = result;
+  const rows = listFaultRows(result);
+  return report.faults.map(({ name, startMs, healedMs }, i) => {
+    const { failure, warnings } = describeFindings(result, i);
+    const reasons = Object.values(verdict.account[i] ?? {}).map((cell) => ("why" in cell ? cell.why : undefined));
     return {
-      name: `fault ${i + 1}: ${toFlagName(name)}${victims.length === 0 ? "" : ` of ${victims.join(",")}`}`,
+      classname: "chaos",
+      name: `fault ${i + 1}: ${toFlagName(name)}`,
       tookMs: Math.min(healedMs, report.endMs) - startMs,
-      failures: [
-        ...failures,
-        ...checks.map(({ text, output }) => ({ type: "check", text: [text, output, result.replayCommand(i)].join("\n") })),
-      ],
-      skipped: outcome?.hadEffect ? undefined : (outcome?.whyNot ?? "the fault did not end"),
-      notes: [...(report.relay.callCount === 0 ? [] : measured), ...notes],
+      failure,
+      skipped: reasons.includes(undefined) ? undefined : reasons[0],
+      output: [...FAULT_COLUMNS.map((column, at) => `${column}: ${rows[i]?.[at]}`).slice(1), ...warnings].join("\n"),
     };
   });
 }
 
-/** This case fails for whatever gave the run its exit code and belongs to no single fault. */
-function toRunCase(result: ChaosResult, isExplained: boolean): TestCase {
-  const { report, exitCode } = result;
-  const { failures, notes } = describeFindings(result, undefined);
-  const { lost } = report.audit;
-  const end = report.application?.end;
-  const losses = lost === 0 ? [] : [{ type: "lost write", text: `at least ${lost} acknowledged writes were lost` }];
-  const needsReason = exitCode !== 0 && !isExplained && failures.length + losses.length === 0;
-  const exits = needsReason ? [{ type: "exit", text: end !== undefined && "text" in end ? end.text : `the exit code is ${exitCode}` }] : [];
+/** This case has whatever gave the run its exit code and belongs to no single fault. */
+function toRunCase(result: ChaosResult): JunitCase {
+  const { report, verdict } = result;
+  const { failure, warnings } = describeFindings(result, undefined);
+  const headline = formatHeadline(result);
+  const gaps = verdict.gaps.map(formatGap);
   return {
+    classname: "chaos",
     name: "the whole run",
     tookMs: report.endMs - report.startMs,
-    failures: [...losses, ...failures, ...exits],
-    skipped: undefined,
-    notes: [...notes, ...listProblems(report)],
+    failure: failure ?? (verdict.outcome === "command failed" ? { type: "exit", message: headline, text: headline } : undefined),
+    ...(verdict.outcome === "not judged" && { error: { message: `no verdict: ${verdict.gaps[0]?.text}`, text: gaps.join("\n\n") } }),
+    output: [headline, ...warnings, ...gaps, ...listNotes(report)].join("\n"),
   };
-}
-
-function toJunitCase({ name, tookMs, failures, skipped, notes }: TestCase): JunitCase {
-  const [first] = failures;
-  const failure = first && {
-    type: first.type,
-    message: first.text.split("\n")[0] ?? "",
-    text: failures.map(({ text }) => text).join("\n\n"),
-  };
-  const output = notes.length === 0 ? undefined : notes.join("\n");
-  return { classname: "chaos", name, tookMs, failure, skipped: failure === undefined ? skipped : undefined, output };
 }
 
 export function toChaosJunit(result: ChaosResult): string {
-  const faultCases = listFaultCases(result);
-  const cases = [
-    ...faultCases,
-    toRunCase(
-      result,
-      faultCases.some(({ failures }) => failures.length > 0),
-    ),
-  ];
   const { command, report } = result;
-  return toJunitXml({ title: JUNIT_TITLE, command, tookMs: report.endMs - report.startMs, cases: cases.map(toJunitCase) });
+  return toJunitXml({
+    title: JUNIT_TITLE,
+    command,
+    tookMs: report.endMs - report.startMs,
+    cases: [...listFaultCases(result), toRunCase(result)],
+  });
 }

@@ -134,16 +134,16 @@ function drawFaults({ report }: ChaosResult, scale: Scale, bottom: number): Shap
   });
 }
 
-function drawFindings({ findings }: ChaosResult, scale: Scale): Shape[] {
+function drawFindings({ verdict: { findings } }: ChaosResult, scale: Scale): Shape[] {
   let freeX = 0;
   return findings
     .map((finding, i) => ({ ...finding, number: i + 1 }))
     .sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))
-    .flatMap(({ atMs, level, fails, kind, number }) => {
+    .flatMap(({ atMs, fails, kind, number }) => {
       if (atMs === undefined || !overlaps(scale, atMs, atMs)) return [];
       const x = Math.max(scale.x(atMs), freeX);
       freeX = x + 19;
-      const circle = svg("circle", { class: fails ? "failure" : level, cx: x, cy: 46, r: 9 });
+      const circle = svg("circle", { class: fails ? "failure" : "warning", cx: x, cy: 46, r: 9 });
       return svg("a", { href: `#finding-${number}` }, tip(kind), circle, text("number", x, 50, `${number}`));
     });
 }

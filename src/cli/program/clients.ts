@@ -19,15 +19,23 @@ export function addTestingCommands(
 ): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--keep-ports", "use the configured ports instead of free ones")
-    .option("--chaos [seed]", "kill, pause, partition and slow a minority of the masters during the run; exit code 1 if a write is lost")
+    .option(
+      "--chaos [seed]",
+      "kill, pause, partition and slow a minority of the masters during the run; exit code 1 for a failure, 3 without a verdict",
+    )
     .option("--faults <list>", "with --chaos: short (default), long (they outlast a client's timers), all, or names separated by commas")
-    .option("--strict", "with --chaos: also exit with 1 if a client misses events, stays with a failed master or misuses the API")
+    .option("--strict", "with --chaos: exit with 1 if a failure is proven, such as a skipped event or an outage (the default)")
+    .option("--no-strict", "with --chaos: report such failures, but do not fail the run for them")
     .option("--fail-on <kinds>", "with --chaos: exit with 1 if one of these kinds of finding occurs, such as two-holders,no-deadline")
-    .option("--allow <kinds>", "with --chaos: these kinds of finding do not fail --strict")
-    .option("--max-wait <duration>", "with --chaos: exit with 1 if a call waits longer than this while a quorum serves")
+    .option("--allow <kinds>", "with --chaos: these kinds of finding do not fail the run")
+    .option(
+      "--max-wait <duration>",
+      "with --chaos: exit with 1 if a call waits, or calls keep failing, for longer than this while a quorum serves",
+    )
     .option("--report <file>", "with --chaos: write the report with its timeline as one HTML page")
     .option("--junit <file>", "with --chaos: write a JUnit XML report with a case for each fault")
-    .option("--require-verdict", "with --chaos: exit with 3 if no reaction of the command to a fault could be judged")
+    .option("--require-verdict", "with --chaos: exit with 3 if nothing was judged, or not all that the flags name (the default)")
+    .option("--no-require-verdict", "with --chaos: report what was not judged, but do not fail the run for it")
     .option("--ready <command>", "with --chaos: no fault begins until this shell command passes")
     .option("--check <command>", "with --chaos: must pass before the first fault and after each; $TRIMAST_FAULT names the fault")
     .option("--always <command>", "with --chaos: runs once a second, also during faults; its exit code 1 fails the run")

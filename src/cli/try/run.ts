@@ -3,7 +3,7 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
 import { type ClusterSpec, readFlagOrEnv } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
-import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
+import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
 import type { RunResult } from "../chaos/chaos.js";
 import type { ChaosFlags } from "../chaos/flags.js";
@@ -43,13 +43,15 @@ const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
   junit: "--junit",
 };
 
-/** Returns the command's exit code, or 1 if `--chaos` finds a lost write or, with `--strict`, a client that misused the API. */
+/** Returns the command's exit code. If that is 0, `--chaos` returns 1 for a failure that it has proven, and 3 for a missing verdict. */
 export async function run(command: readonly string[], { recording, chaos: seed, ...allFlags }: RunFlags, out: Out): Promise<ExitCode> {
   const flags: TemporaryClusterFlags = Object.fromEntries(Object.entries(allFlags).filter(([key]) => !(key in CHAOS_FLAGS)));
   checkFlags(flags);
   for (const [key, flag] of Object.entries(CHAOS_FLAGS))
     if (key in allFlags && seed === undefined)
-      throw new CliError("TE0001", `${flag} requires --chaos`, { fix: "trimast run --chaos --faults all --strict -- ./e2e.sh" });
+      throw new CliError("TE0001", `${allFlags[key as keyof ChaosFlags] === false ? flag.replace("--", "--no-") : flag} requires --chaos`, {
+        fix: "trimast run --chaos --faults all -- ./e2e.sh",
+      });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.js")).ChaosRun(seed, allFlags, command, out);
 
@@ -93,9 +95,13 @@ function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
   return `temporary cluster ready in ${Math.round(performance.now())} ms: ${parts.filter(Boolean).join(", ")}`;
 }
 
-function buildCommandEnv({ masters }: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
-  const endpoints = masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
-  return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir }), TRIMAST_DATA_DIR: dataDir };
+function buildCommandEnv(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
+  const endpoints = spec.masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
+  return {
+    ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir }),
+    ...writeStoreCertificates(spec, { dataDir, tempDir }),
+    TRIMAST_DATA_DIR: dataDir,
+  };
 }
 
 function throwStartError(error: unknown): never {

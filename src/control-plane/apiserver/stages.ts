@@ -155,7 +155,7 @@ const aggregateRequest: Stage = ({ request, info, user, work }, { elsewhere }) =
 
 const routeRequest: Stage = (passage, parts) => {
   const { request, info, user } = passage;
-  if (!info.isResource && parts.api.interceptor?.isActive) parts.api.interceptor.interceptNonResourceRequest(info.path, user);
+  if (!info.isResource && parts.api.interceptor?.isActive) parts.api.interceptor.interceptNonResourceRequest(info.path, user, request);
   return info.isResource ? toResource(passage, parts) : toPath(request, info, user, [...parts.paths, ...parts.morePaths]);
 };
 /** Documents that can only be read. */

@@ -26,6 +26,10 @@ export interface Call extends Party {
   readonly agent: string;
   /** A gRPC method such as "Put", or an HTTP method with its resource. */
   readonly method: string;
+  /** This is the first key of a call to the store, or the namespace and name of an object. It is "" if there is none. */
+  readonly key: string;
+  /** A probe addresses one member by design, to learn its state. Its wait or its failure is no outage of the client. */
+  readonly isProbe: boolean;
   readonly isGrpc: boolean;
   /** This is true if the request has a `grpc-timeout` header. Plain HTTP requests carry no deadline. */
   readonly hasDeadline: boolean;
@@ -38,6 +42,9 @@ export interface Call extends Party {
   readonly endMs: number;
   readonly outcome: Outcome;
 }
+
+/** This stands for the method of a call that waits for a handshake. */
+export const CONNECTING = "a connection";
 
 /** Returns how long the client waited for something that was due. */
 export const waitOf = ({ expects, startMs, endMs }: Call): number => (expects === "nothing" ? 0 : endMs - startMs);
@@ -61,6 +68,8 @@ export interface RelayBatch {
   readonly connections: readonly ConnectionEvent[];
   /** Each text says why some traffic was not recorded. */
   readonly notSeen: readonly string[];
+  /** Counts the connections that the relay accepted and had to reset, because their master had just closed its port. */
+  readonly ownResets: number;
   /** Each text says why a local user's connection was refused. */
   readonly refusals: readonly string[];
 }

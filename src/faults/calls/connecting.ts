@@ -1,4 +1,4 @@
-import { type Call, type Outcome, type Party, toPartyKey } from "./call.js";
+import { type Call, CONNECTING, type Outcome, type Party, toPartyKey } from "./call.js";
 
 /** An ordinary handshake is no call, so that the counts agree with a client's own. */
 const RECORDED_WAIT_MS_MIN = 500;
@@ -68,6 +68,6 @@ export class ConnectionWaits {
 function toCall({ wait, agent }: PartyState, outcome: Outcome, endMs: number): Call | undefined {
   if (wait === undefined || endMs - wait.startMs < RECORDED_WAIT_MS_MIN) return undefined;
   const { side, instance, isGrpc, master } = wait.attempt;
-  const kind = { agent, method: "a connection", isGrpc, hasDeadline: false, expects: "response" } as const;
+  const kind = { agent, method: CONNECTING, key: "", isProbe: false, isGrpc, hasDeadline: false, expects: "response" } as const;
   return { side, instance, ...kind, master: master(), startMs: wait.startMs, firstResponseMs: undefined, endMs, outcome };
 }

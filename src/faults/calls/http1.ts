@@ -17,6 +17,7 @@ type Body = number | "chunked" | "rest";
 interface MessageHandlers {
   /** Returns undefined if the head is not valid. */
   head(head: Head): Body | undefined;
+  body?(piece: Uint8Array): void;
   ended(): void;
 }
 
@@ -43,7 +44,7 @@ class MessageReader {
   read(bytes: Uint8Array): boolean {
     for (let at = 0; at < bytes.length && this.#body !== "rest"; ) {
       if (this.#body !== undefined) {
-        const bodyBytes = this.#body.read(bytes.subarray(at), () => {});
+        const bodyBytes = this.#body.read(bytes.subarray(at), (piece) => this.#handlers.body?.(piece));
         if (typeof bodyBytes === "string") return bodyBytes === "more";
         at += bodyBytes;
         this.#endMessage();
@@ -104,7 +105,11 @@ export class Http1Follower implements ProtocolFollower {
   readonly #pending: { readonly call: OpenCall; readonly isHead: boolean }[] = [];
   #response: { readonly call: OpenCall | undefined; readonly status: number } | undefined;
   #nowMs = 0;
-  readonly #requests = new MessageReader({ head: (head) => this.#readRequest(head), ended: () => {} });
+  readonly #requests = new MessageReader({
+    head: (head) => this.#readRequest(head),
+    body: (piece) => this.#calls.addBody(this.#pending.at(-1)?.call, piece),
+    ended: () => {},
+  });
   readonly #responses = new MessageReader({ head: (head) => this.#readResponse(head), ended: () => this.#endResponse() });
 
   constructor(calls: OpenCalls) {

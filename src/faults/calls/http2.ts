@@ -101,6 +101,7 @@ export class Http2Follower implements ProtocolFollower {
     const count = stream.renewals?.requests.count(piece) ?? Number(stream.awaitsFirstRequest);
     stream.awaitsFirstRequest = false;
     for (let i = 0; i < count; i++) stream.calls.push(this.#calls.begin(stream.kind, this.#nowMs));
+    if (stream.renewals === undefined) this.#calls.addBody(stream.calls[0], piece);
   }
 
   #readResponseHead(id: number, fields: HeaderList, endsStream: boolean): void {

@@ -1,10 +1,14 @@
+import { NO_BYTES } from "../../lib/base/index.js";
 import type { Call, Outcome, Party } from "./call.js";
-import type { CallKind } from "./methods.js";
+import { BODY_BYTES_MAX, findStoreKey } from "./keys.js";
+import { type CallKind, isProbe } from "./methods.js";
 
 export interface OpenCall {
   readonly kind: CallKind;
   readonly startMs: number;
   firstResponseMs: number | undefined;
+  /** This holds the beginning of a request to the store until the call ends, because its key may arrive in pieces. */
+  bodyStart: Uint8Array;
 }
 
 /** Reads one direction of a connection. It returns false if it cannot follow the bytes, and must then get no more. */
@@ -41,11 +45,19 @@ export class OpenCalls {
   }
 
   begin(kind: CallKind, startMs: number): OpenCall {
-    const call = { kind, startMs, firstResponseMs: undefined };
+    const call = { kind, startMs, firstResponseMs: undefined, bodyStart: NO_BYTES };
     this.lastAgent = kind.agent;
     this.hasBegunAny = true;
     this.#open.add(call);
     return call;
+  }
+
+  addBody(call: OpenCall | undefined, piece: Uint8Array): void {
+    if (call === undefined || this.context.side === "api" || call.bodyStart.length >= BODY_BYTES_MAX) return;
+    const earlier = call.bodyStart;
+    call.bodyStart = new Uint8Array(Math.min(BODY_BYTES_MAX, earlier.length + piece.length));
+    call.bodyStart.set(earlier);
+    call.bodyStart.set(piece.subarray(0, BODY_BYTES_MAX - earlier.length), earlier.length);
   }
 
   /** Only the first end of a call counts. */
@@ -65,12 +77,25 @@ export class OpenCalls {
     return [...this.#open].map((call) => this.#describe(call, "waiting", nowMs));
   }
 
-  #describe(
-    { kind: { agent, method, isGrpc, hasDeadline, expects }, startMs, firstResponseMs }: OpenCall,
-    outcome: Outcome,
-    endMs: number,
-  ): Call {
+  #describe({ kind, startMs, firstResponseMs, bodyStart }: OpenCall, outcome: Outcome, endMs: number): Call {
     const { side, instance, master } = this.context;
-    return { side, instance, agent, method, isGrpc, hasDeadline, expects, master: master(), startMs, firstResponseMs, endMs, outcome };
+    const { agent, method, isGrpc, hasDeadline, expects } = kind;
+    const key = kind.key || findStoreKey(kind, bodyStart);
+    return {
+      side,
+      instance,
+      agent,
+      method,
+      key,
+      isProbe: isProbe(method, key),
+      isGrpc,
+      hasDeadline,
+      expects,
+      master: master(),
+      startMs,
+      firstResponseMs,
+      endMs,
+      outcome,
+    };
   }
 }

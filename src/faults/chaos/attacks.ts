@@ -26,6 +26,8 @@ export interface AttackContext {
   readonly wait: (ms: number) => Promise<void>;
   /** Records the victims before the fault is injected. */
   readonly aimAt: (victims: readonly string[]) => void;
+  /** The attack is played again because it has had no effect so far. */
+  readonly isRetry?: boolean;
 }
 
 export interface Attack {
@@ -38,6 +40,8 @@ export interface Attack {
   perform(context: AttackContext): Promise<readonly string[]>;
   /** An attack that aims at clients says whether it has any, and whether some of them have not met it yet. */
   findTargets?(): "none" | "new" | "met";
+  /** Counts the plays that it takes to meet the new targets, if that may be more than one. */
+  countRounds?(): number;
   /** This is awaited after the fault has been healed, so that the attack can observe how the clients return. */
   conclude?(): Promise<FaultOutcome>;
 }
@@ -47,6 +51,8 @@ export interface FaultOutcome {
   readonly hadEffect: boolean;
   /** This describes what was missing if the fault had no effect on a client. */
   readonly whyNot: string;
+  /** The fault had its effect, but the evidence does not show how any client coped. */
+  readonly isInconclusive?: boolean;
   /** An attack that aims at clients lists them here. */
   readonly targets: readonly { readonly client: ClientId; readonly hadEffect: boolean }[];
   /** If the seed chose the victims, this names them for another run (`victims.ts`). */

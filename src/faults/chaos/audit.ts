@@ -1,6 +1,5 @@
+import { type AcknowledgedChange, ChangeIndex } from "./change-index.js";
 import type { ChangesPage, RevisionRange } from "./changes.js";
-import type { AcknowledgedChange } from "./committed-log.js";
-import { CommittedLog } from "./committed-log.js";
 
 // Detects lost writes during a chaos test, which kills, pauses and partitions masters (control-plane processes). The masters record each
 // write that they acknowledge to a client, with its revision. The audit counts such a write as lost in two cases:
@@ -66,6 +65,8 @@ export class WriteAudit {
   #pending: AuditedWrite[] = [];
   #lastVerified = new Set<AuditedWrite>();
   #lostCount = 0;
+  /** Counts the finished calls of `check`. */
+  rounds = 0;
 
   constructor(masters: readonly string[], read: ReadHistory) {
     this.#masters = masters;
@@ -102,6 +103,7 @@ export class WriteAudit {
     }
     for (const write of findWritesWithReusedRevision(writes)) markLost(write, NO_PARTICULAR_MASTER);
 
+    this.rounds++;
     this.#lostCount += masterByLostWrite.size;
     for (const [write, master] of masterByLostWrite) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
 
@@ -117,11 +119,11 @@ export class WriteAudit {
       const to = Math.min(from + PAGE_REVISIONS_MAX - 1, remaining.at(-1)?.revision ?? from);
       const page = await this.#readHistory(master, { from, to });
       // If the range has been compacted, `page.revision` is the compaction's revision, and the writes up to it cannot be checked.
-      const end = page.kind === "compacted" ? Math.max(from, page.revision) : to;
-      const writesInPage = remaining.filter(({ revision }) => revision <= end);
+      const end = page.kind === "compacted" ? Math.max(from, page.revision) : (page.endsAt ?? to);
+      const writesInPage = remaining.slice(0, remaining.findLastIndex(({ revision }) => revision <= end) + 1);
       remaining = remaining.slice(writesInPage.length);
       if (page.kind === "changes") {
-        const log = new CommittedLog(page.changes);
+        const log = new ChangeIndex(page.changes);
         yield* writesInPage.filter((write) => !log.has(write));
       } else {
         const wereAllCheckedBefore = writesInPage.every((write) => this.#lastVerified.has(write));

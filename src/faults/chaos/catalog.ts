@@ -1,6 +1,8 @@
+import type { FaultPeriod, MasterState } from "../findings/index.js";
 import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, slowAttack } from "./attacks.js";
 import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
 import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
+import type { FaultRecord } from "./nemesis.js";
 import { createRollingRestart, createStopAttack } from "./planned-attacks.js";
 import type { Stage } from "./stage.js";
 import { chooseNamedVictims, describeVictims } from "./victims.js";
@@ -53,8 +55,22 @@ export function expandFaultName(name: string): readonly string[] {
 export const effectOf = ({ name }: { readonly name: string }): Effect =>
   PLANNED_FAULT_NAMES.includes(name) ? "stop" : (LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect));
 
+const VICTIM_STATES: Partial<Record<Effect, MasterState>> = { kill: "down", stop: "down", pause: "paused", cut: "cut off" };
+const WITHHELD: Partial<Record<Effect, FaultPeriod["withholds"]>> = {
+  outage: "calls",
+  calls: "calls",
+  renewals: "renewals",
+  watches: "events",
+};
+
+export const toFaultPeriod = (fault: FaultRecord): FaultPeriod => ({
+  ...fault,
+  state: VICTIM_STATES[effectOf(fault)],
+  withholds: WITHHELD[effectOf(fault)],
+});
+
 /** The seed chooses a short fault's victims. The fault reaches a client only if one of them serves that client, or leads. */
-function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage): Attack {
+function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage, namedVictims: string | undefined): Attack {
   let hadEffect = false;
   let victimsAgain = "";
   return {
@@ -67,7 +83,7 @@ function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage): 
       const usedNow = uses.some((use) => activity.isSpread(use)) ? usedBefore : [...new Set(uses.map(({ master }) => master))];
       const victims = await attack.perform(context);
       const used = [...usedBefore, ...activity.usedMasters(nowMs())];
-      hadEffect = used.length > 0 && victims.some((name) => name === leader || used.includes(name));
+      hadEffect = used.length > 0 && (namedVictims === "unused" || victims.some((name) => name === leader || used.includes(name)));
       victimsAgain = describeVictims(victims, { names: context.masters.names, leader, used: usedNow });
       return victims;
     },
@@ -84,11 +100,13 @@ function withOutcome(attack: Attack, { observer: { activity }, nowMs }: Stage): 
 export function createAttacks(names: readonly string[], stage: Stage, victims: ReadonlyMap<string, string> = new Map()): readonly Attack[] {
   const aim = (attack: Attack): Attack => {
     const named = victims.get(attack.name);
-    return (named && AIMED_SHORT_ATTACKS.get(attack.name)?.(attack.name, attack.weight, chooseNamedVictims(named, stage))) || attack;
+    const aimed = AIMED_SHORT_ATTACKS.get(attack.name)?.(attack.name, attack.weight, chooseNamedVictims(named ?? "used", stage)) ?? attack;
+    // If the seed's victims served no client, the next attempt does not leave that to luck again.
+    return { ...attack, perform: (context) => (named !== undefined || context.isRetry ? aimed : attack).perform(context) };
   };
   const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
   const planned = [createStopAttack(stage, chooseNamedVictims(victims.get("stop") ?? "used", stage)), createRollingRestart(stage)];
-  const observe = (attack: Attack): Attack => withOutcome(attack, stage);
+  const observe = (attack: Attack): Attack => withOutcome(attack, stage, victims.get(attack.name));
   return [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...planned.map(observe)].filter(({ name }) =>
     names.includes(toFlagName(name)),
   );

@@ -169,7 +169,7 @@ export const LEASE_LOSS: ClientScript = {
         () => "a lease to expire",
       );
       const hasLostLease = listIds().filter((id) => ids.has(id)).length < ids.size;
-      if (hasLostLease) await observeReaction(scene, "renewals-withheld");
+      if (hasLostLease) await waitFor(stage, REACTION_MS);
       return hasLostLease;
     }),
   observeAfterwards: ({ stage, client }) =>
@@ -188,7 +188,7 @@ export const LOST_RESPONSE: ClientScript = {
     const { stage, client, startMs } = scene;
     const isHit = (): boolean => stage.observer.wasHit("write-timeout", client, startMs);
     await withFault(scene, { kind: "write-timeout", times: 1 }, () => stage.waitUntil(isHit, NEXT_WRITE_MS_MAX, () => "the next write"));
-    await observeReaction(scene, "write-timeout");
+    await waitFor(stage, REACTION_MS);
   },
 };
 
@@ -203,8 +203,3 @@ export const OVERLOAD: ClientScript = {
     stage.observer.expectReturn(uses, stage.nowMs());
   },
 };
-
-async function observeReaction({ stage, client, startMs }: Scene, kind: ClientFault["kind"]): Promise<void> {
-  await waitFor(stage, REACTION_MS);
-  if (!stage.isOver() && stage.observer.wasHit(kind, client, startMs)) stage.observer.countReaction();
-}

@@ -1,8 +1,8 @@
 import {
+  type ClientOutage,
   type FailoverCheck,
   type MasterState,
   RETURN_MS,
-  type RelayedCall,
   toClientKey,
   toUseKey,
   type Use,
@@ -29,7 +29,7 @@ const SHORT_ATTACKS = { down: killAttack, paused: pauseAttack, "cut off": partit
 const COMEBACK_MS_MAX = 20_000;
 const OUTAGE_MS = 30_000;
 
-export type LongAttack = Required<Pick<Attack, "perform" | "findTargets" | "conclude">>;
+export type LongAttack = Required<Pick<Attack, "perform" | "findTargets" | "conclude">> & Pick<Attack, "countRounds">;
 
 /** Sorts the masters by their number of uses, the busiest first. */
 function sortByUse(names: readonly string[], uses: readonly Use[]): readonly string[] {
@@ -37,8 +37,8 @@ function sortByUse(names: readonly string[], uses: readonly Use[]): readonly str
   return names.toSorted((a, b) => countUses(b) - countUses(a));
 }
 
-function describeWait(reason: RelayedCall | boolean, { waitingUses: [use] }: FailoverCheck): string {
-  if (typeof reason === "object") return `${reason.client.user} to stop waiting for ${reason.method}`;
+function describeWait(reason: ClientOutage | boolean, { waitingUses: [use] }: FailoverCheck): string {
+  if (typeof reason === "object") return `${reason.client.user} to get a response to ${reason.call.method}`;
   if (use === undefined) return "the clients to leave that master";
   return `${use.client.user} to move its ${use.kind} to another master`;
 }
@@ -47,7 +47,8 @@ function describeWait(reason: RelayedCall | boolean, { waitingUses: [use] }: Fai
 export function createFailoverAttack(stage: Stage, state: MasterState): LongAttack {
   const { observer } = stage;
   // A client with one endpoint cannot leave its master, so waiting for it again would show nothing new.
-  const listUses = () => observer.activity.uses(stage.nowMs()).filter(({ client }) => !observer.hasFailed(client, "one endpoint"));
+  const listUses = () =>
+    observer.activity.uses(stage.nowMs()).filter(({ client }) => !observer.findings.hasFailure(client, "one endpoint"));
   const targets = new Targets(listUses, toUseKey);
   let check: FailoverCheck;
   let waits: WaitCheck;
@@ -55,6 +56,7 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
   let uses: readonly Use[] = [];
   return {
     findTargets: () => targets.state,
+    countRounds: () => new Set(targets.unmet.map(({ master }) => master)).size,
     perform: (context) => {
       uses = targets.take((candidates) => {
         const [busiest] = sortByUse(context.masters.names, candidates);
@@ -85,12 +87,10 @@ export function createFailoverAttack(stage: Stage, state: MasterState): LongAtta
         );
         await waitFor(stage, WAKE_MS);
       }
-      observer.concludeFailover({ isCutShort });
+      const isJudged = observer.concludeFailover({ isCutShort });
       const idleUses = new Set(check.idleUses);
-      return toOutcome(
-        uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) || waits.hasStalled(use.client) })),
-        "no call needed that master",
-      );
+      const affected = uses.map((use) => ({ client: use.client, hadEffect: !idleUses.has(use) || waits.wasAffected(use.client) }));
+      return { ...toOutcome(affected, "no call needed that master"), isInconclusive: !isJudged };
     },
   };
 }

@@ -18,6 +18,9 @@ export interface FaultRecord {
   outcome?: FaultOutcome | undefined;
 }
 
+/** An attack is "due" until it has been played on each of its targets, and has "no target" if it never had one. */
+export type Coverage = "due" | "met" | "no target";
+
 export interface NemesisOptions {
   /** Controls the cluster's masters: it can kill, pause, partition and heal them. */
   readonly masters: Masters;
@@ -53,6 +56,7 @@ export class Nemesis {
   #isStopped = false;
   #isCovered = false;
   #untried: Attack[] = [];
+  readonly #coverage = new Map<string, Coverage>();
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -73,13 +77,31 @@ export class Nemesis {
       if (this.#needsAnotherAttempt(attack)) untried.unshift(attack);
     }
   }
-  /** Counts the attacks that have not been performed yet. */
+  /** Counts the plays that are still needed for the targets that exist now. */
   get remaining(): number {
-    return this.#untried.length;
+    return this.#options.attacks.reduce((sum, attack) => sum + this.#countPlays(attack), 0);
+  }
+  /** An attack that was cut short by `stop` stays due. */
+  coverageOf(name: string): Coverage {
+    return this.#coverage.get(name) ?? "due";
   }
   /** Makes `run` return once the current fault is healed. */
   stop(): void {
     this.#isStopped = true;
+  }
+
+  #countPlays(attack: Attack): number {
+    const targets = attack.findTargets?.();
+    return targets === "new" ? (attack.countRounds?.() ?? 1) : Number(targets !== "none" && this.#untried.includes(attack));
+  }
+
+  #updateCoverage(): void {
+    for (const attack of this.#options.attacks) {
+      const wasPlayed = this.faults.some(({ name }) => name === attack.name);
+      // An attack whose targets have left before its turn stays due.
+      const idle = wasPlayed ? "met" : (this.#coverage.get(attack.name) ?? "no target");
+      this.#coverage.set(attack.name, this.#countPlays(attack) > 0 ? "due" : idle);
+    }
   }
 
   #needsAnotherAttempt(attack: Attack): boolean {
@@ -90,6 +112,7 @@ export class Nemesis {
   /** An attack without clients is put off, and one with new clients is preferred to a mere repetition. */
   async #chooseAttack(untried: Attack[]): Promise<Attack | undefined> {
     const { attacks, random, onCovered, mayBeCovered = () => this.faults.length > 0 } = this.#options;
+    this.#updateCoverage();
     const possible = attacks.filter((attack) => attack.findTargets?.() !== "none");
     const untriedIndex = untried.findLastIndex((attack) => possible.includes(attack));
     if (untriedIndex >= 0) return untried.splice(untriedIndex, 1)[0];
@@ -99,7 +122,7 @@ export class Nemesis {
     if (!this.#isCovered && onCovered !== undefined && mayBeCovered()) {
       this.#isCovered = true;
       await onCovered();
-      return this.#chooseAttack(untried);
+      return this.#isStopped ? undefined : this.#chooseAttack(untried);
     }
     return possible.length > 0 ? pickWeightedAttack(random, possible) : undefined;
   }
@@ -113,16 +136,20 @@ export class Nemesis {
       endMs: Number.POSITIVE_INFINITY,
       healedMs: Number.POSITIVE_INFINITY,
     };
+    const isRetry = this.faults.some(({ name }) => name === attack.name) && this.#needsAnotherAttempt(attack);
     this.faults.push(record);
-    this.#options.onFault?.(attack.name);
     const aimAt = (victims: readonly string[]): void => {
       record.victims = victims;
     };
     const minDurationMs = (baseFaultMs * attack.durationFactor) / 2;
     try {
       // `perform` injects the fault, and resolves with the names of the affected masters when it is time to heal them.
-      record.victims = await attack.perform({ masters, random, wait, aimAt, durationMs: minDurationMs + random.below(minDurationMs) });
+      const performed = attack.perform({ masters, random, wait, aimAt, isRetry, durationMs: minDurationMs + random.below(minDurationMs) });
+      // The attack has taken its targets by now, so they no longer count as remaining.
+      this.#options.onFault?.(attack.name);
+      record.victims = await performed;
       record.endMs = nowMs();
+      if (!this.#isStopped) this.#updateCoverage();
     } finally {
       await masters.heal();
     }

@@ -35,15 +35,15 @@ export class Targets<T> {
 
   get state(): "none" | "new" | "met" {
     if (this.#list().length === 0) return "none";
-    return this.#unmet.length > 0 ? "new" : "met";
+    return this.unmet.length > 0 ? "new" : "met";
   }
   /** Lets `choose` select from the new targets, or from all if none is new, and marks the selection as met. */
   take(choose: (candidates: readonly T[]) => readonly T[] = (all) => all): readonly T[] {
-    const chosen = choose(this.state === "new" ? this.#unmet : this.#list());
+    const chosen = choose(this.state === "new" ? this.unmet : this.#list());
     for (const target of chosen) this.#met.add(this.#toKey(target));
     return chosen;
   }
-  get #unmet(): readonly T[] {
+  get unmet(): readonly T[] {
     return this.#list().filter((target) => !this.#met.has(this.#toKey(target)));
   }
 }

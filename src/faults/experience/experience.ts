@@ -1,5 +1,6 @@
 import { type Call, type ConnectionEvent, type Party, toCallerKey, toPartyKey, waitOf } from "../calls/index.js";
 import { Marks, SLOW_CALL_MS } from "./marks.js";
+import { lengthOf, type Outage } from "./outages.js";
 
 /** `healedMs` is Infinity until all masters serve again. */
 export interface FaultWindow {
@@ -14,6 +15,8 @@ export interface FaultExperience {
   /** The client gave these up, usually at its deadline. */
   readonly cancelled: number;
   readonly longestWait: Call | undefined;
+  /** This is a wait, or a series of failures. */
+  readonly longestOutage: Outage | undefined;
   /**
    * This is the time from the fault's beginning until each disturbed client had its first answer after its last failed or slow call, late
    * event or lost connection. It is undefined if no client was disturbed, and Infinity if one was never answered again.
@@ -28,6 +31,7 @@ interface Tally {
   failed: number;
   cancelled: number;
   longestWait: Call | undefined;
+  longestOutage: Outage | undefined;
   noConnectionMs: number | undefined;
   /** For each disturbed client, this has the time of its next successful response. */
   readonly servedAtMs: Map<string, number>;
@@ -55,6 +59,7 @@ export class Experience {
   readonly #unserved = new Map<string, Set<Tally>>();
   readonly #connections = new Map<string, Connections & Party>();
   callCount = 0;
+  lastAnsweredMs = 0;
 
   /** The caller appends each fault as it begins. */
   constructor(faults: readonly FaultWindow[]) {
@@ -69,6 +74,7 @@ export class Experience {
   addCall(call: Call): void {
     this.callCount++;
     this.marks.add(call);
+    if (call.outcome === "answered") this.lastAnsweredMs = Math.max(this.lastAnsweredMs, call.endMs);
     const waitMs = waitOf(call);
     // A client may stop waiting for a lock whenever it likes, and the run's end cuts short whatever has just begun.
     const isDisturbed = call.outcome === "failed" || waitMs >= SLOW_CALL_MS;
@@ -82,6 +88,11 @@ export class Experience {
     const key = toCallerKey(call);
     for (const tally of this.#unserved.get(key) ?? []) tally.servedAtMs.set(key, call.endMs);
     this.#unserved.delete(key);
+  }
+
+  addOutage(outage: Outage): void {
+    for (const tally of this.#talliesDuring(outage.startMs, outage.endMs))
+      if (tally.longestOutage === undefined || lengthOf(outage) > lengthOf(tally.longestOutage)) tally.longestOutage = outage;
   }
 
   /** Adds the longest wait for an event during these faults. It is not counted as a call. */
@@ -131,7 +142,15 @@ export class Experience {
   #tallyOf(fault: FaultWindow): Tally {
     let tally = this.#tallies.get(fault);
     if (tally === undefined) {
-      tally = { calls: 0, failed: 0, cancelled: 0, longestWait: undefined, noConnectionMs: undefined, servedAtMs: new Map() };
+      tally = {
+        calls: 0,
+        failed: 0,
+        cancelled: 0,
+        longestWait: undefined,
+        longestOutage: undefined,
+        noConnectionMs: undefined,
+        servedAtMs: new Map(),
+      };
       this.#tallies.set(fault, tally);
     }
     return tally;

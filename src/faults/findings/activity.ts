@@ -1,5 +1,5 @@
-import { type Entry, type EntryOf, toClientId, toClientKey, toWatchKey } from "./entries.js";
-import type { ClientId } from "./kinds.js";
+import { type Entry, type EntryOf, toWatchKey } from "./entries.js";
+import { type ClientId, toClientId, toClientKey } from "./finding.js";
 import { ACTIVE_MS, REGULAR_SECONDS_MIN, SPREAD_CALLS, SPREAD_SWITCHES } from "./limits.js";
 
 /** One way in which a client depends on a master. Its calls, renewals and watches may each have their own connection. */

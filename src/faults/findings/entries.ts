@@ -1,15 +1,13 @@
 import type { ClientNote } from "../injector/index.js";
 import type { ClientEvent } from "../table/index.js";
-import type { ClientFinding, ClientId } from "./kinds.js";
+import { type Occurrence, toClientKey } from "./finding.js";
 
 /** A line of a journal. `source` names the journal, and `master` the master that wrote it. */
 export type Entry = (ClientEvent | ClientNote) & { readonly source: string; readonly master: string };
 export type EntryOf<Kind extends Entry["kind"]> = Extract<Entry, { readonly kind: Kind }>;
 
-export type Report = (finding: ClientFinding) => void;
+export type Report = (occurrence: Occurrence) => void;
 
-export const toClientId = ({ side, user, agent = "" }: ClientId): ClientId => ({ side, user, agent });
-export const toClientKey = ({ side, user, agent = "" }: ClientId): string => `${side}\n${user}\n${agent}`;
 /** A watch's ID is unique only within its journal. */
 export const toWatchKey = ({ source, watch }: { readonly source: string; readonly watch?: number }): string => `${source} ${watch}`;
 /** Returns a key that is equal for a watch and its resumptions. */

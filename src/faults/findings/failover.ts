@@ -1,9 +1,10 @@
 import { formatShortDuration, isReplicaUser } from "../table/index.js";
 import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.js";
 import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.js";
-import type { ClientFinding } from "./kinds.js";
+import { formatClient, type Gap, type Occurrence } from "./finding.js";
+import type { FindingKind } from "./kinds.js";
 import { FAILOVER_PROOF_MS } from "./limits.js";
-import type { MasterState } from "./waits.js";
+import type { MasterState } from "./outages.js";
 
 // Judges whether clients leave a master that stays down, paused or cut off while a majority serves. A silent client may be idle, so a
 // failure needs evidence from the master's return: a watch that then gets its overdue events. How long calls waited is in `waits.ts`.
@@ -30,9 +31,17 @@ export interface FailoverOptions {
   readonly activity: ClientActivity;
 }
 
-const mayBeSeveral = ({ isSpread, use }: Observation): boolean => isSpread && !isReplicaUser(use.client.user);
+type Diagnosis = readonly [kind: FindingKind, isProven: boolean];
 
-type Diagnosis = readonly [kind: ClientFinding["kind"], isProven: boolean];
+/** `isJudged` says whether the evidence shows how the use coped. `finding` is set if it did not move, and `gap` says what stays unknown. */
+export interface UseVerdict {
+  readonly use: Use;
+  readonly isJudged: boolean;
+  readonly finding?: Occurrence;
+  readonly gap?: Gap;
+}
+
+const KEEP_BUSY = "keep the client busy until the fault is over";
 
 /** Follows the clients of one master through one fault and its aftermath. */
 export class FailoverCheck {
@@ -52,9 +61,6 @@ export class FailoverCheck {
 
   get waitingUses(): readonly Use[] {
     return this.#all.filter((observation) => observation.answer === undefined || observation.isSpread).map(({ use }) => use);
-  }
-  get movedCount(): number {
-    return this.#all.filter((observation) => observation.answer === "moved" && !mayBeSeveral(observation)).length;
   }
   /** A client without a watch that made no call during or just after the fault may never have noticed it. */
   get idleUses(): readonly Use[] {
@@ -77,16 +83,20 @@ export class FailoverCheck {
   }
 
   /** If the command ended before the fault's limit, nothing is proven. */
-  conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly ClientFinding[] {
-    return this.#all.flatMap((observation) => {
-      if (observation.answer !== undefined) return this.#judgeIdentity(observation) ?? [];
-      const { use } = observation;
-      const [kind, isProven]: Diagnosis = isCutShort ? ["not judged", false] : this.#diagnose(observation);
+  conclude({ isCutShort }: { readonly isCutShort: boolean }): readonly UseVerdict[] {
+    return this.#all.map((observation): UseVerdict => {
+      const { use, answer, hasCalled } = observation;
+      if (answer !== undefined) return { use, isJudged: true, ...this.#findHiddenProcess(observation) };
+      const [kind, isProven] = (isCutShort ? undefined : this.#diagnose(observation)) ?? [];
       const subject = use.kind === "watch" ? `watch of ${use.opening.resource}` : use.kind;
-      const wasIdle = kind === "not judged" && use.kind !== "watch" && !observation.hasCalled;
+      const wasIdle = kind === undefined && use.kind !== "watch" && !hasCalled;
       const conduct = wasIdle ? `was not seen to send ${subject}` : `did not move its ${subject} to another master`;
       const text = `${conduct} while ${this.#describeFault(use)}`;
-      return { kind, client: use.client, level: isProven ? "failure" : "warning", text, atMs: this.#options.startMs };
+      const gap = { text: `${formatClient(use.client)} ${text}`, fix: KEEP_BUSY };
+      if (kind === undefined) return { use, isJudged: false, gap };
+      const finding = { kind, client: use.client, level: isProven ? "failure" : "warning", text, atMs: this.#options.startMs } as const;
+      // The relay cannot see refused connections, so it is unknown whether a silent client needed a master that was down.
+      return { use, finding, isJudged: isProven || this.#options.state !== "down" };
     });
   }
 
@@ -101,11 +111,11 @@ export class FailoverCheck {
     return `${master} was ${this.#options.state} for ${formatShortDuration(this.#end.atMs - this.#options.startMs)}`;
   }
 
-  #judgeIdentity(observation: Observation): ClientFinding | undefined {
-    const { use } = observation;
-    if (!mayBeSeveral(observation)) return undefined;
-    const text = `calls several masters, and may be several processes of which one was stuck while ${this.#describeFault(use)}`;
-    return { kind: "not told apart", client: use.client, level: "warning", text, atMs: this.#options.startMs };
+  /** A process that waits for a master that is down makes no call, so the others' calls could hide it. */
+  #findHiddenProcess({ use, isSpread }: Observation): Pick<UseVerdict, "gap"> {
+    if (!isSpread || this.#options.state !== "down" || isReplicaUser(use.client.user)) return {};
+    const text = `${formatClient(use.client)} calls several masters, and may be several processes of which one waited for a master that was down`;
+    return { gap: { text, fix: "start one process in the command, and set their number with --replicas" } };
   }
 
   #addCall(call: EntryOf<"call">): void {
@@ -145,11 +155,11 @@ export class FailoverCheck {
     return watchEnd === undefined || (watchEnd.atMs >= this.#end.atMs && watchEnd.how !== "by the client" && comeback !== undefined);
   }
 
-  #diagnose(observation: Observation): Diagnosis {
+  #diagnose(observation: Observation): Diagnosis | undefined {
     const { state, activity } = this.#options;
     const { use, comeback, hadOverdueEvents = false } = observation;
     if (this.#hasKeptWatch(observation)) return [state === "paused" ? "no pings" : "no leader required", hadOverdueEvents];
-    if (comeback?.master !== use.master) return ["not judged", false];
+    if (comeback?.master !== use.master) return undefined;
     // A watch that starts at the present may be a new one, whose client had finished with the old one while the master was down.
     const isResumption = comeback.kind === "watch opened" && comeback.after !== undefined && comeback.after < this.#end.revision;
     if (state === "down" && activity.hasUsedOneMaster(use)) return ["one endpoint", isResumption];

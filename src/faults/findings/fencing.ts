@@ -1,5 +1,6 @@
 import { FencingJudge } from "../conduct/index.js";
-import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
+import type { Entry, EntryOf, Report } from "./entries.js";
+import { toClientId, toClientKey } from "./finding.js";
 import type { HeldLease } from "./leases.js";
 import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.js";
 

@@ -1,8 +1,11 @@
 export { toUseKey, type Use } from "./activity.js";
-export { toClientKey } from "./entries.js";
+export { adviceFor } from "./advice.js";
 export type { FailoverCheck } from "./failover.js";
-export { adviceFor, type ClientId, FINDING_KINDS } from "./kinds.js";
+export { type ClientId, type Finding, formatClient, type Gap, toClientKey } from "./finding.js";
+export { FINDING_KINDS, type FindingKind, KIND_OF_RULE, rowOf, toKindFlag } from "./kinds.js";
 export type { StoreState } from "./leases.js";
 export { RETURN_MS, WAKE_MS } from "./limits.js";
-export { ClientObserver, type CountedFinding, toFaultId } from "./observer.js";
-export type { MasterState, RelayedCall, WaitCheck } from "./waits.js";
+export { ClientObserver, toFaultId } from "./observer.js";
+export { type FaultPeriod, judgeAgainstLimit, type MasterState } from "./outages.js";
+export type { ClientOutage, WaitCheck } from "./waits.js";
+export { formatWatch, type SimilarResumptions, toWatchFinding, toWatchGap } from "./watches.js";

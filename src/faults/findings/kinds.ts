@@ -1,62 +1,129 @@
+import type { MisconductRule } from "../conduct/index.js";
 import type { Side } from "../table/index.js";
 
-// Lists what `trimast run --chaos` can find out about a client, apart from its resumed watches and its conduct.
+// Lists every mistake that `trimast run --chaos` can find. One mistake has one kind, and the strength of the evidence only sets its level.
 
-/** Maps each kind of finding to the change that fixes it. Some advice differs between the Kubernetes API and the store. */
-const ADVICE = {
-  "one endpoint": { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
-  "no deadline": "set a deadline on each call, and reconnect when it passes",
-  "long wait": "set a shorter deadline on each call, move to the next endpoint when it passes, and reopen a silent or ended watch soon",
-  "no pings": { store: "turn on gRPC keep-alive pings", api: "turn on HTTP/2 pings, or reconnect when a watch outlives its timeout" },
-  "no leader required": "require a leader (the metadata hasleader: true), and move to the next endpoint on an error",
-  "no failover": "move to the next endpoint after an error or a timeout",
+/** A setting that the advice names in the words of the client's library. */
+export type Setting = "pings" | "leader" | "deadline";
+
+interface Row {
+  /** This is the change that fixes the mistake. */
+  readonly advice: string | Readonly<Record<Side, string>>;
+  readonly settings?: readonly Setting[];
+  /** The kind was looked for only if one of these faults, or a resumed watch, was judged. By default, any fault will do. */
+  readonly needs?: readonly string[] | "a resumed watch";
+  /** No flag can let such a finding pass. */
+  readonly alwaysFails?: true;
+}
+
+export type KindRow = Row & { readonly question: "served" | "data" | "checks" };
+
+const RESUME = "resume after the last event received; after a compaction or a 410, read again and watch from that read's revision";
+const FAILOVERS = ["long-kill", "long-pause", "long-cut"];
+
+/** Was the client served? All kinds but the last name the cause of an outage. */
+const SERVED = {
+  "one endpoint": {
+    advice: { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
+    needs: ["long-kill"],
+  },
+  "no deadline": { advice: "set a deadline on each call, and reconnect when it passes", settings: ["deadline"], needs: ["long-pause"] },
+  "long wait": {
+    advice: "set a shorter deadline on each call, move to the next endpoint when it passes, and reopen a silent or ended watch soon",
+    settings: ["deadline"],
+  },
+  "no pings": {
+    advice: { store: "turn on gRPC keep-alive pings", api: "turn on HTTP/2 pings, or reconnect when a watch outlives its timeout" },
+    settings: ["pings"],
+    needs: ["long-pause"],
+  },
+  "no leader required": {
+    advice: "require a leader, and move to the next endpoint on an error",
+    settings: ["leader"],
+    needs: ["long-cut"],
+  },
   "stalled calls": {
-    store: "require a leader (the metadata hasleader: true), turn on keep-alive pings, and avoid an endpoint after a timeout",
-    api: "close a connection after a timeout",
+    advice: {
+      store: "repeat a failed call at another endpoint, require a leader, and turn on keep-alive pings",
+      api: "close a connection after a timeout",
+    },
+    settings: ["leader", "pings"],
+    needs: ["long-pause", "long-cut"],
   },
-  "not told apart": "start one process in the command, and set their number with --replicas",
-  "two holders": "stop the work as soon as the lease cannot be renewed, or fence it with the lock's revision",
-  "lock not released": "the cluster cannot see whether its work went on; check that with --always or --check",
-  "stale reads": "use linearizable reads if the result must be current",
-  "ignored compaction": "read again after a compaction or a 410, and watch from that read's revision",
-  "resumes early": { store: "resume at the last event's revision plus one", api: "resume with the last event's resourceVersion" },
-  "gave up": "keep retrying, with a capped backoff",
-  "no backoff": "wait between retries, with exponential backoff",
-  "keep-alive not reopened": "reopen the keep-alive stream whenever it ends",
-  "lease expired": "move to the next endpoint when a renewal gets no response, or use a longer TTL",
-  "unfenced write": {
-    store: "write in a transaction that compares the lock key's create revision",
-    api: "stop writing before the Lease's duration has passed without a renewal",
+  "no failover": { advice: "move to the next endpoint after an error or a timeout", needs: FAILOVERS },
+  "gave up": { advice: "keep retrying, with a capped backoff", needs: [...FAILOVERS, "majority-down", "all-down", "overload"] },
+  outage: { advice: "look up the errors of these calls in the client's log, and repeat a failed call at another endpoint" },
+} as const satisfies Record<string, Row>;
+
+/** Was its data right? */
+const DATA = {
+  skipped: { advice: RESUME, needs: "a resumed watch" },
+  repeated: {
+    advice: {
+      store: "unless a repetition is harmless, resume at the last event's revision plus one",
+      api: "unless a repetition is harmless, resume with the last event's resourceVersion",
+    },
+    needs: "a resumed watch",
   },
+  deaf: {
+    advice: "reopen a watch whenever it ends, and read again first if it ended with a compaction or a 410",
+    needs: "a resumed watch",
+  },
+  "ignored compaction": { advice: "read again after a compaction or a 410, and watch from that read's revision", needs: ["compaction"] },
+  "stale reads": { advice: "use linearizable reads if the result must be current", needs: ["cut", "cut-leader", "long-cut"] },
+  "deleted unseen": { advice: "delete with the object's UID as a precondition" },
+  "overwrote unseen": { advice: "update with the resourceVersion that was read" },
   "duplicate write": {
-    store: "unless a repetition is harmless, write in a transaction that compares a revision",
-    api: "unless a repetition is harmless, use a fixed name or a resourceVersion",
+    advice: {
+      store: "unless a repetition is harmless, write in a transaction that compares a revision",
+      api: "unless a repetition is harmless, use a fixed name or a resourceVersion",
+    },
+    needs: ["lost-response"],
   },
-  "not judged": "keep the client busy until the fault is over",
-} as const satisfies Record<string, string | Record<Side, string>>;
+  "no backoff": { advice: "wait between retries, with exponential backoff", needs: ["overload", "majority-down"] },
+  "unfenced write": {
+    advice: {
+      store: "write in a transaction that compares the lock key's create revision",
+      api: "stop writing before the Lease's duration has passed without a renewal",
+    },
+    needs: ["lease-loss"],
+  },
+  "two holders": {
+    advice: "stop the work as soon as the lease cannot be renewed, or fence it with the lock's revision",
+    needs: ["lease-loss"],
+  },
+  "lock not released": {
+    advice: "the cluster cannot see whether its work went on; check that with --always or --check",
+    needs: ["lease-loss"],
+  },
+  "keep-alive not reopened": { advice: "reopen the keep-alive stream whenever it ends" },
+  "lease expired": { advice: "move to the next endpoint when a renewal gets no response, or use a longer TTL" },
+  "lost write": { advice: "unless the command has changed the masters' files, report this as a bug of Trimast", alwaysFails: true },
+} as const satisfies Record<string, Row>;
 
-export type FindingKind = keyof typeof ADVICE;
-export const FINDING_KINDS: readonly string[] = Object.keys(ADVICE);
+/** Do the user's own checks hold? */
+const CHECKS = { check: { advice: "see the check's output for what went wrong", alwaysFails: true } } as const satisfies Record<
+  string,
+  Row
+>;
 
-/** Processes that share a user and a User-Agent count as one client. */
-export interface ClientId {
-  readonly side: Side;
-  readonly user: string;
-  readonly agent?: string;
-}
+const KINDS = { ...SERVED, ...DATA, ...CHECKS };
 
-export interface ClientFinding {
-  readonly kind: FindingKind;
-  readonly client: ClientId;
-  /** A failure rests on proof, and fails a run with `--strict`. A warning is a suspicion. */
-  readonly level: "failure" | "warning";
-  /** Describes what the client did, as a sentence without its subject. */
-  readonly text: string;
-  /** This is absent if the finding rests on the whole run. */
-  readonly atMs?: number;
-}
+export type FindingKind = keyof typeof KINDS;
+export const rowOf = (kind: FindingKind): KindRow => ({
+  ...KINDS[kind],
+  question: kind in SERVED ? "served" : kind in DATA ? "data" : "checks",
+});
+export const FINDING_KINDS = Object.keys(KINDS) as readonly FindingKind[];
+/** Flags and reports write a kind with hyphens. */
+export const toKindFlag = (kind: FindingKind): string => kind.replaceAll(" ", "-");
 
-export function adviceFor({ kind, client }: ClientFinding): string {
-  const advice = ADVICE[kind];
-  return typeof advice === "string" ? advice : advice[client.side];
-}
+/** A broken rule of conduct is the proof of one of these mistakes. A client may receive events twice on purpose, so that stays a warning. */
+export const KIND_OF_RULE: Readonly<Record<MisconductRule, readonly [FindingKind, "failure" | "warning"]>> = {
+  "deleted unseen": ["deleted unseen", "failure"],
+  "overwrote unseen": ["overwrote unseen", "failure"],
+  "wrote without its Lease": ["unfenced write", "failure"],
+  "resumed too early": ["repeated", "warning"],
+  "resumed too late": ["skipped", "failure"],
+  "retried without waiting": ["no backoff", "failure"],
+};

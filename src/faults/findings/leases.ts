@@ -1,5 +1,5 @@
-import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
-import type { ClientId } from "./kinds.js";
+import type { Entry, EntryOf, Report } from "./entries.js";
+import { type ClientId, toClientId, toClientKey } from "./finding.js";
 import { RETURN_MS } from "./limits.js";
 
 // Follows the etcd leases that clients renew. The journals do not show when a lease expires, so the caller polls the store for that.
@@ -43,8 +43,6 @@ function wasLetGo({ renewal, streamEnd, goneMs = Number.POSITIVE_INFINITY }: Lea
 }
 
 export class LeaseCheck {
-  /** Counts the keep-alive streams that were opened again after a master had ended them. */
-  reopenedCount = 0;
   readonly #leases = new Map<string, Lease>();
   readonly #lastGrantMs = new Map<string, number>();
   readonly #lastWriteMs = new Map<string, number>();
@@ -106,9 +104,10 @@ export class LeaseCheck {
           kind: "keep-alive not reopened",
           level: isProven ? "failure" : "warning",
           client,
+          atMs: goneMs,
           text: isProven ? `${text}, and went on writing` : text,
         });
-      } else if (couldRenew) report({ kind: "lease expired", level: "warning", client, text });
+      } else if (couldRenew) report({ kind: "lease expired", level: "warning", client, text, atMs: goneMs });
     }
   }
 
@@ -116,7 +115,6 @@ export class LeaseCheck {
     const lease = this.#leases.get(entry.lease);
     if (lease === undefined) return;
     if (entry.kind === "lease renewal") {
-      if (lease.streamEnd?.isByClient === false) this.reopenedCount++;
       lease.renewal = entry;
       lease.streamEnd = undefined;
     } else if (entry.source === lease.renewal?.source) lease.streamEnd = entry;

@@ -28,9 +28,9 @@ export const SPREAD_CALLS = 6;
 export const STALL_MS = 1_000;
 /** A client needs one stalled call to notice a fault. This many show that the client keeps using the master. */
 export const STALLS_MIN = 3;
-/** A client has had time to notice a master without a leader if it still sends calls there this long after the fault began. */
-export const LATE_STALL_MS = 15_000;
-/** A call has waited out a fault after this share of the time that a client has to leave. Pings that take 40 s of 60 stay below it. */
+/** An outage has lasted through a whole fault after this share of the time that a client has to leave. Pings that take 40 s of 60 stay below it. */
 export const WAITED_OUT_SHARE = 0.75;
 /** At most this many expired locks are remembered until their holders release them. */
 export const LOST_LOCKS_MAX = 1_000;
+/** One repeated event proves nothing, because what a master sent may not have arrived. This many resumptions with one are a habit. */
+export const REPETITIONS_MIN = 3;

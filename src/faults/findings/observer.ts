@@ -1,30 +1,27 @@
 import { type FaultKind, formatShortDuration } from "../table/index.js";
 import { ClientActivity, toUseKey, type Use } from "./activity.js";
-import { type Entry, type EntryOf, type Report, toClientId, toClientKey } from "./entries.js";
+import type { Entry, EntryOf, Report } from "./entries.js";
 import { FailoverCheck, type FailoverOptions } from "./failover.js";
 import { FencingCheck } from "./fencing.js";
-import type { ClientFinding, ClientId } from "./kinds.js";
+import { type ClientId, Findings, type Gap, toClientKey } from "./finding.js";
 import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.js";
 import { RETURN_MS, STALE_MS } from "./limits.js";
+import { PlanChanges } from "./plans.js";
 import { RetryChecks } from "./retries.js";
 import { TakeoverCheck } from "./takeovers.js";
-import { type RelayedCall, WaitCheck, type WaitOptions } from "./waits.js";
-
-/** The first of a client's most serious findings of one kind, and how often that kind was found. */
-export type CountedFinding = ClientFinding & { readonly count: number };
+import { type RelayUpdate, WaitCheck, type WaitOptions } from "./waits.js";
 
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
 export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;
 
-const VAGUE_KINDS: readonly ClientFinding["kind"][] = ["no failover", "not told apart", "not judged"];
-
-const toFindingKey = ({ client, kind }: Pick<ClientFinding, "client" | "kind">): string => `${toClientKey(client)}\n${kind}`;
-
 /** Passes the journals' entries, in chronological order, to all checks, and collects their findings. */
 export class ClientObserver {
   readonly activity = new ClientActivity();
-  readonly #findings = new Map<string, CountedFinding>();
-  readonly #report: Report = (finding) => this.addFinding({ atMs: this.#lastEntryMs, ...finding });
+  readonly plans = new PlanChanges();
+  readonly findings: Findings;
+  /** These clients met a long fault, but the evidence does not show how they coped. */
+  readonly gaps = new Map<string, Gap>();
+  readonly #report: Report = (occurrence) => this.findings.add({ atMs: this.#lastEntryMs, ...occurrence });
   readonly #leases = new LeaseCheck();
   readonly #fencing = new FencingCheck(this.#report);
   readonly #takeovers = new TakeoverCheck(this.#report);
@@ -34,19 +31,12 @@ export class ClientObserver {
   readonly #estimateCommitMs: (revision: number) => number;
   #fault: { readonly failover: FailoverCheck; readonly waits: WaitCheck } | undefined;
   #lastEntryMs = 0;
-  #reactionCount = 0;
 
-  constructor(estimateCommitMs: (revision: number) => number) {
+  constructor(estimateCommitMs: (revision: number) => number, faults: readonly { readonly startMs: number }[] = []) {
     this.#estimateCommitMs = estimateCommitMs;
+    this.findings = new Findings(faults);
   }
 
-  get findings(): readonly CountedFinding[] {
-    return [...this.#findings.values()];
-  }
-  /** Counts the occasions on which a client was seen to react to a fault, apart from resumed watches. */
-  get reactionCount(): number {
-    return this.#reactionCount + this.#leases.reopenedCount;
-  }
   get needsStoreState(): boolean {
     return this.#leases.hasLiveLeases;
   }
@@ -58,9 +48,6 @@ export class ClientObserver {
   }
   mayStillWorkUnderLostLock(client: ClientId): boolean {
     return this.#takeovers.mayStillWork(client);
-  }
-  hasFailed(client: ClientId, kind: ClientFinding["kind"]): boolean {
-    return this.#findings.get(toFindingKey({ client, kind }))?.level === "failure";
   }
   wasHit(kind: FaultKind, client: ClientId, sinceMs: number): boolean {
     return (this.#lastHitMs.get(toFaultId(kind, client)) ?? 0) >= sinceMs;
@@ -75,10 +62,11 @@ export class ClientObserver {
     this.#leases.add(entry);
     this.#fencing.add(entry);
     this.#takeovers.add(entry);
+    this.plans.add(entry);
     this.activity.add(entry);
   }
-  addRelayedCalls(ended: readonly RelayedCall[], waiting: readonly RelayedCall[]): void {
-    this.#fault?.waits.update(ended, waiting);
+  addRelayUpdate(update: RelayUpdate): void {
+    this.#fault?.waits.update(update);
   }
   endJournal(source: string, atMs: number): void {
     this.activity.endJournal(source);
@@ -92,28 +80,28 @@ export class ClientObserver {
   }
   addExit(instance: string, atMs: number): void {
     this.#takeovers.addExit(instance, atMs);
-  }
-  countReaction(): void {
-    this.#reactionCount++;
+    this.plans.addExit(instance, atMs);
   }
 
   beginFailover(options: Omit<FailoverOptions, "activity"> & WaitOptions): { readonly failover: FailoverCheck; readonly waits: WaitCheck } {
     this.#fault = { failover: new FailoverCheck({ ...options, activity: this.activity }), waits: new WaitCheck(options) };
     return this.#fault;
   }
-  concludeFailover(options: { readonly isCutShort: boolean }): void {
-    const measured = this.#fault?.waits.conclude(options) ?? [];
-    const clients = new Set(measured.map(({ client }) => toClientKey(client)));
-    // A measured wait says more than a suspicion from the journals about the same client.
-    const isSuperseded = ({ kind, client }: ClientFinding): boolean => VAGUE_KINDS.includes(kind) && clients.has(toClientKey(client));
-    const suspected = this.#fault?.failover.conclude(options) ?? [];
-    // A client whose watch is proven stuck may make no calls for that very reason, so it needs no advice to keep busy.
-    const stuck = new Set(suspected.flatMap(({ level, client }) => (level === "failure" ? toClientKey(client) : [])));
-    const isExplained = ({ kind, client }: ClientFinding): boolean => kind === "not judged" && stuck.has(toClientKey(client));
-    const inferred = suspected.filter((finding) => !isSuperseded(finding) && !isExplained(finding));
-    for (const finding of [...measured, ...inferred]) this.#report(finding);
-    this.#reactionCount += this.#fault?.failover.movedCount ?? 0;
+  /** Returns whether the evidence has shown for any client how it coped with the fault. */
+  concludeFailover(options: { readonly isCutShort: boolean }): boolean {
+    const measured = this.#fault?.waits.conclude() ?? [];
+    const verdicts = this.#fault?.failover.conclude(options) ?? [];
     this.#fault = undefined;
+    // A measured outage says more than a suspicion, and a client whose watch is stuck may make no calls for that very reason.
+    const proven = verdicts.flatMap(({ finding }) => (finding?.level === "failure" ? finding : []));
+    const explained = new Set([...measured, ...proven].map(({ client }) => toClientKey(client)));
+    for (const finding of measured) this.#report(finding);
+    for (const { use, finding, gap } of verdicts) {
+      const isExplained = explained.has(toClientKey(use.client));
+      if (finding !== undefined && !(isExplained && finding.kind === "no failover")) this.#report(finding);
+      if (gap !== undefined && !isExplained) this.gaps.set(`${toUseKey(use)}\n${gap.fix}`, gap);
+    }
+    return explained.size > 0 || verdicts.some(({ isJudged }) => isJudged);
   }
   /** Expects the clients that called regularly before a fault to call again after its end at `sinceMs`. */
   expectReturn(uses: readonly Use[], sinceMs: number): void {
@@ -123,11 +111,11 @@ export class ClientObserver {
   /** Adds the findings that depend on what never happened. Call it once, after the command has exited at `endMs`. */
   finish(endMs: number, findFaults: (fromMs: number, toMs: number) => readonly LeaseFault[]): void {
     this.#takeovers.finish(endMs);
-    this.#leases.conclude(endMs, findFaults, (finding) => this.addFinding(finding));
+    this.#leases.conclude(endMs, findFaults, this.#report);
     for (const { use, sinceMs } of this.#expectedCallers.values()) {
       const text = `called regularly before a fault, but not in the ${formatShortDuration(endMs - sinceMs)} after it`;
-      if (this.activity.hasReturned(use, sinceMs)) this.countReaction();
-      else if (endMs - sinceMs >= RETURN_MS) this.#report({ kind: "gave up", level: "warning", client: use.client, text, atMs: sinceMs });
+      if (!this.activity.hasReturned(use, sinceMs) && endMs - sinceMs >= RETURN_MS)
+        this.#report({ kind: "gave up", level: "warning", client: use.client, text, atMs: sinceMs });
     }
   }
 
@@ -150,13 +138,5 @@ export class ClientObserver {
       client: read,
       text: `read ${read.resource} from ${read.master}, which was ${formatShortDuration(lagMs)} behind`,
     });
-  }
-
-  /** Findings of different occasions are not counted together. */
-  addFinding(finding: ClientFinding, occasion = ""): void {
-    const key = toFindingKey(finding) + occasion;
-    const existing = this.#findings.get(key);
-    const example = existing === undefined || (existing.level === "warning" && finding.level === "failure") ? finding : existing;
-    this.#findings.set(key, { ...example, client: toClientId(finding.client), count: (existing?.count ?? 0) + 1 });
   }
 }

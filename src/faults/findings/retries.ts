@@ -1,6 +1,7 @@
 import { BackoffJudge, RETRIES_MAX } from "../conduct/index.js";
 import { formatShortDuration, toRequestKey } from "../table/index.js";
-import { type EntryOf, type Report, toClientKey, toScopeKey } from "./entries.js";
+import { type EntryOf, type Report, toScopeKey } from "./entries.js";
+import { toClientKey } from "./finding.js";
 import { ERROR_SPACING_MS, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
 
 interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
@@ -9,9 +10,6 @@ interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
   /** The client's previous write had the same value, so an equal value under another key is no sign of a retry. */
   readonly hasUsualValue: boolean;
 }
-
-/** `etcdctl endpoint health` and Trimast's clients read this key to find a working endpoint. */
-const PROBE_KEY = "health";
 
 /** Detects retries that come too fast, that cannot succeed, or that store a write twice. */
 export class RetryChecks {
@@ -30,8 +28,6 @@ export class RetryChecks {
    * loops may also send the same request, so even a fast burst is only a warning.
    */
   addError(client: EntryOf<"call" | "watch opened">): void {
-    // One attempt may probe every endpoint, and all loops use the same key, so probes do not show how long a client pauses.
-    if (client.verb === "read" && client.resource === PROBE_KEY) return;
     const key = `${toClientKey(client)}\n${toRequestKey(client)}`;
     const burst = this.#backoff.addFailure(key, client.atMs, ERROR_SPACING_MS);
     // All streams and leases of a client look alike, because their calls name no key.

@@ -1,6 +1,6 @@
 import { formatShortDuration, isReplicaUser, isSameResource, toInstance } from "../table/index.js";
-import { type Entry, type EntryOf, type Report, toClientKey } from "./entries.js";
-import type { ClientId } from "./kinds.js";
+import type { Entry, EntryOf, Report } from "./entries.js";
+import { type ClientId, toClientKey } from "./finding.js";
 import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
 
 // Detects a lock in the store that expired and was taken again while its former holder still believed in it. The work under a lock is

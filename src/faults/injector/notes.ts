@@ -19,12 +19,8 @@ interface CallDetails {
   readonly kind: "call";
   /** The response was 429, 5xx or a gRPC equivalent. */
   readonly isError: boolean;
-  readonly tookMs: number;
-  readonly hasDeadline: boolean;
-  /** The client of the store had stopped waiting. */
-  readonly isAbandoned?: true;
-  /** The call came through the store's JSON gateway, whose clients need not send their deadline. */
-  readonly isOverHttp?: true;
+  /** The call reached one of the store's usual ports, and so did not pass the relay. */
+  readonly isDirect?: true;
 }
 
 interface StoredDetails {

@@ -11,6 +11,19 @@ export interface InstancePorts {
   readonly ports: readonly number[];
   /** The relay listens on these, and forwards to `ports`. */
   readonly relayPorts?: readonly number[];
+  /** If the store has TLS, the relay ends it. A master then accepts a connection at `ports` only if it begins with this secret. */
+  readonly relaySecret?: string;
+}
+
+/**
+ * The relay sends this as one line of JSON, after a master has greeted it with one byte. It says what the client's TLS handshake has
+ * proven, and the client's own bytes follow.
+ */
+export interface RelayPreface {
+  readonly secret: string;
+  readonly commonName?: string | undefined;
+  readonly certificateName?: string | undefined;
+  readonly serverName?: string | undefined;
 }
 
 export interface InstanceAddress {
@@ -22,13 +35,22 @@ export interface InstanceAddress {
 
 export const readInstancePorts = (): readonly InstancePorts[] => JSON.parse(process.env[INSTANCES_VARIABLE] ?? "[]");
 
+interface Master {
+  readonly name: string;
+  readonly clientUrls: readonly string[];
+  readonly serving?: { readonly grpcServer?: string };
+}
+
+/** A Unix socket has no port, and the server of grpc-js takes a client's name only from TLS that it has ended itself. */
+const canBeRelayed = ({ clientUrls: [url = ""], serving }: Master): boolean =>
+  /^https?:.*:\d+$/.test(url) && !(url.startsWith("https:") && serving?.grpcServer === "grpc-js");
+
 /** Maps each master's name to its addresses for the instance, which differ from its usual URL only in the port. */
 export function toInstanceAddresses(
   { name: instance, ports, relayPorts }: InstancePorts,
-  masters: readonly { readonly name: string; readonly clientUrls: readonly string[] }[],
+  masters: readonly Master[],
 ): ReadonlyMap<string, InstanceAddress> {
-  // The relay cannot read a store's TLS, and a Unix socket has no port.
-  const isRelayed = relayPorts !== undefined && masters.every(({ clientUrls: [url = ""] }) => /^http:.*:\d+$/.test(url));
+  const isRelayed = relayPorts !== undefined && masters.every(canBeRelayed);
   if (instance === COMMAND_INSTANCE && !isRelayed) return new Map();
   return new Map(
     masters.map(({ name, clientUrls: [usual = ""] }, i) => {

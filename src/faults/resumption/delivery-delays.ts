@@ -96,12 +96,6 @@ export class DeliveryDelays {
 
 export const delayOf = ({ dueMs, sentMs }: LateEvent): number => sentMs - dueMs;
 
-/** Returns the longest delay that is certain, or undefined if there is none. */
-export function findWatchGapMs(events: readonly LateEvent[] = []): number | undefined {
-  const delays = events.filter(({ isCertain }) => isCertain).map(delayOf);
-  return delays.length === 0 ? undefined : delays.reduce((a, b) => Math.max(a, b));
-}
-
 function keepLongest<Key>(longest: Map<Key, LateEvent>, key: Key, event: LateEvent): void {
   const existing = longest.get(key);
   if (existing === undefined || delayOf(event) > delayOf(existing)) longest.set(key, event);

@@ -1,5 +1,4 @@
-import type { ResumptionKind } from "../conduct/index.js";
-import { EARLY_RESUMPTIONS_MIN, UNUSED_WATCH_MS } from "./limits.js";
+import { UNUSED_WATCH_MS } from "./limits.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
@@ -13,13 +12,6 @@ interface Gap {
   readonly events: MatchingEvents;
 }
 
-/** Counts how often a watch was resumed at the revision of its last event (`early`), and how often just after it (`exact`). */
-export interface ResumeCounts {
-  readonly watch: WatchOpening;
-  early: number;
-  exact: number;
-}
-
 /**
  * Recognizes clients that use watches as a test suite does: they close a healthy watch, and later start a new one that does not continue
  * it. If a fault ends such a watch, its test may finish before the watch is resumed, and the missed events then belong to no test.
@@ -28,19 +20,6 @@ export class WatchHabits {
   /** Maps each client, and each of its scopes, to the revision that its last closed watch had reached. */
   readonly #closedAtRevision = new Map<string, number>();
   readonly #freshStartCounts = new Map<string, number>();
-  readonly #resumeCounts = new Map<string, ResumeCounts>();
-
-  /** One early resumption proves nothing, because the last event that a master sent may not have arrived. */
-  get earlyResumers(): readonly ResumeCounts[] {
-    return [...this.#resumeCounts.values()].filter(({ early, exact }) => early >= EARLY_RESUMPTIONS_MIN && early > exact);
-  }
-
-  addResumption(watch: WatchOpening, kind: ResumptionKind, lastEventRevision: number): void {
-    const counts = this.#resumeCounts.get(toScopeKey(watch)) ?? { watch, early: 0, exact: 0 };
-    this.#resumeCounts.set(toScopeKey(watch), counts);
-    if (kind === "repeats" && watch.after === lastEventRevision - 1) counts.early++;
-    if (watch.after === lastEventRevision) counts.exact++;
-  }
 
   addVoluntaryClose(watch: EndedWatch): void {
     if (watch.firstEvent === undefined && watch.end.atMs - watch.opening.atMs < UNUSED_WATCH_MS) return;

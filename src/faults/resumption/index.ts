@@ -1,4 +1,4 @@
-export { delayOf, findWatchGapMs } from "./delivery-delays.js";
+export { delayOf } from "./delivery-delays.js";
 export { EventCounter, EventCounters, type EventsQuery, type MatchingEvents } from "./matching.js";
 export type { Verdict } from "./rules.js";
 export { needsReview, type PendingResumption, type Resumption, WatchResumptionTracker } from "./tracker.js";

@@ -50,5 +50,3 @@ export const REFUSAL_MS = 1_000;
 export const OVERDUE_MS = 1_000;
 /** A watch that is closed this soon, without an event, may have been given up because its master was slow to create it. */
 export const UNUSED_WATCH_MS = 200;
-/** A client is suspected of an off-by-one error after this many resumptions that repeat its last event. */
-export const EARLY_RESUMPTIONS_MIN = 3;

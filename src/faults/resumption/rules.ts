@@ -52,7 +52,7 @@ function decideByCount(eventType: "all" | "deletions", ifAny: "repeated" | "skip
 }
 
 /** Passes the journals' evidence on an ended watch and its successor to the judge. */
-export function classifyPair(group: WatchGroup, pair: ResumptionPair): ResumptionKind {
+function classifyPair(group: WatchGroup, pair: ResumptionPair): ResumptionKind {
   const { after, initial, atMs } = pair.successor.opening;
   const { lastEventRevision, caughtUpRevision } = pair.ended.progressAt(atMs);
   const reads = findRelatedReads(group, pair);
@@ -152,8 +152,8 @@ interface RunEnd {
 }
 
 /** Evaluates a watch that the server ended and that the client had not reopened when the user's command exited. */
-export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
-  const { atMs: watchEndMs, earliestReopenMs } = ended.end;
+export function evaluateUnresumed(ended: EndedWatch, runEnd: RunEnd): PendingVerdict {
+  const { atMs: watchEndMs } = ended.end;
   const { caughtUpRevision } = ended.progressAt(watchEndMs);
   // Without a successor there is no gap to count, so the range is empty.
   const fixedVerdict = (verdict: Verdict): PendingVerdict => ({
@@ -167,9 +167,6 @@ export function evaluateUnresumed(group: WatchGroup, ended: EndedWatch, runEnd: 
   const reopenDeadlineMs = findReopenDeadlineMs(ended, runEnd.faults);
   if (runEnd.endMs < reopenDeadlineMs) return fixedVerdict(notJudged("the command ended before the client had time to reopen the watch"));
 
-  const hasReadInstead = group.reads.recent.some((read) => read.atMs >= earliestReopenMs && read.atMs < reopenDeadlineMs);
-  const mayHaveLostReads = group.reads.droppedUntilMs >= earliestReopenMs;
-  if (hasReadInstead || mayHaveLostReads) return fixedVerdict(notJudged("it reread the keys, but opened no new watch"));
   if (ended.end.faultSpan?.isPause)
     return fixedVerdict(notJudged("it did not reopen the watch, but may have closed it while its master was paused"));
 

@@ -2,11 +2,10 @@ import type { ClientEvent, ObjectVersion } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { DeliveryDelays } from "./delivery-delays.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
-import { type ResumeCounts, WatchHabits } from "./habits.js";
+import { WatchHabits } from "./habits.js";
 import { SCOPES_PER_USER_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
 import {
-  classifyPair,
   evaluateResumption,
   evaluateUnresumed,
   findRelatedReads,
@@ -44,6 +43,8 @@ import {
 export interface Resumption {
   readonly watch: WatchOpening;
   readonly endedMs: number;
+  /** The client may have noticed the end this early. */
+  readonly earliestReopenMs: number;
   /** The index of the fault, or undefined if the watch's master died between two faults. */
   readonly fault: number | undefined;
   /** When the watch's successor was opened. It is "unknown" if the successor may have resumed another watch. */
@@ -120,10 +121,6 @@ export class WatchResumptionTracker {
     return this.#delays.lateEventsByFault;
   }
 
-  get earlyResumers(): readonly ResumeCounts[] {
-    return this.#habits.earlyResumers;
-  }
-
   /** Returns whether a watch that a fault ended has not been resumed, and still has time for that. */
   isAwaitingResumption(nowMs: number): boolean {
     const hasTime = (watch: EndedWatch): boolean => isEndedByFault(watch) && findReopenDeadlineMs(watch, this.#faults()) > nowMs;
@@ -164,11 +161,10 @@ export class WatchResumptionTracker {
     }
   }
 
-  endWatchesOfDeadMaster({ source: journal, atMs, noticedMs }: MasterDeath): readonly WatchOpening[] {
+  endWatchesOfDeadMaster({ source: journal, atMs, noticedMs }: MasterDeath): void {
     const openWatches = [...(this.#openByJournal.get(journal)?.values() ?? [])];
     this.#openByJournal.delete(journal);
     for (const open of openWatches) this.#close(open, { how: "killed", atMs, noticedMs });
-    return openWatches.map(({ watch }) => watch.opening);
   }
 
   /**
@@ -195,7 +191,7 @@ export class WatchResumptionTracker {
 
     const runEnd = { endMs, revision: this.#commits.newestRevision, faults: this.#faults() };
     const unresumed = this.#groups.flatMap((group) =>
-      group.awaitingSuccessor.map((watch) => createPendingResumption(watch, evaluateUnresumed(group, watch, runEnd))),
+      group.awaitingSuccessor.map((watch) => createPendingResumption(watch, evaluateUnresumed(watch, runEnd))),
     );
     return [...resumptions, ...unresumed];
   }
@@ -238,8 +234,7 @@ export class WatchResumptionTracker {
   /** Evaluates a pair, and carries the client's progress over to the successor. Returns undefined if no fault was involved. */
   #evaluatePair(group: WatchGroup, pair: ResumptionPair): PendingResumption | undefined {
     const { ended, successor } = pair;
-    const { caughtUpRevision, lastEventRevision } = ended.progressAt(successor.opening.atMs);
-    this.#habits.addResumption(successor.opening, classifyPair(group, pair), lastEventRevision);
+    const { caughtUpRevision } = ended.progressAt(successor.opening.atMs);
     const verdict = evaluateResumption(group, pair, this.#commits);
 
     // The successor inherits the client's progress, in case it ends too. That progress came from the ended watch, or from a read of all
@@ -282,7 +277,15 @@ function createPendingResumption(
     conclude: (events = NO_EVENTS, gapEvents = NO_EVENTS) => {
       onGapCounted?.(gapEvents);
       const verdict = opening.scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
-      return { watch: opening, endedMs: end.atMs, fault: end.faultIndex, resumedMs, verdict, events };
+      return {
+        watch: opening,
+        endedMs: end.atMs,
+        earliestReopenMs: end.earliestReopenMs,
+        fault: end.faultIndex,
+        resumedMs,
+        verdict,
+        events,
+      };
     },
   };
 }

@@ -15,7 +15,7 @@ export function withClientFaults(deps: StoreFaultDependencies): EtcdApi {
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultInjectingCalls(deps, tokens);
   // The outcome of each observed call is reported to the injector, to measure errors and outages as clients see them.
-  const responses = new ResponseReporter(injector, deps.clock);
+  const responses = new ResponseReporter(injector, deps.instance === undefined);
   const keepAlives = new KeepAliveStreams(deps);
   const trackOpening = <T>(context: CallContext, open: () => T): T =>
     responses.trackStreamOpening(() => ({ user: identifyUser(deps, context), context }), open);

@@ -72,7 +72,7 @@ export function identifyUser(deps: StoreFaultDependencies, context: CallContext)
 }
 
 function authenticate({ authenticator, defaultUser = ANONYMOUS_USER }: StoreFaultDependencies, context: CallContext): string {
-  if (!authenticator.on) return context.commonName || defaultUser;
+  if (!authenticator.on) return context.commonName || context.certificateName || defaultUser;
   try {
     const identity = authenticator.identify(context);
     if (!(identity instanceof Promise)) return identity?.user ?? defaultUser;

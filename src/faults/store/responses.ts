@@ -1,7 +1,6 @@
-import type { Clock } from "../../lib/host/index.js";
 import type { KeyRange } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
-import { isCheckUser } from "../table/index.js";
+import { isCheckUser, PROBE_KEY } from "../table/index.js";
 import { isServerError } from "./calls.js";
 import { describeStoreCall, formatRange, type StoreCaller } from "./subjects.js";
 
@@ -13,10 +12,12 @@ type CallType = "read" | "write" | "renew";
  */
 export class ResponseReporter {
   readonly #injector: Injector;
-  readonly #clock: Clock;
-  constructor(injector: Injector, clock: Clock) {
+  readonly #isDirect: boolean;
+
+  /** `isDirect` says that the calls arrive at a master's usual ports, and so have not passed the relay. */
+  constructor(injector: Injector, isDirect = false) {
+    this.#isDirect = isDirect;
     this.#injector = injector;
-    this.#clock = clock;
   }
 
   /** Reports the call's outcome when it settles. Returns the same promise. */
@@ -48,21 +49,16 @@ export class ResponseReporter {
 
   /** Returns the function that reports the call's end. A call that the client has canceled has no response. */
   #begin(caller: StoreCaller, type: CallType, range?: KeyRange): (error?: unknown) => void {
-    const startMs = this.#clock.monotonicMs();
-    const { signal, deadlineMonotonicMs, isOverHttp } = caller.context;
+    if (type === "read" && range !== undefined && formatRange(range) === PROBE_KEY) return () => {};
+    const { signal } = caller.context;
     return (error) => {
       const isError = error !== undefined && isServerError(error);
-      const tookMs = Math.round(this.#clock.monotonicMs() - startMs);
-      const isAbandoned = signal?.aborted === true || caller.context.caller?.hasEnded === true;
       // The keys of a failed call distinguish its retries from the client's other calls.
       const resource = isError && range !== undefined ? formatRange(range) : "";
       this.#injector.onNote?.(describeStoreCall(caller, type, resource), {
         kind: "call",
         isError,
-        tookMs,
-        hasDeadline: deadlineMonotonicMs !== undefined || isAbandoned,
-        ...(isAbandoned && { isAbandoned }),
-        ...(isOverHttp && { isOverHttp }),
+        ...(this.#isDirect && { isDirect: true }),
       });
       if (!signal?.aborted && !isCheckUser(caller.user))
         this.#injector.onResponse?.({ kind: "response", isWrite: type === "write", isError });

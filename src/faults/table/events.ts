@@ -232,3 +232,6 @@ export const LEASES = "leases.coordination.k8s.io";
 /** A controller writes Leases for leader election and Kubernetes Events for reporting. Neither is part of its reconciliation work. */
 export const concernsLeaseOrEvent = ({ side, resource }: Pick<RequestAttributes, "side" | "resource">): boolean =>
   side === "api" && (resource === LEASES || resource === "events" || resource === "events.events.k8s.io");
+
+/** `etcdctl endpoint health` and Trimast's clients read this key to find a working endpoint. Such reads are not the user's calls. */
+export const PROBE_KEY = "health";

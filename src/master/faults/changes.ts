@@ -12,6 +12,8 @@ const READ_MS_MAX = 20_000;
 const STATE_MS_MAX = 2_000;
 /** Keys are truncated to this length, which is longer than any key recorded in a journal. */
 const KEY_BYTES_MAX = 4_096;
+/** A page ends with the revision in which it reaches this many changes. */
+const PAGE_CHANGES_MAX = 10_000;
 /** `countMatchingEvents` reads at most this many revisions. If the queries span more, it reads only the newest ones. */
 const COUNTED_REVISIONS_MAX = 200_000;
 
@@ -26,10 +28,11 @@ export async function readChangedKeys(member: StoreMember, { from, to }: Revisio
   // Compaction may have removed a tombstone at the compact revision itself, so that revision cannot be read either.
   const compactRevision = member.mvcc.compactRevision();
   if (from <= compactRevision) return { kind: "compacted", revision: compactRevision };
-  return readChanges((sink) => member.openWatch(sink, {}), {
+  return readChanges((sink) => member.openWatch(sink, "owner"), {
     ...range,
     keyText,
     valueText: () => "",
+    changesMax: PAGE_CHANGES_MAX,
     signal: AbortSignal.timeout(READ_MS_MAX),
   });
 }
@@ -48,7 +51,7 @@ export async function countMatchingEvents(member: StoreMember, queries: readonly
   const counters = new EventCounters(queries);
   const range = { from, to, prevKv: counters.all.some(({ counter }) => counter.needsValues), signal: AbortSignal.timeout(READ_MS_MAX) };
   const interruptingCompaction = await visitHistory(
-    (sink) => member.openWatch(sink, {}),
+    (sink) => member.openWatch(sink, "owner"),
     range,
     (event) => counters.add(event),
   );

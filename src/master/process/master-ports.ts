@@ -31,7 +31,7 @@ export async function serveClients(
   const boundSpec = { ...spec, clientUrls: toClientBindUrls(cluster, spec) };
   for (const instance of [undefined, ...listInstances(cluster, spec)]) {
     const serving = buildRpcOptions(spec, rpc, instance);
-    clientPorts.push(...(await openClientPorts(instance?.spec ?? boundSpec, security, { admit, serving, handle })));
+    clientPorts.push(...(await openClientPorts(instance?.spec ?? boundSpec, instance?.security ?? security, { admit, serving, handle })));
   }
   rpc.metrics.traffic = () => sumTraffic(clientPorts.map((p) => p.traffic()));
 }

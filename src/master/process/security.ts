@@ -81,9 +81,9 @@ export async function loadTlsCredentials(files: TlsFiles, versions: TlsSettings 
 async function clientSecurity(files: TlsFiles, versions: TlsSettings | undefined, log: Log, clients?: Set<Socket>): Promise<Secure> {
   const { tls, credentials } = await loadTlsCredentials(files, versions, log);
   return (secured) =>
-    tls.secureAcceptor({ credentials, log, side: "client", protocols: CLIENT_PROTOCOLS }, (socket, commonName) => {
+    tls.secureAcceptor({ credentials, log, side: "client", protocols: CLIENT_PROTOCOLS }, (socket, commonName, certificateName) => {
       if (clients?.add(socket)) socket.once("close", () => clients.delete(socket));
-      secured(socket, commonName);
+      secured(socket, commonName, certificateName);
     });
 }
 

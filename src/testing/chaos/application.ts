@@ -60,8 +60,16 @@ export interface ApplicationSummary {
   /** The hooks passed after this many faults. */
   readonly checkedFaults: number;
   readonly restarts: readonly Restart[];
-  /** This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. */
-  readonly always?: { readonly passed: number; readonly notJudged: number; readonly lastNotJudged?: HookFailure };
+  /**
+   * This counts the runs of `--always`. One that ended with neither 0 nor 1 was not judged. `passedFaults` has the indexes of the faults
+   * during or after which a run began and passed.
+   */
+  readonly always?: {
+    readonly passed: number;
+    readonly passedFaults: readonly number[];
+    readonly notJudged: number;
+    readonly lastNotJudged?: HookFailure;
+  };
 }
 
 export class Application {
@@ -79,6 +87,7 @@ export class Application {
   readonly #supervisors: Promise<number>[] = [];
   readonly #faults: string[] = [];
   readonly #always: { passed: number; notJudged: number; lastNotJudged?: HookFailure } = { passed: 0, notJudged: 0 };
+  readonly #alwaysPassedFaults = new Set<number>();
   #alwaysRun: Promise<void> | undefined;
   #restartsBeforeFault = 0;
   /** This is undefined until the hooks have passed for the first time. */
@@ -147,12 +156,14 @@ export class Application {
         KUBECACHEDIR: join(hookEnv["KUBECACHEDIR"] ?? "", "..", "always-cache"),
         TRIMAST_FAULT: this.#faults.at(-1) ?? "",
       };
+      const faultIndex = this.#faults.length - 1;
       const failure = await runOnce({ flag: "--always", commandLine }, { env, patienceMs: ALWAYS_MS_MAX, cleanup, signal });
       if (signal.aborted) return;
       if (failure?.code === EXIT_RULE_BROKEN)
         return this.end({ kind: "failed", fault: this.#faults.at(-1) ?? NO_FAULT, text: failure.text, output: failure.output });
       this.#always[failure === undefined ? "passed" : "notJudged"]++;
       if (failure !== undefined) this.#always.lastNotJudged = failure;
+      else if (faultIndex >= 0) this.#alwaysPassedFaults.add(faultIndex);
       await pause;
     }
   }
@@ -162,7 +173,7 @@ export class Application {
     const { replicaEnvs, hooks } = this.#options;
     const [end] = await Promise.all([this.ended, ...this.#supervisors]);
     await this.#alwaysRun;
-    const always = this.#options.always === undefined ? {} : { always: this.#always };
+    const always = this.#options.always === undefined ? {} : { always: { ...this.#always, passedFaults: [...this.#alwaysPassedFaults] } };
     const flags = hooks.map(({ flag }) => flag);
     return {
       end,

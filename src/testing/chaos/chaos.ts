@@ -1,6 +1,14 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AuditResult, createAttacks, type FaultRecord, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
+import {
+  type AuditResult,
+  type Coverage,
+  createAttacks,
+  type FaultRecord,
+  Nemesis,
+  toFlagName,
+  WriteAudit,
+} from "../../faults/chaos/index.js";
 import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
 import { toReplicaName } from "../../faults/table/index.js";
 import { seededRandom } from "../../lib/base/index.js";
@@ -53,7 +61,6 @@ export interface ChaosOptions {
 /** All times are wall-clock times, as in the journals. */
 export interface ChaosReport {
   readonly seed: number;
-  readonly faultNames: readonly string[];
   readonly startMs: number;
   readonly endMs: number;
   readonly faults: readonly FaultRecord[];
@@ -65,16 +72,16 @@ export interface ChaosReport {
   readonly relay: RelaySummary;
   readonly masters: readonly string[];
   readonly leaders: readonly LeaderChange[];
-  readonly audit: AuditResult;
-  /** Each fault was played for as long as it had new targets. */
-  readonly isCovered: boolean;
+  readonly audit: AuditResult & { readonly rounds: number };
+  /** This has an entry for each fault that was selected. */
+  readonly coverage: Readonly<Record<string, Coverage>>;
   readonly application: ApplicationSummary | undefined;
 }
 
 /** Everything that a run collects, and the means to wait for it. */
 function createObservers(options: ChaosOptions, signal: AbortSignal) {
   const { dataDir, journalDir, relay, maxWaitMs, application } = options;
-  const masters = new ClusterMasters(dataDir, () => relay.sync());
+  const masters = new ClusterMasters(dataDir, (leaving) => relay.sync(leaving));
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
   const reader = new JournalReader(journalDir);
   const faults: FaultRecord[] = [];
@@ -103,15 +110,17 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
 }
 
 /** As in Jepsen, the nemesis injects the faults, one at a time. */
-function createNemesis(options: ChaosOptions, { masters, audit, faults, clientStats, stage }: ReturnType<typeof createObservers>) {
+function createNemesis(options: ChaosOptions, { masters, audit, faults, clientStats, relayed, stage }: ReturnType<typeof createObservers>) {
   const { seed, faultNames, victims, announce } = options;
   const onFault = (name: string): void => announce?.(`${name} (${formatRemaining(nemesis.remaining)})`);
-  const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault });
+  const lastServedMs = (): number => Math.max(relayed.lastAnsweredMs, clientStats.counts.lastEventMs);
+  const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault, lastServedMs });
+  const attacks = createAttacks(faultNames, createStage(stage), victims);
   const nemesis: Nemesis = new Nemesis({
     masters,
     faults,
     ...schedule.nemesisOptions,
-    attacks: createAttacks(faultNames, createStage(stage), victims),
+    attacks,
     random: seededRandom(seed),
     baseFaultMs: BASE_FAULT_MS,
     meanIntervalMs: MEAN_INTERVAL_MS,
@@ -130,7 +139,7 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
   const describeWait = (): string | undefined =>
     [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
   if (announce) void announceWaits({ faults, countRemaining: () => nemesis.remaining, describeWait }, announce, stage.signal);
-  return { nemesis, schedule };
+  return { nemesis, attacks };
 }
 
 async function followJournals(read: (beforeMs: number) => boolean, { signal, wait }: StageOptions): Promise<void> {
@@ -145,14 +154,14 @@ function describeDefaultWait(fault: FaultRecord | undefined): string | undefined
 
 /** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { seed, faultNames, commandExited, interrupted, application, relay } = options;
+  const { seed, commandExited, interrupted, application, relay } = options;
   const startMs = Date.now();
   const stopping = new AbortController();
   // Each client under attack has a wait of its own.
   setMaxListeners(0, stopping.signal);
   const observers = createObservers(options, stopping.signal);
   const { masters, audit, reader, faults, clientStats, relayed, stage, readJournals } = observers;
-  const { nemesis, schedule } = createNemesis(options, observers);
+  const { nemesis, attacks } = createNemesis(options, observers);
 
   readJournals(startMs);
   void followJournals(readJournals, stage);
@@ -187,12 +196,13 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   if (masters.exitedUnexpectedly.size > 0)
     masterProblems.push(`${[...masters.exitedUnexpectedly].join(",")} exited, although --chaos did not cause that`);
 
-  const auditResult = { ...audit.result, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
+  const auditResult = { ...audit.result, rounds: audit.rounds, uncheckedReasons: [...audit.result.uncheckedReasons, ...skippedChecks] };
   const { summary } = relayed;
   const client = { ...clientStats.summary, refusals: [...new Set([...clientStats.summary.refusals, ...summary.refusals])] };
   const results = { masterProblems, journalProblem: reader.problem, client, relay: summary, audit: auditResult };
-  const progress = { isCovered: schedule.isCovered, application: await application?.summarize() };
-  return { seed, faultNames, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
+  const coverage = Object.fromEntries(attacks.map(({ name }) => [toFlagName(name), nemesis.coverageOf(name)]));
+  const progress = { coverage, application: await application?.summarize() };
+  return { seed, startMs, endMs, faults, masters: masters.names, leaders, ...results, ...progress };
 }
 
 function addLateEvents({ faults, masters, clientStats, relayed }: ReturnType<typeof createObservers>): void {

@@ -1,11 +1,13 @@
+import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
 import { freePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, MASTERS_MAX } from "../../cluster/settings/index.js";
+import { type ClusterSpec, MASTERS_MAX, type MasterSpec } from "../../cluster/settings/index.js";
 import { COMMAND_INSTANCE, INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.js";
 import { CHECK_INSTANCE, toReplicaName } from "../../faults/table/index.js";
-import { endpointOf } from "../../lib/host/index.js";
-import { type Address, RelayProcess, type Route } from "../relay/index.js";
+import { endpointOf, isSecure } from "../../lib/host/index.js";
+import { type Address, RelayProcess, type Route, type StoreTls } from "../relay/index.js";
 import type { ApplicationOptions } from "./application.js";
 import { COMMAND_USER, writeCommandKubeconfig } from "./files.js";
 
@@ -45,12 +47,22 @@ function toAddress(url: string): Address {
   return { host: endpoint.host, port: endpoint.port };
 }
 
-function prepareStore(instance: Instance, { masters }: ClusterSpec): Prepared {
+function findStoreTls({ name, tls }: MasterSpec, dataDir: string, secret = ""): StoreTls | undefined {
+  if (tls?.client === undefined) return undefined;
+  const { client } = tls;
+  if (client.kind === "auto")
+    return { files: { kind: "files", ...ownCertificate(masterDirectory(dataDir, name), "client") }, versions: tls, secret };
+  return { files: client.kind === "cluster" ? clusterCertificate(dataDir) : client, versions: tls, secret };
+}
+
+function prepareStore(instance: Instance, { spec: { masters }, dataDir }: RunningCluster): Prepared {
   const addresses = toInstanceAddresses(instance, masters);
-  const routes = masters.flatMap(({ name, serving }): readonly Route[] => {
+  const routes = masters.flatMap((master): readonly Route[] => {
+    const { name, serving } = master;
     const { url = "", clientUrl = "" } = addresses.get(name) ?? {};
     const party = { side: "store", instance: instance.name, master: name, allowedUsers: serving?.allowedUsers ?? [] } as const;
-    return url === clientUrl ? [] : [{ ...party, listen: toAddress(clientUrl), target: toAddress(url) }];
+    const tls = isSecure(url) ? findStoreTls(master, dataDir, instance.relaySecret) : undefined;
+    return url === clientUrl ? [] : [{ ...party, tls, listen: toAddress(clientUrl), target: toAddress(url) }];
   });
   if (addresses.size === 0) return { env: {}, routes };
   const endpoints = [...addresses.values()].map(({ clientUrl }) => clientUrl).join();
@@ -70,7 +82,7 @@ function prepareApi({ name, apiRelayPort }: Instance, { spec, dataDir }: Running
 function prepareInstance(instance: Instance, cluster: RunningCluster): Prepared {
   const directory = join(cluster.tempDir, instance.name);
   mkdirSync(directory, { recursive: true });
-  const [store, api] = [prepareStore(instance, cluster.spec), prepareApi(instance, cluster, directory)];
+  const [store, api] = [prepareStore(instance, cluster), prepareApi(instance, cluster, directory)];
   // This variable also tells the processes of one instance from those of another, when they are stopped.
   const marker = { KUBECACHEDIR: join(directory, "kubectl-cache") };
   return { env: { ...cluster.env, ...store.env, ...api.env, ...marker }, routes: [...store.routes, ...api.routes] };
@@ -79,7 +91,7 @@ function prepareInstance(instance: Instance, cluster: RunningCluster): Prepared 
 /** The ports are chosen before the cluster's size is known. */
 async function reserveRelayed(name: string): Promise<Instance> {
   const [apiRelayPort = 0, ...ports] = await freePorts(1 + 2 * MASTERS_MAX);
-  return { name, ports: ports.slice(0, MASTERS_MAX), relayPorts: ports.slice(MASTERS_MAX), apiRelayPort };
+  return { name, ports: ports.slice(0, MASTERS_MAX), relayPorts: ports.slice(MASTERS_MAX), apiRelayPort, relaySecret: randomUUID() };
 }
 
 /** Without `replicaCount`, the command may consist of several processes, so its calls get no name of a replica. */

@@ -28,14 +28,15 @@ export class ClusterMasters implements Masters {
   /** The masters that were found down although this class had not killed them. */
   readonly exitedUnexpectedly = new Set<string>();
   readonly #dataDir: string;
-  readonly #onChange: () => Promise<void>;
+  readonly #onChange: (leaving: readonly string[]) => Promise<void>;
+  readonly #leaving = new Set<string>();
   readonly #killed = new Set<string>();
   readonly #namesByPid = new Map<number, string>();
   readonly #paused = new Set<string>();
   #isHealingStopped = false;
 
-  /** `onChange` is awaited after a master has exited or started. */
-  constructor(dataDir: string, onChange: () => Promise<void>) {
+  /** `onChange` is awaited before a master is stopped, and after one has exited or started. It gets those that are about to stop. */
+  constructor(dataDir: string, onChange: (leaving: readonly string[]) => Promise<void>) {
     this.#onChange = onChange;
     this.#dataDir = dataDir;
     this.names = this.#readClusterFile().spec.masters.map(({ name }) => name);
@@ -48,10 +49,13 @@ export class ClusterMasters implements Masters {
   async kill(name: string, how: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
     const master = this.#findProcess(name);
     this.#killed.add(name);
+    // A killed master resets its connections anyway, but a client of one that stops in order must not see a reset.
+    if (how === "SIGTERM") await this.#onChange([...this.#leaving.add(name)]);
     signal(master, how);
     const hasExited = await pollUntil(EXIT_TIMEOUT_MS, () => (isAlive(master) ? undefined : true));
+    this.#leaving.delete(name);
     if (!hasExited) throw new Error(`${name} did not exit`);
-    await this.#onChange();
+    await this.#onChange([...this.#leaving]);
   }
 
   pause(name: string): void {
@@ -137,7 +141,7 @@ export class ClusterMasters implements Masters {
     const isHealed = await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS);
     if (!isHealed) throw new Error(`the masters did not recover: ${lastError}`);
     this.#killed.clear();
-    await this.#onChange();
+    await this.#onChange([...this.#leaving]);
   }
 
   /** Prevents a `heal` that is still in progress from starting more masters. */

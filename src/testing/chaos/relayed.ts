@@ -1,9 +1,19 @@
-import { type Call, type RelayBatch, toCallerKey, waitOf } from "../../faults/calls/index.js";
-import { effectOf, type FaultRecord, faultsDuring } from "../../faults/chaos/index.js";
-import { type Disconnection, Experience, type FaultExperience, type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
-import type { ClientId, ClientObserver, RelayedCall } from "../../faults/findings/index.js";
+import { type Call, type ConnectionEvent, type RelayBatch, toCallerKey } from "../../faults/calls/index.js";
+import { type FaultRecord, faultsDuring, toFaultPeriod } from "../../faults/chaos/index.js";
+import {
+  type Disconnection,
+  Experience,
+  type FaultExperience,
+  lengthOf,
+  type Mark,
+  type Outage,
+  Outages,
+  SLOW_CALL_MS,
+  toWait,
+} from "../../faults/experience/index.js";
+import { type ClientId, type ClientObserver, judgeAgainstLimit } from "../../faults/findings/index.js";
 import { delayOf, type LateEvent } from "../../faults/resumption/index.js";
-import { ANONYMOUS_USER, formatShortDuration, isReplicaUser, toInstance } from "../../faults/table/index.js";
+import { ANONYMOUS_USER, isReplicaUser, toInstance } from "../../faults/table/index.js";
 import { COMMAND_USER } from "./files.js";
 
 // Takes in the relay's record of the command's calls, and matches it with the clients that the masters' journals know.
@@ -11,15 +21,20 @@ import { COMMAND_USER } from "./files.js";
 /** The relay and the journals shorten a User-Agent to different lengths. */
 const COMPARED_AGENT_CHARS = 60;
 
-/** The journals also have the calls after the command's end, and may note several for one request. */
+/** A master cannot tell which requests to the API came through the relay. One that counts this many times more has had others too. */
 const BYPASS_FACTOR = 2;
 
 const SLOW_LOCKS_MAX = 10_000;
 
 const increment = (counts: Map<string, number>, key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
 
+export type JournalCall = ClientId & { readonly kind: string; readonly isDirect?: true };
+
 export interface RelaySummary {
+  /** Probes are not counted. */
   readonly callCount: number;
+  readonly lastAnsweredMs: number;
+  readonly ownResets: number;
   /** This has an entry for each fault. */
   readonly byFault: readonly FaultExperience[];
   readonly marks: readonly Mark[];
@@ -41,13 +56,15 @@ export class RelayedCalls {
   readonly #observer: ClientObserver;
   readonly #maxWaitMs: number;
   readonly #experience: Experience;
+  readonly #outages = new Outages((outage) => this.#addOutage(outage));
+  readonly #directCallers = new Set<string>();
   readonly #journalClients = new Map<string, ClientId>();
   readonly #journalCounts = new Map<string, number>();
   readonly #relayedCounts = new Map<string, number>();
   /** These calls of Lock and Campaign prove that their clients were still waiting when a master woke from a pause. */
   readonly #slowLocks: Call[] = [];
   readonly #problems: string[] = [];
-  #last: Pick<RelayBatch, "waiting" | "notSeen" | "refusals"> = { waiting: [], notSeen: [], refusals: [] };
+  #last: Pick<RelayBatch, "waiting" | "notSeen" | "refusals" | "ownResets"> = { waiting: [], notSeen: [], refusals: [], ownResets: 0 };
   #isFinished = false;
 
   constructor(faults: readonly FaultRecord[], observer: ClientObserver, maxWaitMs = Number.POSITIVE_INFINITY) {
@@ -57,10 +74,16 @@ export class RelayedCalls {
     this.#experience = new Experience(faults);
   }
 
+  get lastAnsweredMs(): number {
+    return this.#experience.lastAnsweredMs;
+  }
+
   get summary(): RelaySummary {
     const experience = this.#experience;
     return {
       callCount: experience.callCount,
+      lastAnsweredMs: experience.lastAnsweredMs,
+      ownResets: this.#last.ownResets,
       byFault: this.#faults.map((fault) => experience.of(fault)),
       marks: experience.marks.all,
       disconnections: experience.disconnections,
@@ -71,10 +94,13 @@ export class RelayedCalls {
   }
 
   /** The relay reads no credentials, so only a journal knows under which name a client has logged in. */
-  addJournalClient({ side, user, agent = "", kind }: ClientId & { readonly kind: string }): void {
+  addJournalClient({ side, user, agent = "", kind, isDirect }: JournalCall): void {
     const key = toMatchKey({ side, instance: toReplicaInstance(user), agent });
-    if (kind === "call") increment(this.#journalCounts, key);
-    if (this.#journalClients.get(key)?.user !== user) this.#journalClients.set(key, { side, user, agent });
+    if (kind === "call" && side === "api") increment(this.#journalCounts, key);
+    if (isDirect) this.#directCallers.add(key);
+    // A call whose login has failed must not take the client's name away.
+    const existing = this.#journalClients.get(key);
+    if (existing === undefined || (existing.user !== user && user !== "")) this.#journalClients.set(key, { side, user, agent });
   }
 
   addProblem(text: string): void {
@@ -84,19 +110,29 @@ export class RelayedCalls {
   addBatch(batch: RelayBatch): void {
     if (this.#isFinished) return;
     this.#last = batch;
-    const [ended, waiting] = [batch.ended.map(this.#identify), batch.waiting.map(this.#identify)];
+    for (const call of batch.ended) increment(this.#relayedCounts, toMatchKey(call));
+    const ended = batch.ended.filter(({ isProbe }) => !isProbe);
     const events = [...ended, ...batch.connections].sort((a, b) => ("atMs" in a ? a.atMs : a.endMs) - ("atMs" in b ? b.atMs : b.endMs));
     for (const event of events) {
-      if ("atMs" in event) this.#experience.addConnectionEvent(event);
+      if ("atMs" in event) this.#addConnectionEvent(event);
       else this.#addCall(event);
     }
-    this.#observer.addRelayedCalls(ended, waiting);
+    this.#outages.update(
+      ended,
+      batch.waiting.filter(({ isProbe }) => !isProbe),
+      batch.atMs,
+    );
+    this.#observer.addRelayUpdate({ ended, openOutages: this.#outages.open, identify: this.#identify });
   }
 
   /** Counts the calls that were still waiting when the command ended. Later batches are ignored. */
   finish(endMs: number): void {
     this.#isFinished = true;
-    for (const call of this.#last.waiting) this.#addCall(this.#identify(call));
+    for (const call of this.#last.waiting) {
+      increment(this.#relayedCounts, toMatchKey(call));
+      if (!call.isProbe) this.#addCall(call);
+    }
+    this.#outages.finish();
     this.#experience.finish(endMs);
   }
 
@@ -112,53 +148,46 @@ export class RelayedCalls {
       toMatchKey(lock) === toMatchKey(caller) && lock.master === master && lock.startMs <= event.dueMs && lock.endMs >= event.sentMs;
     if (!event.isCertain && !this.#slowLocks.some(isSameWait)) return;
     const times = { startMs: event.dueMs, firstResponseMs: event.sentMs, endMs: event.sentMs };
-    const kind = { method: `event of ${resource}`, isGrpc: false, hasDeadline: false, expects: "event" } as const;
-    const wait = this.#identify({ ...caller, ...kind, ...times, master, outcome: "answered" });
+    const kind = { method: "an event", key: resource, isProbe: false, isGrpc: false, hasDeadline: false, expects: "event" } as const;
+    const wait: Call = { ...caller, ...kind, ...times, master, outcome: "answered" };
     if (delayOf(event) >= SLOW_CALL_MS) this.#experience.addLateEvent(faults, wait);
-    this.#checkWait(wait, event.heldUntilMs);
+    this.#addOutage(toWait(wait), event.heldUntilMs);
   }
 
   /** The user cannot change how Trimast's own commands, such as `status`, reach the masters. */
   #hasBypassed(key: string, { user, agent }: ClientId): boolean {
     if (user === "kubernetes-admin" && agent === "trimast") return false;
     const relayedCount = this.#relayedCounts.get(key) ?? 0;
-    return relayedCount === 0 || (this.#journalCounts.get(key) ?? 0) > BYPASS_FACTOR * relayedCount;
+    return relayedCount === 0 || this.#directCallers.has(key) || (this.#journalCounts.get(key) ?? 0) > BYPASS_FACTOR * relayedCount;
   }
 
-  readonly #identify = (call: Call): RelayedCall => {
-    const { side, instance, agent } = call;
-    const key = toMatchKey(call);
-    const defaultUser = instance || (side === "api" ? COMMAND_USER : ANONYMOUS_USER);
-    return { ...call, client: this.#journalClients.get(key) ?? { side, user: defaultUser, agent } };
+  readonly #identify = (caller: Pick<Call, "side" | "instance" | "agent">): ClientId => {
+    const { side, instance, agent } = caller;
+    return (
+      this.#journalClients.get(toMatchKey(caller)) ?? { side, user: instance || (side === "api" ? COMMAND_USER : ANONYMOUS_USER), agent }
+    );
   };
 
-  #addCall(call: RelayedCall): void {
+  #addCall(call: Call): void {
     this.#experience.addCall(call);
-    increment(this.#relayedCounts, toMatchKey(call));
     const isSlowLock = call.expects === "nothing" && call.endMs - call.startMs >= SLOW_CALL_MS;
     if (isSlowLock && this.#slowLocks.push(call) > SLOW_LOCKS_MAX) this.#slowLocks.shift();
-    this.#checkWait(call);
+  }
+
+  /** A client that hangs up on a healthy master has ended, or is done with it. */
+  #addConnectionEvent(event: ConnectionEvent): void {
+    this.#experience.addConnectionEvent(event);
+    const { kind, atMs } = event;
+    if (kind !== "closed" || faultsDuring(this.#faults, { startMs: atMs, endMs: atMs }).some(({ victims }) => victims.length > 0)) return;
+    this.#observer.plans.addHangUp(this.#identify(event), atMs);
   }
 
   /** `heldUntilMs` is given for an event: the time until which its watch was open and silent. */
-  #checkWait(call: RelayedCall, heldUntilMs = call.startMs): void {
-    if (waitOf(call) <= this.#maxWaitMs) return;
-    const excusedMs = faultsDuring(this.#faults, call).reduce((sum, fault) => sum + countUnavoidableMs(fault, call, heldUntilMs), 0);
-    if (waitOf(call) - excusedMs <= this.#maxWaitMs) return;
-    const where = call.master === "" ? "" : ` at ${call.master}`;
-    const text = `waited ${formatShortDuration(waitOf(call))} for ${call.method}${where}, and --max-wait is ${formatShortDuration(this.#maxWaitMs)}`;
-    const faultStartMs = faultsDuring(this.#faults, call)[0]?.startMs ?? 0;
-    const atMs = Math.max(call.startMs, faultStartMs);
-    this.#observer.addFinding({ kind: "long wait", level: "failure", client: call.client, text, atMs }, ` ${faultStartMs}`);
+  #addOutage(outage: Outage, heldUntilMs?: number): void {
+    this.#experience.addOutage(outage);
+    if (lengthOf(outage) <= this.#maxWaitMs) return;
+    const faults = faultsDuring(this.#faults, outage).map(toFaultPeriod);
+    const finding = judgeAgainstLimit(outage, this.#identify(outage.call), { maxWaitMs: this.#maxWaitMs, faults, heldUntilMs });
+    if (finding !== undefined) this.#observer.findings.add(finding);
   }
 }
-
-/** No client can be blamed for the time in which there was no quorum, or in which all masters withheld what it waited for. */
-function countUnavoidableMs(fault: FaultRecord, call: Call, heldUntilMs: number): number {
-  const effect = effectOf(fault);
-  const overlapUntil = (endMs: number): number => Math.max(0, Math.min(endMs, fault.healedMs) - Math.max(call.startMs, fault.startMs));
-  if (effect === "watches") return overlapUntil(heldUntilMs);
-  return effect === "outage" || (effect === "renewals" && isRenewal(call)) ? overlapUntil(call.endMs) : 0;
-}
-
-const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);

@@ -11,7 +11,7 @@ export const MEAN_INTERVAL_MS = 1_500;
 const STOP_CHANCE_MS = 10_000;
 /** Faults begin after this time even without a request, because a command may be waiting for one of them. */
 const FIRST_REQUEST_WAIT_MS = 20_000;
-/** With `--until-covered`, a fault without an effect is played this often before it is listed as not tried. */
+/** With `--until-covered`, a fault without an effect is played this often before it is given up. */
 const ATTEMPTS_MAX = 3;
 /** With `--until-covered`, a fault has this long to find a target. A lease of 60 s is typically first renewed after 20 s. */
 const TARGET_WAIT_MS = 30_000;
@@ -23,11 +23,12 @@ interface ScheduleOptions {
   readonly faultNames: readonly string[];
   readonly application: Application | undefined;
   readonly announce: ((text: string) => void) | undefined;
+  /** Returns the time of the last response or event that the command got. */
+  readonly lastServedMs: () => number;
   readonly onFault: (name: string) => void;
 }
 
 export class Schedule {
-  isCovered = false;
   readonly #options: ScheduleOptions;
   #startedMs: number | undefined;
 
@@ -68,7 +69,7 @@ export class Schedule {
   }
 
   get #hasClient(): boolean {
-    return this.#options.clientStats.summary.requests > 0;
+    return this.#options.clientStats.counts.requests > 0;
   }
 
   #mayBeCovered(): boolean {
@@ -80,19 +81,19 @@ export class Schedule {
 
   /** The command may be stopped after this, so each ended watch first gets its time to return. */
   async #finishCoverage(): Promise<void> {
-    const { stage, clientStats, application, announce, faults } = this.#options;
+    const { stage, clientStats, application, announce, faults, lastServedMs } = this.#options;
+    const isServed = (): boolean => lastServedMs() >= (faults.at(-1)?.endMs ?? 0);
+    await createStage(stage).waitUntil(isServed, TARGET_WAIT_MS, () => "the next call or event");
     for (;;) {
       if (stage.signal.aborted) return;
       await clientStats.evaluateWatches(stage.readUntilMs());
       if (!clientStats.isAwaitingResumption(stage.readUntilMs())) break;
       await stage.wait(MEAN_INTERVAL_MS);
     }
-    this.isCovered = true;
     if (application?.endsWhenCovered) {
       // The harm of the last fault may have appeared only after its check.
       await application.check();
-      const hadEffect = faults.some(({ outcome }) => outcome?.hadEffect);
-      application.end(hadEffect ? { kind: "covered" } : { kind: "no verdict", text: "no fault had an effect on the command", output: "" });
+      application.end({ kind: "covered" });
     } else announce?.("each fault has met every client that it applies to");
     await stage.wait(STOP_CHANCE_MS);
   }

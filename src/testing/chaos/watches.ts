@@ -1,4 +1,5 @@
 import { effectOf, type FaultRecord } from "../../faults/chaos/index.js";
+import { type SimilarResumptions, toClientKey } from "../../faults/findings/index.js";
 import {
   type EventsQuery,
   type FaultSpan,
@@ -26,40 +27,27 @@ export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly 
 /** Returns the name of the master that writes a journal. */
 export type FindMaster = (journal: string) => string;
 
-/** A group of resumptions with the same verdict, whose watches had the same user, resource and selectors. */
-export interface WatchFinding {
-  /** The first resumption in the group, which the report shows as an example. */
-  readonly example: Resumption;
-  readonly resumptionCount: number;
-  /** The total number of events that these resumptions skipped or repeated. */
-  readonly eventCount: number;
-}
-
-/** Counts the watches that one fault terminated, and how many of them the client resumed. */
+/** Counts the watches that one fault terminated, and how many of them got a verdict. */
 export interface FaultWatchStats {
-  readonly terminated: number;
-  readonly resumed: number;
-  /** For this many, it is unknown whether a later watch resumed them. */
-  readonly unknown: number;
-  readonly maxResumeDelayMs: number;
+  readonly ended: number;
+  readonly judged: number;
 }
 
 export interface WatchSummary {
-  readonly openedCount: number;
   /** Counts the watches that faults terminated, by verdict. */
   readonly verdicts: Readonly<Record<Verdict["kind"], number>>;
   /** Lists the resumptions with any verdict other than "fine". */
-  readonly findings: readonly WatchFinding[];
+  readonly groups: readonly SimilarResumptions[];
+  /** These are the reasons why the history could not be read. */
+  readonly historyProblems: readonly string[];
   /** The watch statistics for each fault, keyed by its index in the run's list of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatchStats>;
   /** Maps each fault's index to the events for which each client waited longest during that fault. */
   readonly lateEventsByFault: ReadonlyMap<number, readonly LateEvent[]>;
-  /** This is true once `WatchStats.finish` has evaluated the last resumptions. It stays false if the run is interrupted before that. */
-  readonly isComplete: boolean;
 }
 
-/** Once a verdict has occurred this often, no new findings are stored for it, and it is only counted. */
-const FINDINGS_MAX = 1_000;
+/** Beyond this many groups, further resumptions are only counted. */
+const GROUPS_MAX = 1_000;
 /** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
 /** An evaluation stops sending queries after this time. Resumptions whose query was not sent are reported as "not judged". */
@@ -67,9 +55,9 @@ const EVALUATION_TIMEOUT_MS = 30_000;
 
 const toQueryKey = (query: EventsQuery): string => JSON.stringify(query);
 
-function toFindingKey({ watch, verdict }: Resumption): string {
+function toGroupKey({ watch, verdict }: Resumption, hasChangedPlan: boolean): string {
   const notJudgedReason = verdict.kind === "not judged" ? verdict.why : undefined;
-  return JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, notJudgedReason]);
+  return JSON.stringify([toClientKey(watch), watch.resource, watch.selection, verdict.kind, notJudgedReason, hasChangedPlan]);
 }
 
 /** Converts a fault to the time span that the tracker needs in order to attribute terminated watches to it. */
@@ -104,13 +92,20 @@ export class WatchStats {
     deaf: 0, // It never reopened the watch, although there were new events.
     "not judged": 0,
   };
-  readonly #findings = new Map<string, WatchFinding>();
+  readonly #hasChangedPlan: (resumption: Resumption) => boolean;
+  readonly #groups = new Map<string, SimilarResumptions>();
+  readonly #historyProblems = new Set<string>();
   readonly #byFault = new Map<number, FaultWatchStats>();
   /** These resumptions left a gap. They are counted last, because what their clients do later may explain that. */
   readonly #suspects: Resumption[] = [];
-  #isComplete = false;
 
-  constructor(faults: readonly FaultRecord[], countEvents: CountEvents, findMaster: FindMaster) {
+  constructor(
+    faults: readonly FaultRecord[],
+    countEvents: CountEvents,
+    findMaster: FindMaster,
+    hasChangedPlan: (resumption: Resumption) => boolean,
+  ) {
+    this.#hasChangedPlan = hasChangedPlan;
     const spans: FaultSpan[] = [];
     this.#countEvents = countEvents;
     this.tracker = new WatchResumptionTracker(() => {
@@ -122,12 +117,11 @@ export class WatchStats {
 
   get summary(): WatchSummary {
     return {
-      openedCount: this.tracker.openedCount,
       verdicts: this.#verdicts,
-      findings: [...this.#findings.values()],
+      groups: [...this.#groups.values()],
+      historyProblems: [...this.#historyProblems],
       byFault: this.#byFault,
       lateEventsByFault: this.tracker.lateEventsByFault,
-      isComplete: this.#isComplete,
     };
   }
 
@@ -143,7 +137,6 @@ export class WatchStats {
   async finish(endMs: number): Promise<void> {
     await this.#evaluate(this.tracker.finish(endMs));
     this.countSuspects();
-    this.#isComplete = true;
   }
 
   /** Call this if `finish` was interrupted, so that no earlier verdict is lost. */
@@ -154,7 +147,7 @@ export class WatchStats {
   #count(resumption: Resumption): void {
     this.#verdicts[resumption.verdict.kind]++;
     this.#addToFaultStats(resumption);
-    if (resumption.verdict.kind !== "fine") this.#addToFindings(resumption);
+    if (resumption.verdict.kind !== "fine") this.#addToGroup(resumption);
   }
 
   async #evaluate(pending: readonly PendingResumption[]): Promise<void> {
@@ -185,32 +178,32 @@ export class WatchStats {
     } catch (error) {
       unknownReason = `the history could not be read: ${(error as Error).message}`;
     }
+    if (results.size < queries.length) this.#historyProblems.add(unknownReason);
 
     const unknownResult: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown: unknownReason };
     return (query) => results.get(toQueryKey(query)) ?? unknownResult;
   }
 
-  #addToFaultStats({ fault: faultIndex, endedMs, resumedMs }: Resumption): void {
-    if (faultIndex === undefined) return;
-    const stats = { terminated: 0, resumed: 0, unknown: 0, maxResumeDelayMs: 0, ...this.#byFault.get(faultIndex) };
-    stats.terminated++;
-    if (resumedMs === "unknown") stats.unknown++;
-    else if (resumedMs !== undefined) {
-      stats.resumed++;
-      stats.maxResumeDelayMs = Math.max(stats.maxResumeDelayMs, resumedMs - endedMs);
-    }
-    this.#byFault.set(faultIndex, stats);
+  #addToFaultStats({ fault, verdict }: Resumption): void {
+    if (fault === undefined) return;
+    const { ended = 0, judged = 0 } = this.#byFault.get(fault) ?? {};
+    this.#byFault.set(fault, { ended: ended + 1, judged: judged + Number(verdict.kind !== "not judged") });
   }
 
-  #addToFindings(resumption: Resumption): void {
-    const { verdict } = resumption;
-    const key = toFindingKey(resumption);
-    const existing = this.#findings.get(key);
-    if (existing === undefined && this.#verdicts[verdict.kind] > FINDINGS_MAX) return;
-
-    const finding = { example: resumption, resumptionCount: 0, eventCount: 0, ...existing };
-    finding.resumptionCount++;
-    if ("count" in verdict) finding.eventCount += verdict.count;
-    this.#findings.set(key, finding);
+  #addToGroup(resumption: Resumption): void {
+    const { verdict, fault } = resumption;
+    const hasChangedPlan = verdict.kind === "deaf" && this.#hasChangedPlan(resumption);
+    const key = toGroupKey(resumption, hasChangedPlan);
+    const existing = this.#groups.get(key);
+    // Warnings must not use up the room for a failure.
+    if (existing === undefined && this.#groups.size >= GROUPS_MAX * (needsReview(resumption) && !hasChangedPlan ? 2 : 1)) return;
+    const { example = resumption, count = 0, eventCount = 0, faults = [] } = existing ?? {};
+    this.#groups.set(key, {
+      example,
+      hasChangedPlan,
+      count: count + 1,
+      eventCount: eventCount + ("count" in verdict ? verdict.count : 0),
+      faults: fault === undefined || faults.includes(fault) ? faults : [...faults, fault],
+    });
   }
 }

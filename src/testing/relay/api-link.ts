@@ -5,13 +5,12 @@ import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.
 import { type Pki, readPki } from "../../cluster/pki/index.js";
 import { findAcceptor } from "../../cluster/processes/index.js";
 import { type Issued, issue, makeCa } from "../../lib/pki/index.js";
+import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.js";
 import { type End, link, reset } from "./link.js";
 import type { ApiRoute } from "./messages.js";
 import type { RelayPort } from "./port.js";
 import type { Recorder } from "./recorder.js";
 
-/** The relay must not end a handshake that a client is willing to wait for. This is the longest delay that a timer takes. */
-const HANDSHAKE_MS_MAX = 2 ** 31 - 1;
 const IMITATED_CERTIFICATES_MAX = 1_000;
 
 /** The relay's own connection must agree with the client's in these. */
@@ -60,7 +59,7 @@ export class ApiLinks {
     const attempt = { ...this.#route, isGrpc: false, master: () => "" };
     this.#recorder.connecting.begin(attempt, Date.now());
     try {
-      await once(server.stream, "secureConnect", closed);
+      await holdClient(tcp, once(server.stream, "secureConnect", closed));
       this.#recorder.connecting.end(attempt, "answered", Date.now());
       const client = { tcp, stream: await this.#shakeHands(tcp, closed.signal) };
       const terms = this.#readTerms(client.stream);
@@ -129,5 +128,3 @@ export class ApiLinks {
     return masters.find((master) => master.pid === pid)?.name ?? "";
   }
 }
-
-const toAddressKey = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;

@@ -41,11 +41,14 @@ export class RelayProcess {
     throw new Error(`the relay did not start: ${failure}`);
   }
 
-  /** Resolves when each port refuses or accepts connections as its master does, and all calls so far have been reported. */
-  sync(): Promise<void> {
+  /**
+   * Resolves when each port refuses or accepts connections as its master does, and all calls so far have been reported. The ports of the
+   * `leaving` masters refuse connections until the next call.
+   */
+  sync(leaving: readonly string[] = []): Promise<void> {
     const serial = ++this.#lastSerial;
     const synced = new Promise<void>((resolve) => this.#syncs.set(serial, resolve));
-    this.#send({ kind: "sync", serial });
+    this.#send({ kind: "sync", serial, leaving });
     return Promise.race([synced, this.#ended]);
   }
 

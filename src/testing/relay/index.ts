@@ -1,2 +1,2 @@
 export { RelayProcess } from "./handle.js";
-export type { Address, Route } from "./messages.js";
+export type { Address, Route, StoreTls } from "./messages.js";

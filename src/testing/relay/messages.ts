@@ -1,4 +1,5 @@
 import type { Party, RelayBatch } from "../../faults/calls/index.js";
+import type { TlsFiles, TlsSettings } from "../../lib/host/index.js";
 import type { AllowedUsers } from "../../lib/host/node/index.js";
 import type { Issued } from "../../lib/pki/index.js";
 
@@ -7,12 +8,20 @@ export interface Address {
   readonly port: number;
 }
 
+/** These are the master's own settings, and the secret with which it recognizes the relay. */
+export interface StoreTls {
+  readonly files: TlsFiles;
+  readonly versions: TlsSettings;
+  readonly secret: string;
+}
+
 export interface StoreRoute extends Party {
   readonly side: "store";
   readonly listen: Address;
   readonly target: Address;
   readonly master: string;
   readonly allowedUsers: AllowedUsers;
+  readonly tls?: StoreTls | undefined;
 }
 export interface ApiRoute extends Party {
   readonly side: "api";
@@ -32,7 +41,7 @@ export interface RelayConfig {
 export type RelayCommand =
   | ({ readonly kind: "start" } & RelayConfig)
   /** A master has been stopped or started. The relay responds when its ports refuse or accept accordingly, with a batch up to the present. */
-  | { readonly kind: "sync"; readonly serial: number };
+  | { readonly kind: "sync"; readonly serial: number; readonly leaving: readonly string[] };
 
 export type RelayEvent =
   | { readonly kind: "ready" }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "./messages.js";
 
 const CONNECTIONS_MAX = 16_384;
@@ -11,6 +12,9 @@ const PROBE_MS_MAX = 200;
 /** The listener of a killed master stays open until its last thread has ended, so a port keeps looking for this long. */
 const DYING_MS_MAX = 1_000;
 
+/** A master that is about to stop waits this long for the connections that the relay has just accepted. */
+const LINKING_MS_MAX = 500;
+
 /** A listener that refuses connections for as long as its target does. */
 export class RelayPort {
   readonly #listen: Address;
@@ -20,6 +24,8 @@ export class RelayPort {
   #lastProbe: Promise<void> = Promise.resolve();
   #isProbeDue = false;
   #isClosed = false;
+  #isTargetLeaving = false;
+  readonly #linking = new Set<Promise<void>>();
   #watchUntilMs = 0;
   #retry: NodeJS.Timeout | undefined;
 
@@ -30,8 +36,11 @@ export class RelayPort {
     this.#server.maxConnections = CONNECTIONS_MAX;
   }
 
-  async open(onClient: (client: Socket) => void): Promise<void> {
-    this.#server.on("connection", (client) => onClient(client.on("error", () => {})));
+  async open(linkClient: (client: Socket) => Promise<void>): Promise<void> {
+    this.#server.on("connection", (client) => {
+      const linked = linkClient(client.on("error", () => {})).finally(() => this.#linking.delete(linked));
+      this.#linking.add(linked);
+    });
     await once(this.#server.listen(this.#listen), "listening");
   }
 
@@ -48,10 +57,15 @@ export class RelayPort {
     return socket.on("error", check).on("end", check);
   }
 
-  /** Call this when a master has been stopped or started. */
-  noteChange(): Promise<void> {
+  /**
+   * Call this when a master has been stopped or started, and before it is stopped. Otherwise the port would accept a connection that the
+   * master then refuses, and the client would get a reset after it has sent its request.
+   */
+  async noteChange(isTargetLeaving: boolean): Promise<void> {
+    this.#isTargetLeaving = isTargetLeaving;
     this.#watchUntilMs = performance.now() + DYING_MS_MAX;
-    return this.sync();
+    await this.sync();
+    if (isTargetLeaving) await Promise.race([Promise.all(this.#linking), sleep(LINKING_MS_MAX)]);
   }
 
   /** Resolves when the port is in the state of its target. Calls that come while a probe is due share it. */
@@ -65,11 +79,13 @@ export class RelayPort {
   async #follow(): Promise<void> {
     this.#isProbeDue = false;
     clearTimeout(this.#retry);
-    const isRefused = await this.#isTargetRefusing();
+    const isRefused = this.#isTargetLeaving || (await this.#isTargetRefusing());
+    // Closing a listener resets the connections in its backlog, so those are accepted first.
+    if (isRefused) await nextTurn();
     if (this.#isClosed) return;
     if (isRefused || performance.now() < this.#watchUntilMs) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
     if (isRefused && this.#server.listening) this.#server.close();
-    if (!isRefused && !this.#server.listening) await once(this.#server.listen(this.#listen), "listening");
+    if (!isRefused && !this.#isTargetLeaving && !this.#server.listening) await once(this.#server.listen(this.#listen), "listening");
   }
 
   #isTargetRefusing(): Promise<boolean> {

@@ -10,6 +10,7 @@ export class Recorder {
   readonly followers = new Set<ConnectionFollower>();
   readonly notSeen = new Set<string>();
   readonly refusals = new Set<string>();
+  ownResets = 0;
   #ended: Call[] = [];
   #connections: ConnectionEvent[] = [];
 
@@ -37,6 +38,7 @@ export class Recorder {
       connections,
       waiting: waiting.slice(0, WAITING_CALLS_MAX),
       notSeen: [...this.notSeen],
+      ownResets: this.ownResets,
       refusals: [...this.refusals],
     };
   }

@@ -1,12 +1,12 @@
 import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
 import type { RelayCommand, RelayEvent } from "./messages.js";
 import { Recorder } from "./recorder.js";
-import { openRelay } from "./relay.js";
+import { type OpenRelay, openRelay } from "./relay.js";
 
 const BATCH_INTERVAL_MS = 100;
 
 const recorder = new Recorder();
-let syncPorts = async (): Promise<unknown> => undefined;
+let syncPorts: OpenRelay["sync"] = async () => {};
 let unsentCount = 0;
 
 function send(event: RelayEvent): void {
@@ -16,7 +16,7 @@ function send(event: RelayEvent): void {
 const sendBatch = (serial?: number): void => send({ kind: "batch", batch: recorder.takeBatch(Date.now()), serial });
 
 async function handle(command: RelayCommand): Promise<void> {
-  if (command.kind === "sync") return syncPorts().then(() => sendBatch(command.serial));
+  if (command.kind === "sync") return syncPorts(command.leaving).then(() => sendBatch(command.serial));
   syncPorts = (await openRelay(command, recorder)).sync;
   // While the parent does not read, the records stay in the recorder, which limits them.
   setInterval(() => unsentCount === 0 && sendBatch(), BATCH_INTERVAL_MS);

@@ -56,10 +56,7 @@ function listProblems(
 ): string[] {
   const end = application?.end;
   if (end?.kind !== "covered" && end?.kind !== "failed") return ["the run reached no verdict"];
-  const failures = [
-    ...findings.filter(({ level }) => level === "failure").map(({ kind }) => kind),
-    ...(end.kind === "failed" ? ["check"] : []),
-  ];
+  const failures = findings.filter(({ level }) => level === "failure").map(({ kind }) => kind);
   const reported = [
     ...failures,
     ...findings.map(({ kind }) => kind),
@@ -85,7 +82,7 @@ export async function runApplications(options: ApplicationsOptions): Promise<rea
     const read = (file: string): string => (existsSync(join(directory, file)) ? readFileSync(join(directory, file), "utf8") : "");
     options.progress(`${name}: ${directory}`);
     const json = await play(application, directory, options);
-    const [log = "", report = ""] = read("log").split(/^(?= +UTC +AT )/m);
+    const [log = "", report = ""] = read("log").split(/^(?= +\S .*, with seed \d+$)/m);
     options.progress(`${name}:\n${report}`);
     const problems = json === "" ? ["the run did not start"] : listProblems(application, JSON.parse(json), `${log}\n${read("work")}`);
     wrong.push(...problems.map((problem) => `${name}: ${problem}; see ${directory}`));

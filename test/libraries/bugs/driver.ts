@@ -4,10 +4,11 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lastSeen } from "../../kit/until.js";
 import { startClientProcess } from "../client-process.js";
-import { readCluster, resumeFaults } from "../held-run.js";
+import { printResult, readCluster, resumeFaults } from "../held-run.js";
 import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.js";
 import { ApiWriter, storeWriter, type Writer } from "../writers.js";
 import type { Context, Harm } from "./context.js";
+import { turnOnUsers } from "./setups.js";
 import { findRow, type Participant, scopeOf } from "./table.js";
 
 const FEED_EVERY_MS = 600;
@@ -27,9 +28,15 @@ export interface Truth {
   readonly hasCaughtUp: boolean;
 }
 
-const participants = JSON.parse(process.argv[2] as string) as readonly Participant[];
+export interface Plan {
+  readonly participants: readonly Participant[];
+  readonly hasUsers: boolean;
+}
+
+const { participants, hasUsers } = JSON.parse(process.argv[2] as string) as Plan;
 const { spec } = readCluster();
 const storeUrls = spec.masters.map(({ clientUrls }) => clientUrls[0] as string);
+if (hasUsers) Object.assign(process.env, await turnOnUsers(storeUrls));
 /** The clients take the addresses that any command gets, which lead through the relay. Only the driver's own writes bypass it. */
 function findRelayedEndpoints(side: Side): readonly string[] {
   if (side === "store") return (process.env["ETCD_ENDPOINTS"] as string).split(",");
@@ -83,8 +90,7 @@ class ClientRecord {
       knownRevision: () => storeFeeder.history.at(-1)?.revision ?? 0,
     };
     if (command === undefined) void findRow(name).run?.(context);
-    else
-      startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#readLine(line));
+    else startClientProcess(name, [...command, `${context.scope}=${context.endpoints.join()}`], (line) => this.#readLine(line));
     return this;
   }
 
@@ -136,4 +142,4 @@ await waitForProgress(
 );
 isFeeding = false;
 await feeding;
-process.stdout.write(JSON.stringify(records.map((record) => record.conclude(lastFaultMs))), () => process.exit());
+printResult(records.map((record) => record.conclude(lastFaultMs)));

@@ -1,8 +1,12 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import type { ChaosJson } from "../../../src/cli/chaos/json.js";
 import { runDriver } from "../calibrate.js";
-import { parseFindings } from "../report.js";
-import type { Truth } from "./driver.js";
+import type { Plan, Truth } from "./driver.js";
+import { prepareSetup, type Setup } from "./setups.js";
 import { type Participant, scopeOf } from "./table.js";
 
 const ALL_MET = "chaos: each fault has met every client";
@@ -12,7 +16,7 @@ const STALL_MS_MIN = 20_000;
 /** What the report says of a client, beside the client's own record. */
 export interface Result extends Truth {
   readonly name: string;
-  /** The kinds of the findings that fail `--strict`. */
+  /** The kinds of the findings that fail a run by default. */
   readonly failures: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -26,43 +30,44 @@ interface PlayOptions {
   readonly seed: number;
   /** The value of `--faults`. */
   readonly faults: string;
+  readonly setup?: Setup;
   readonly signal: AbortSignal;
   readonly progress?: (line: string) => void;
 }
 
-function findVerdicts(report: string, participant: Participant): Pick<Result, "failures" | "warnings"> {
+function findVerdicts({ findings }: ChaosJson, participant: Participant): Pick<Result, "failures" | "warnings"> {
   const { name, agent } = participant;
-  const lines = [...report.matchAll(/^ *([✗!]) ([a-z -]+): \S+ \(([^)]+)\)/gm)].filter(([, , , shown = ""]) =>
-    agent === undefined ? shown === name : shown.startsWith(agent),
-  );
-  const ofWatches = parseFindings(report).flatMap(({ scope, kind }) => (scope === scopeOf(participant) ? kind : []));
-  const collect = (mark: string, watchKinds: readonly string[]): string[] => [
-    ...new Set([
-      ...lines.flatMap(([, shown, kind = ""]) => (shown === mark ? kind : [])),
-      ...ofWatches.filter((kind) => watchKinds.includes(kind)),
-    ]),
-  ];
-  return { failures: collect("✗", ["skipped", "deaf"]), warnings: collect("!", ["would skip"]) };
+  const own = findings.filter(({ client, text }) => {
+    // Several clients may share a User-Agent, but each has its own keys.
+    const [, namespace, prefix] = /watch of (?:configmaps \((\S+)\)|([^/\s]+\/))/.exec(text) ?? [];
+    if ((namespace ?? prefix) !== undefined) return (namespace ?? prefix) === scopeOf(participant);
+    const shown = client?.agent?.split(" ")[0] ?? "";
+    return agent === undefined ? shown === name : shown.startsWith(agent);
+  });
+  const collect = (wanted: string): string[] => [...new Set(own.flatMap(({ level, kind }) => (level === wanted ? kind : [])))];
+  return { failures: collect("failure"), warnings: collect("warning") };
 }
 
 /** Runs the clients together until each fault has met all of them. */
 export async function playUntilAllMet(
   participants: readonly Participant[],
-  { seed, faults, signal, progress }: PlayOptions,
+  { seed, faults, setup = "plain", signal, progress }: PlayOptions,
 ): Promise<Played> {
   const roles = participants.some(({ side }) => side === "api") ? "store,apiserver" : "store";
-  const flags = ["--roles", roles, "--chaos", `${seed}`, "--faults", faults];
-  const running = runDriver("test/libraries/bugs/driver.ts", participants, flags, signal);
+  const directory = mkdtempSync(join(tmpdir(), "trimast-bugs-"));
+  const flags = ["--roles", roles, "--chaos", `${seed}`, "--faults", faults, ...prepareSetup(setup, directory)];
+  const plan: Plan = { participants, hasUsers: setup === "users" };
+  const running = runDriver("test/libraries/bugs/driver.ts", plan, flags, signal);
   createInterface(running.child.stderr as Readable).on("line", (line) => {
-    if (line.includes("chaos: ")) progress?.(`seed ${seed}: ${line.trim()}`);
+    if (line.includes("chaos: ")) progress?.(`${setup}, seed ${seed}: ${line.trim()}`);
     if (line.includes(ALL_MET)) running.child.stdin?.end();
   });
-  const { stdout, stderr: report } = await running;
-  const truths = JSON.parse(stdout) as readonly Truth[];
+  const { json, result, report } = await running.ended.finally(() => rmSync(directory, { recursive: true }));
+  const truths = result as readonly Truth[];
   const results = participants.map((participant, i): Result => {
     const truth = truths[i] as Truth;
     const stalls = truth.longestStallMs >= STALL_MS_MIN || !truth.hasCaughtUp ? (["stalled"] as const) : [];
-    return { name: participant.name, ...truth, harms: [...truth.harms, ...stalls], ...findVerdicts(report, participant) };
+    return { name: participant.name, ...truth, harms: [...truth.harms, ...stalls], ...findVerdicts(json, participant) };
   });
   return { report, results };
 }

@@ -1,4 +1,5 @@
 import { playUntilAllMet } from "./play.js";
+import { SETUPS, type Setup } from "./setups.js";
 import { findRow, ROWS, type Row } from "./table.js";
 import { formatResults, isNamed, listFalseFailures, listProblems } from "./verdicts.js";
 
@@ -12,10 +13,12 @@ interface BugsOptions {
   readonly seed: number;
   /** This many consecutive seeds run side by side. */
   readonly seeds: number;
+  /** This is one of `SETUPS`. */
+  readonly setup: string;
   progress(line: string): void;
 }
 
-async function playSeed(rows: readonly Row[], options: BugsOptions, signal: AbortSignal) {
+async function playSeed(rows: readonly Row[], options: BugsOptions & { readonly setup: Setup }, signal: AbortSignal) {
   const bugs = rows.filter(({ bug }) => bug !== undefined);
   // A bug makes a fault last to its limit. With a cluster for each side, the limits of the two sides do not add up.
   const sides = [...new Set(rows.map(({ side }) => side))];
@@ -27,17 +30,21 @@ async function playSeed(rows: readonly Row[], options: BugsOptions, signal: Abor
   const score = `${namedCount} of ${bugs.length} bugs named${missed.length > 0 ? `, but not ${missed.join(", ")}` : ""}`;
   const wrong = results.flatMap((result) => (findRow(result.name).bug ? listFalseFailures(result) : listProblems(result)));
   if (100 * namedCount < NAMED_PERCENT_MIN * bugs.length) wrong.push(`only ${score}`);
-  const label = (line: string): string => `seed ${options.seed}: ${line}`;
+  const label = (line: string): string => `${options.setup}, seed ${options.seed}: ${line}`;
   return { text: [...played.map(({ report }) => report), formatResults(results), label(score)].join("\n"), wrong: wrong.map(label) };
 }
 
 export async function runBugs(options: BugsOptions) {
+  const setup = SETUPS.find((known) => known === options.setup);
+  if (setup === undefined) throw new Error(`no setup ${options.setup}; there are: ${SETUPS.join(", ")}`);
   const correct = ROWS.filter(({ bug }) => bug === undefined).map(({ name }) => name);
   const names = options.names.flatMap((name) => (name === "correct" ? correct : [name, findRow(name).bug?.twin]));
-  const rows = ROWS.filter(({ name }) => names.length === 0 || names.includes(name)).map((row) => ({ ...row, ...(row.install && { command: row.install() }) }));
+  const rows = ROWS.filter(
+    ({ name, isPlainOnly }) => (names.length === 0 || names.includes(name)) && (setup === "plain" || !isPlainOnly),
+  ).map((row) => ({ ...row, ...(row.install && { command: row.install() }) }));
   const stopping = new AbortController();
   process.once("exit", () => stopping.abort());
   const seeds = Array.from({ length: options.seeds }, (_, i) => options.seed + i);
-  const played = await Promise.all(seeds.map((seed) => playSeed(rows, { ...options, seed }, stopping.signal)));
+  const played = await Promise.all(seeds.map((seed) => playSeed(rows, { ...options, setup, seed }, stopping.signal)));
   return { text: played.map(({ text }) => text).join("\n"), wrong: played.flatMap(({ wrong }) => wrong) };
 }

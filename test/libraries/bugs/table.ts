@@ -33,6 +33,8 @@ export interface Row extends Participant {
   readonly run?: (context: Context) => Promise<void>;
   /** A program in another language has this instead of `run`. It returns the program's command. */
   readonly install?: () => readonly string[];
+  /** The client can neither use TLS nor log in. */
+  readonly isPlainOnly?: true;
   readonly bug?: Bug & { readonly twin: string };
 }
 
@@ -60,7 +62,7 @@ export const ROWS: readonly Row[] = [
     "other-header": SKIPS,
     "count-header": SKIPS,
     "created-header": SKIPS,
-    "one-early": bug("kill", "repeated", "resumes early"),
+    "one-early": bug("kill", "repeated", "repeated"),
     "never-reconnects": bug("kill", "stalled", "deaf"),
     "ignores-compaction": bug("compaction", "stalled", "ignored compaction"),
     "one-endpoint": bug("long-kill", "stalled", "one endpoint"),
@@ -72,7 +74,7 @@ export const ROWS: readonly Row[] = [
   }),
   ...withBugs({ name: "producer", side: "store", watches: false }, enqueueJobs, {
     "repeats-write": bug("lost-response", "stored twice", "duplicate write"),
-    "no-backoff": bug("overload", "flooded", "no backoff", "conduct"),
+    "no-backoff": bug("overload", "flooded", "no backoff"),
   }),
   ...withBugs({ name: "holder", side: "store", watches: false }, writeUnderLock, {
     "lost-keep-alive": bug("kill", "wrote without its lock", "keep-alive not reopened"),
@@ -89,8 +91,8 @@ export const ROWS: readonly Row[] = [
   ...withBugs({ name: "api-leader", side: "api", watches: false }, writeAsLeader, {
     "leads-on": bug("lease-loss", "wrote without its lock", "unfenced write"),
   }),
-  { name: "model-watch", side: "store", watches: true, agent: "model-client", run: watchWithModel },
-  { name: "model-lock", side: "store", watches: false, agent: "model-client", run: lockWithModel },
+  { name: "model-watch", side: "store", watches: true, agent: "model-client", isPlainOnly: true, run: watchWithModel },
+  { name: "model-lock", side: "store", watches: false, agent: "model-client", isPlainOnly: true, run: lockWithModel },
   { name: "kv-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithKv },
   { name: "kv-lock", side: "store", watches: false, agent: GRPC_JS, run: shipped.lockWithKv },
   { name: "command-watch", side: "store", watches: true, agent: GRPC_JS, run: shipped.watchWithCommand },

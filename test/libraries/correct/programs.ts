@@ -50,7 +50,9 @@ export async function fallBackToPolling(context: Context): Promise<void> {
 
 /** It takes turns among the masters, and repeats a failed write at the next one. */
 export async function writeInTurns({ name, scope, endpoints, progress }: Context): Promise<void> {
-  const clients = endpoints.map((url) => connect(url, { ...PINGS, "grpc.primary_user_agent": name, "grpc.max_reconnect_backoff_ms": 2_000 }));
+  const clients = endpoints.map((url) =>
+    connect(url, { ...PINGS, "grpc.primary_user_agent": name, "grpc.max_reconnect_backoff_ms": 2_000 }),
+  );
   let turn = 0;
   const write = async (key: Buffer): Promise<void> => {
     const request = { compare: [{ key, version: 0 }], success: [{ requestPut: { key } }] };

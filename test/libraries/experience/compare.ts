@@ -32,7 +32,7 @@ export function compareFault(fault: Fault, attempts: readonly Attempt[]): Compar
   const certain = during(-SKEW_MS).filter(({ sent }) => sent === "yes");
   const possible = during(SKEW_MS).filter(({ sent }) => sent !== "no");
   const { calls, failed, cancelled, longestWait, noConnectionMs } = fault.experience;
-  const isEvent = longestWait?.method.startsWith("event of ") === true;
+  const isEvent = longestWait?.method === "an event";
   const figures = [
     ["calls", certain.length, calls, possible.length],
     ["failed", failuresOf(certain).length, failed + cancelled, failuresOf(possible).length],

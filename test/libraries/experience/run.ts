@@ -56,7 +56,7 @@ export async function runExperience({ seed, faults, bypassesRelay }: ExperienceO
     const attempts = logs.flatMap((log) => log.attempts);
     const comparisons = bypassesRelay ? [] : report.faults.map((fault) => compareFault(fault, attempts));
     const lines = [stderr, ...logs.flatMap((log) => describeErrors(log.name, log.attempts)), ...comparisons.map(({ line }) => line)];
-    const unseen = bypassesRelay ? [] : [...report.relay.notJudged, ...report.problems];
+    const unseen = bypassesRelay ? [] : report.notJudged.flatMap(({ text, isRequired }) => (isRequired ? text : []));
     return { text: lines.join("\n"), wrong: [...comparisons.flatMap(({ wrong }) => wrong), ...unseen] };
   } finally {
     await at.close();

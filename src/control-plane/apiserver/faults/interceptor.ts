@@ -35,8 +35,8 @@ export class FaultInterceptor implements Interceptor {
 
   onDenied: Interceptor["onDenied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), describeRequiredRule(info));
   interceptWatch: Interceptor["interceptWatch"] = (exchange, watch) => new FaultInjectingSink(this.#injector, exchange, watch);
-  interceptNonResourceRequest: Interceptor["interceptNonResourceRequest"] = (path, user) =>
-    injectDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
+  interceptNonResourceRequest: Interceptor["interceptNonResourceRequest"] = (path, user, request) =>
+    injectDiscoveryFaults(this.#injector, path, { user: this.clientNameOf(user), ...(isFromCluster(request) && { isOwn: true }) });
 
   /**
    * Reports a response to the injector, which counts successes and errors. It omits requests of the cluster's own components, and
@@ -64,8 +64,6 @@ export class FaultInterceptor implements Interceptor {
     if (verb === "watch") return this.#beginWatch(exchange, serve);
     if (isLongRunning(exchange.info)) return serve(exchange);
 
-    const { clock } = exchange.api;
-    const startMs = clock.monotonicMs();
     let isError = false;
     try {
       return await this.#serveCall(exchange, attributes, serve);
@@ -73,9 +71,7 @@ export class FaultInterceptor implements Interceptor {
       isError = isTransientError(error);
       throw error;
     } finally {
-      // Most HTTP clients do not send their deadline, so it shows only when they hang up.
-      const hasDeadline = exchange.request.isGone === true;
-      injector.onNote?.(attributes, { kind: "call", isError, tookMs: Math.round(clock.monotonicMs() - startMs), hasDeadline });
+      injector.onNote?.(attributes, { kind: "call", isError });
     }
   }
 

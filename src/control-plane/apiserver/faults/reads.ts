@@ -99,11 +99,11 @@ function withShortPage(info: RequestInfo): RequestInfo {
   return { ...info, query };
 }
 
-export function injectDiscoveryFaults(injector: Injector, path: string, user: string): void {
+export function injectDiscoveryFaults(injector: Injector, path: string, caller: Pick<RequestAttributes, "user" | "isOwn">): void {
   const resource = path.endsWith("/") ? path.slice(0, -1) : path;
   // The injector observes only the clients that are under test.
-  if (!isDiscoveryPath(resource) || !injector.observes(user)) return;
-  const attributes: RequestAttributes = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
+  if (!isDiscoveryPath(resource) || !injector.observes(caller.user)) return;
+  const attributes: RequestAttributes = { side: "api", ...caller, verb: "get", resource, subresource: "", name: "" };
   if (injector.take("discovery", attributes)) throw failure("ServiceUnavailable", "injected by the fault discovery-error");
   injector.record(attributes, { kind: "discovered" });
 }

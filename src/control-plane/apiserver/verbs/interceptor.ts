@@ -18,7 +18,7 @@ export interface Interceptor {
   /** Intercepts a request for a resource. The interceptor calls `serve` to run the normal handler. */
   interceptRequest(exchange: Exchange, serve: (exchange: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Intercepts a request for a non-resource path, such as /apis, before it is handled. The interceptor throws to reject it. */
-  interceptNonResourceRequest(path: string, user: Exchange["user"]): void;
+  interceptNonResourceRequest(path: string, user: Exchange["user"], request: Exchange["request"]): void;
   /** While the interceptor is active, this is called with the response to each network request, even one that never reached a handler. */
   onResponse(request: ApiRequest, response: ApiResponse): void;
   /**

@@ -1,6 +1,8 @@
 import type { ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
 import { readInstancePorts, toInstanceAddresses } from "../../../faults/journal/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
+import type { Secure } from "../../../store/etcd/rpc/index.js";
+import { acceptRelay } from "./relayed.js";
 
 // Under `trimast run --chaos`, a master serves each replica of the application, and the user's check, on a port of its own.
 
@@ -10,6 +12,8 @@ export interface Instance {
   readonly urls: ReadonlyMap<string, string>;
   /** This is the master's spec with the instance's port as its only address for clients. */
   readonly spec: MasterSpec;
+  /** If the relay ends the TLS of this instance, this replaces the master's handshake. */
+  readonly security?: { readonly client: Secure };
 }
 
 /** The list is empty outside a chaos run. */
@@ -17,8 +21,15 @@ export function listInstances({ masters }: ClusterSpec, master: MasterSpec): rea
   return readInstancePorts().flatMap((instance) => {
     const addresses = toInstanceAddresses(instance, masters);
     const urls = new Map([...addresses].map(([name, { clientUrl }]) => [name, clientUrl]));
-    const url = addresses.get(master.name)?.url;
-    return url === undefined ? [] : { name: instance.name, urls, spec: { ...master, clientUrls: [url], httpUrls: [], metricsUrls: [] } };
+    const { url, clientUrl } = addresses.get(master.name) ?? {};
+    if (url === undefined) return [];
+    const security = url === clientUrl || instance.relaySecret === undefined ? undefined : { client: acceptRelay(instance.relaySecret) };
+    return {
+      name: instance.name,
+      urls,
+      spec: { ...master, clientUrls: [url], httpUrls: [], metricsUrls: [] },
+      ...(security && { security }),
+    };
   });
 }
 

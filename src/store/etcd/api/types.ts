@@ -13,8 +13,8 @@ export interface CallContext {
   readonly commonName?: string;
   /** @internal The client's User-Agent, if the server is configured to record it. */
   readonly userAgent?: string;
-  /** @internal The call came through the JSON gateway. This is recorded together with the User-Agent. */
-  readonly isOverHttp?: true;
+  /** @internal The common name of a verified certificate, even if it proves no user. It only names the client in faults and reports. */
+  readonly certificateName?: string;
   /** On the host's monotonic clock. */
   readonly deadlineMonotonicMs?: number;
   readonly signal?: AbortSignal;

@@ -461,8 +461,8 @@ export class StoreMember {
     return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.nowMs() + this.times.requestMs);
   }
 
-  openWatch(sink: WatchSink, context: CallContext): MemberWatchStream {
-    return this.#watches.open(sink, context);
+  openWatch(sink: WatchSink, caller: CallContext | "owner"): MemberWatchStream {
+    return this.#watches.open(sink, caller);
   }
 
   /** Resolves when superseded records are gone and that is durable. */

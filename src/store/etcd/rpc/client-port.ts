@@ -19,8 +19,14 @@ import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
 import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
 
-/** Shakes hands on a socket and gives back one that is verified; the common name of its certificate, if there is one. */
-export type Secure = (secured: (socket: Socket, commonName?: string) => void) => { take(socket: Socket): void; close(): void };
+/**
+ * Shakes hands on a socket and gives back one that is verified. `certificateName` is the common name of its certificate, and `commonName`
+ * is the same if that name identifies a user.
+ */
+export type Secure = (secured: (socket: Socket, commonName?: string, certificateName?: string) => void) => {
+  take(socket: Socket): void;
+  close(): void;
+};
 
 /** One port for gRPC and HTTP/1.1, in plain text or within TLS: the HTTP/2 preface tells them apart. */
 export interface ClientPort {
@@ -64,12 +70,12 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
   /** Those that have not said yet what they speak, their handshake included. */
   const undecided = new Map<string, Socket>();
   const past = { receivedBytes: 0, sentBytes: 0 };
-  const listen = (socket: Socket, commonName?: string): void => {
+  const listen = (socket: Socket, commonName?: string, certificateName?: string): void => {
     const isPlain = secured === undefined || sockets.has(socket);
     const admitted = isPlain ? options.admit?.(socket) : undefined;
     const serve = (speaks: "http1" | "http2", refusal?: string): void => {
       if (socket.destroyed) return;
-      if (speaks === "http2") grpc.take(socket, commonName, refusal);
+      if (speaks === "http2") grpc.take(socket, commonName, refusal, certificateName);
       else if (refusal === undefined) serveCounted(http, socket);
       else refuseHttp1(socket, refusal);
       // This connection was accepted just before the port began to drain.

@@ -274,7 +274,7 @@ function contextOf(options: GatewayOptions, request: GatewayRequest): CallContex
   if (timeout !== undefined && ms === undefined) throw new BadRequest(`invalid grpc-timeout: ${timeout}`);
   return {
     signal: request.signal,
-    ...(options.keepsUserAgent && { userAgent: request.headers["user-agent"] ?? "", isOverHttp: true }),
+    ...(options.keepsUserAgent && { userAgent: request.headers["user-agent"] ?? "" }),
     ...(metadata("hasleader") === "true" ? { requireLeader: true } : {}),
     ...(token === undefined ? {} : { token }),
     ...(ms === undefined ? {} : { deadlineMonotonicMs: options.nowMs() + ms }),

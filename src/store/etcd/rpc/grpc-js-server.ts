@@ -43,9 +43,10 @@ export function grpcJsServer(options: GrpcServerOptions): GrpcServer {
   }
   const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
   return {
-    take: (socket, commonName, refusal) => {
+    take: (socket, commonName, refusal, certificateName) => {
       if (refusal !== undefined) return void socket.destroy();
       serving.named ||= commonName !== undefined;
+      serving.hasCertificates ||= certificateName !== undefined;
       injector.injectConnection(socket);
     },
     sendAway: () => injector.drain(SEND_AWAY_MS_MAX),
@@ -75,6 +76,7 @@ interface Serving {
   readonly options: GrpcServerOptions;
   /** Certificates identify users: known from the first connection that had to show one. */
   named: boolean;
+  hasCertificates?: boolean;
 }
 
 interface AnyCall {
@@ -87,8 +89,9 @@ interface AnyCall {
 function contextOf(call: AnyCall, serving: Serving): CallContext {
   const text = (name: string): string | undefined => call.metadata.get(name)[0]?.toString();
   const token = text("token") ?? text("authorization");
-  const name = serving.named ? call.getAuthContext().sslPeerCertificate?.subject.CN : undefined;
-  const commonName = typeof name === "string" ? name : name?.at(-1);
+  const name = serving.named || serving.hasCertificates ? call.getAuthContext().sslPeerCertificate?.subject.CN : undefined;
+  const certificateName = typeof name === "string" ? name : name?.at(-1);
+  const commonName = serving.named ? certificateName : undefined;
   const userAgent = serving.options.keepsUserAgent ? text("user-agent") : undefined;
   const deadline = call.getDeadline();
   const at = deadline instanceof Date ? deadline.getTime() : deadline;
@@ -96,6 +99,7 @@ function contextOf(call: AnyCall, serving: Serving): CallContext {
     ...(text("hasleader") === "true" ? { requireLeader: true } : {}),
     ...(userAgent === undefined ? {} : { userAgent }),
     ...(token === undefined ? {} : { token }),
+    ...(certificateName === undefined ? {} : { certificateName }),
     ...(commonName === undefined ? {} : { commonName }),
     ...(Number.isFinite(at) ? { deadlineMonotonicMs: serving.options.nowMs() + (at - Date.now()) } : {}),
   };

@@ -5,7 +5,7 @@ import type { RpcMethod } from "./method.js";
 /** The server port: connections are handed in, so that one port can serve more than gRPC. Two adapters have it. */
 export interface GrpcServer {
   /** `commonName`: of the client's verified certificate, if it identifies users. `refusal`: what every call is told instead of an answer. */
-  take(socket: Socket, commonName?: string, refusal?: string): void;
+  take(socket: Socket, commonName?: string, refusal?: string, certificateName?: string): void;
   /** Sends GOAWAY on all connections. Calls in progress continue. */
   sendAway?(): void;
   /** Ends what runs, at once. */

@@ -14,7 +14,8 @@ import {
 import { SESSION_TTL_SECONDS } from "./limits.js";
 
 /** The same context without its deadline, for cleaning up after the call was given up. */
-export const onBehalfOf = ({ token, commonName, user, userAgent }: CallContext): CallContext => ({
+export const onBehalfOf = ({ token, commonName, user, userAgent, certificateName }: CallContext): CallContext => ({
+  ...(certificateName === undefined ? {} : { certificateName }),
   ...(userAgent === undefined ? {} : { userAgent }),
   ...(token === undefined ? {} : { token }),
   ...(commonName === undefined ? {} : { commonName }),

@@ -22,9 +22,14 @@ const NO_CONTEXT: CallContext = {};
 const CONTEXTS = new WeakMap<RequestHead, CallContext>();
 
 /** Heads that repeat (they are their connection's own) give the same context, unless a deadline makes each call its own. */
-export function contextOf(head: RequestHead, options: ContextOptions, commonName: string | undefined): CallContext {
+export function contextOf(
+  head: RequestHead,
+  options: ContextOptions,
+  names: Readonly<Record<"commonName" | "certificateName", string | undefined>>,
+): CallContext {
   let context = CONTEXTS.get(head);
   if (context === undefined) {
+    const { commonName, certificateName } = names;
     const requireLeader = head.headers.find(([name]) => name === "hasleader")?.[1] === "true";
     const token = head.headers.find(([name]) => name === "token" || name === "authorization")?.[1];
     context =
@@ -37,6 +42,7 @@ export function contextOf(head: RequestHead, options: ContextOptions, commonName
         : NO_CONTEXT;
     const userAgent = options.keepsUserAgent ? head.headers.find(([name]) => name === "user-agent")?.[1] : undefined;
     if (userAgent !== undefined) context = { ...context, userAgent };
+    if (certificateName !== undefined) context = { ...context, certificateName };
     CONTEXTS.set(head, context);
   }
   return head.timeoutMs === undefined ? context : { ...context, deadlineMonotonicMs: options.nowMs() + head.timeoutMs };

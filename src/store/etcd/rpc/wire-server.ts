@@ -37,9 +37,9 @@ export function wireServer(options: WireServerOptions): GrpcServer {
   const sockets = new Http2Sockets({ nowMs: options.nowMs, keepAlive, bytesMax: options.connectionsBytesMax });
   const shared = { options, methods, services, deadlines, keepAlive, clock: new CallClock(options.nowMs) };
   return {
-    take: (socket, commonName, refusal) =>
+    take: (socket, commonName, refusal, certificateName) =>
       sockets.take(socket, (events, at) => {
-        const connection = new WireConnection({ ...shared, commonName, serverName: serverNameOf(socket), refusal }, at);
+        const connection = new WireConnection({ ...shared, commonName, certificateName, serverName: serverNameOf(socket), refusal }, at);
         return connection.session(events);
       }),
     sendAway: () => sockets.sendAway(),
@@ -68,6 +68,7 @@ interface Shared {
   readonly keepAlive: KeepAlive;
   readonly clock: CallClock;
   readonly commonName: string | undefined;
+  readonly certificateName: string | undefined;
   readonly serverName: string | undefined;
   readonly refusal: string | undefined;
 }
@@ -121,7 +122,7 @@ class WireConnection {
     const line = this.#line;
     const call = session.adopt(streamId, head);
     const outlet = new WireOutlet(this.#socket, observe, call);
-    const context = withCaller(contextOf(head, this.#shared.options, this.#shared.commonName), outlet);
+    const context = withCaller(contextOf(head, this.#shared.options, this.#shared), outlet);
     if (method.rereadable) {
       new ReadCall(call, { method, context, outlet, line }, request).start();
       return true;
@@ -149,7 +150,7 @@ class WireConnection {
     if (known === undefined) return unknownMethod(call.head.path, this.#shared.services);
     const { method } = known;
     const observe = timing(known, this.#shared.clock);
-    const context = contextOf(call.head, this.#shared.options, this.#shared.commonName);
+    const context = contextOf(call.head, this.#shared.options, this.#shared);
     if (context.deadlineMonotonicMs === undefined) return this.#handler(call, method, { context, observe });
     const timed = new TimedCall(call, observe);
     timed.handler = this.#handler(call, method, { context, observe: timed.observe });

@@ -27,8 +27,11 @@ export interface SecureOptions {
   readonly handshakeTimeoutMs?: number;
 }
 
-/** Called with a verified connection. `commonName` is only set if the client's certificate proves an identity. */
-export type Secured = (socket: Socket, commonName?: string) => void;
+/**
+ * Called with a verified connection. `commonName` is only set if the client's certificate proves an identity,
+ * whereas `certificateName` is set for any certificate.
+ */
+export type Secured = (socket: Socket, commonName?: string, certificateName?: string) => void;
 
 /** Performs the handshake on accepted sockets. If it fails, the socket is closed and the reason logged. */
 export interface SecureAcceptor {
@@ -60,9 +63,10 @@ export function secureAcceptor(options: SecureOptions, secured: Secured): Secure
     socket.destroy();
   });
   server.on("secureConnection", (socket: TLSSocket) => {
+    const name = requestCert ? commonNameOf(socket.getPeerCertificate()) : undefined;
     void admit(socket, { options, loaded }).then((why) => {
       if (socket.destroyed) return;
-      if (why === undefined) return secured(socket, files.clientCertAuth ? commonNameOf(socket.getPeerCertificate()) : undefined);
+      if (why === undefined) return secured(socket, files.clientCertAuth ? name : undefined, name);
       refusal(socket, why);
       socket.destroy();
     });

@@ -22,7 +22,8 @@ export class WatchStreams {
     this.#loop = loop;
   }
 
-  open(sink: WatchSink, context: CallContext): MemberWatchStream {
+  /** The cluster's owner can read the data directory, so no permission is checked for it. No network server passes that caller. */
+  open(sink: WatchSink, caller: CallContext | "owner"): MemberWatchStream {
     const member = this.#member;
     const stream = new MemberWatchStream({
       mvcc: member.mvcc,
@@ -33,8 +34,8 @@ export class WatchStreams {
         this.#loop.wake();
       },
       onClose: (s) => this.#streams.delete(s),
-      requireLeader: context.requireLeader ?? false,
-      refusal: (request) => (member.gate.on ? watchRefusal(member, context, request) : undefined),
+      requireLeader: caller !== "owner" && caller.requireLeader === true,
+      refusal: (request) => (member.gate.on && caller !== "owner" ? watchRefusal(member, caller, request) : undefined),
     });
     this.#streams.add(stream);
     return stream;

@@ -1,0 +1,119 @@
+import { toFlagName } from "../../faults/chaos/index.js";
+import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.js";
+import { formatClient, toKindFlag } from "../../faults/findings/index.js";
+import { formatShortDuration } from "../../faults/table/index.js";
+import { type Cell, type JudgedFinding, QUESTIONS } from "../../faults/verdict/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
+import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
+import type { ChaosResult } from "./result.js";
+
+// Words the parts of a chaos report that the text, the page and the JUnit file share.
+
+const EMPTY_CELL = "-";
+const CELL_WORDS: Readonly<Record<Cell["state"], string>> = {
+  passed: "ok",
+  failed: "FAILED",
+  "not applicable": EMPTY_CELL,
+  "not judged": "?",
+};
+
+export function formatHeadline({ verdict: { outcome, findings }, exitCode }: ChaosResult): string {
+  const counts = [
+    [findings.filter(({ fails }) => fails).length, "failure"],
+    [findings.filter(({ fails, level }) => !fails && level === "failure").length, "allowed failure"],
+    [findings.filter(({ fails, level }) => !fails && level === "warning").length, "warning"],
+  ] as const;
+  const found = counts.flatMap(([count, noun]) => (count === 0 ? [] : pluralize(count, noun))).join(", ");
+  const words = { passed: "passed", failed: "failed", "not judged": "no verdict", "command failed": `the command exited with ${exitCode}` };
+  return `${words[outcome]}${found && ` (${found})`}`;
+}
+
+export function formatFacts({ faults, relay, seed, startMs, endMs }: ChaosReport): string {
+  return `${pluralize(faults.length, "fault")} and ${pluralize(relay.callCount, "call")} in ${formatShortDuration(endMs - startMs)}, with seed ${seed}`;
+}
+
+export function formatFinding({ kind, client, text, count }: JudgedFinding): string {
+  return `${toKindFlag(kind)}: ${client ? `${formatClient(client)} ` : ""}${text}${count > 1 ? ` (${count} times)` : ""}`;
+}
+
+export function formatFaultsOf({ faults: indexes }: JudgedFinding, { faults }: ChaosReport): string {
+  return indexes.map((index) => `${index + 1} (${toFlagName(faults[index]?.name ?? "")})`).join(", ");
+}
+
+/** Returns the commands that play each fault that failed the run alone. */
+export function listReplayCommands({ verdict, replayCommand }: ChaosResult): readonly string[] {
+  return [...new Set(verdict.findings.flatMap(({ fails, faults }) => (fails ? faults.slice(0, 1) : [])).map(replayCommand))];
+}
+
+function formatOutage(outage: Outage | undefined): string {
+  if (outage === undefined) return EMPTY_CELL;
+  const { call, keys, failures } = outage;
+  const length = formatShortDuration(lengthOf(outage));
+  if (lengthOf(outage) < SLOW_CALL_MS) return length;
+  return `${length} ${call.method}${keys && ` of ${keys}`}${call.master && ` at ${call.master}`}${failures > 1 ? `, ${failures} failed` : ""}`;
+}
+
+export const FAULT_COLUMNS = ["fault", "masters", "at", "for", ...QUESTIONS, "calls", "failed", "longest outage"] as const;
+
+/** Returns one row for each fault. A call that its client gave up counts as failed. */
+export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdict }: ChaosResult): readonly (readonly string[])[] {
+  return faults.map((fault, i) => {
+    const { calls = 0, failed = 0, cancelled = 0, longestOutage } = relay.byFault[i] ?? {};
+    return [
+      `${i + 1} ${toFlagName(fault.name)}`,
+      fault.victims.join(",") || EMPTY_CELL,
+      `+${formatShortDuration(fault.startMs - startMs)}`,
+      formatShortDuration(Math.min(fault.endMs, endMs) - fault.startMs),
+      ...QUESTIONS.map((question) => CELL_WORDS[verdict.account[i]?.[question].state ?? "not judged"]),
+      `${calls}`,
+      `${failed + cancelled}`,
+      formatOutage(longestOutage),
+    ];
+  });
+}
+
+/** Explains each question mark in the table. */
+export function listOpenCells({ verdict: { account } }: ChaosResult): readonly string[] {
+  const numbersByReason = new Map<string, Set<number>>();
+  for (const [i, row] of account.entries())
+    for (const cell of Object.values(row))
+      if (cell.state === "not judged") numbersByReason.set(cell.why, (numbersByReason.get(cell.why) ?? new Set<number>()).add(i + 1));
+  return [...numbersByReason].map(([why, numbers]) => `? in ${numbers.size > 1 ? "faults" : "fault"} ${[...numbers].join(", ")}: ${why}`);
+}
+
+function listRestarts({ restarts }: ApplicationSummary): readonly string[] {
+  return [...new Set(restarts.map(({ replica }) => replica))].sort().map((replica) => {
+    const own = restarts.filter((restart) => restart.replica === replica);
+    const causes = new Set(own.map(({ code, fault }) => `${code} ${fault === undefined ? "before the first fault" : `after ${fault}`}`));
+    return `replica ${replica} needed ${pluralize(own.length, "restart")}: it exited with ${[...causes].join(", ")}`;
+  });
+}
+
+/** Lists what happened besides the faults, and is no finding about a client. */
+export function listNotes({ masterProblems, application, relay }: ChaosReport): readonly string[] {
+  const { notJudged = 0, lastNotJudged } = application?.always ?? {};
+  const lastLine = lastNotJudged?.output.split("\n").at(-1);
+  return [
+    ...masterProblems,
+    ...(application === undefined ? [] : listRestarts(application)),
+    ...(lastNotJudged
+      ? [`${pluralize(notJudged, "run")} of --always gave no answer; the last time, ${lastNotJudged.text}${lastLine && `: ${lastLine}`}`]
+      : []),
+    ...(relay.ownResets > 0 ? [`the relay reset ${pluralize(relay.ownResets, "connection")} that a master would have refused`] : []),
+  ];
+}
+
+/** Sums up how much was looked at. */
+export function formatTotals({ client: { writes, watches }, audit, application, journalProblem }: ChaosReport): string {
+  const ended = Object.values(watches.verdicts).reduce((sum, count) => sum + count, 0);
+  const isComplete = journalProblem === undefined && audit.uncheckedReasons.length === 0;
+  return [
+    isComplete ? `${audit.lost} of ${pluralize(writes, "acknowledged write")} lost` : "not all acknowledged writes could be checked",
+    ended > 0 &&
+      `faults ended ${ended} ${ended === 1 ? "watch" : "watches"}, ${watches.verdicts.fine + watches.verdicts.repeated} resumed without a gap`,
+    application?.hooks.includes("--check") && `--check passed after ${pluralize(application.checkedFaults, "fault")}`,
+    application?.always && `--always passed ${pluralize(application.always.passed, "time")}`,
+  ]
+    .filter(Boolean)
+    .join("; ");
+}

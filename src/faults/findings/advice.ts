@@ -1,0 +1,22 @@
+import type { Finding } from "./finding.js";
+import { rowOf, type Setting } from "./kinds.js";
+
+type Words = Readonly<Record<Setting, string>>;
+
+const C_CORE: Words = { pings: "grpc.keepalive_time_ms", leader: "the metadata hasleader: true", deadline: "a call's deadline or timeout" };
+
+/** Names each setting for the store's clients whose User-Agent has that word. etcd's clients send the name of their gRPC library. */
+const LIBRARIES: readonly (readonly [agent: string, library: string, words: Words])[] = [
+  ["grpc-go", "etcd's Go client", { pings: "DialKeepAliveTime", leader: "WithRequireLeader", deadline: "context.WithTimeout" }],
+  ["grpc-java", "jetcd", { pings: "keepaliveTime", leader: "withRequireLeader", deadline: "get with a timeout" }],
+  ["tonic", "etcd-client", { pings: "with_keep_alive", leader: "with_require_leader", deadline: "with_timeout" }],
+  ["", "gRPC", C_CORE],
+];
+
+export function adviceFor({ kind, client }: Pick<Finding, "kind" | "client">): string {
+  const { advice, settings = [] } = rowOf(kind);
+  const text = typeof advice === "string" ? advice : advice[client?.side ?? "store"];
+  const agent = client?.side === "store" ? (client.agent ?? "") : "";
+  const [, library, words] = (/grpc|tonic/.test(agent) && LIBRARIES.find(([word]) => agent.includes(word))) || [];
+  return words === undefined || settings.length === 0 ? text : `${text} (in ${library}: ${settings.map((name) => words[name]).join(", ")})`;
+}
