@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Call } from "../../src/faults/calls/index.js";
-import { Experience } from "../../src/faults/experience/index.js";
+import { Experience, lengthOf, Outages } from "../../src/faults/experience/index.js";
 
 const FAULT = { startMs: 10_000, healedMs: 20_000 };
 const PARTY = { side: "store", instance: "", agent: "a" } as const;
@@ -8,6 +8,8 @@ const call = (fromSecond: number, toSecond: number, more: Partial<Call> = {}): C
   ...{
     ...PARTY,
     method: "Put",
+    key: "",
+    isProbe: false,
     isGrpc: true,
     hasDeadline: false,
     expects: "response",
@@ -53,4 +55,34 @@ test("quick calls take one mark for each second, and a slow one keeps its own", 
   const { all } = experience.marks;
   expect([all.length, all.reduce((sum, { count }) => sum + count, 0)]).toEqual([101, 100_001]);
   expect(all.at(-1)).toMatchObject({ method: "Range", count: 1, waitMs: 51_000 });
+});
+
+const fail = (second: number, key: string, more: Partial<Call> = {}): Call => call(second, second, { outcome: "failed", key, ...more });
+
+test.each([
+  ["failures below one prefix", [fail(1, "a/1"), fail(3, "a/2"), fail(5, "a/3")], "4 s of a/*"],
+  ["retries of one key", [fail(1, "a/1"), fail(3, "a/1")], "2 s of a/1"],
+  ["a success between them", [fail(1, "a/1"), call(3, 3, { key: "a/2" }), fail(5, "a/3")], ""],
+  ["a success below another prefix", [fail(1, "app/a/1"), call(3, 3, { key: "app/beat" }), fail(5, "app/a/3")], "4 s of app/a/*"],
+  ["a success of another method", [fail(1, "a/1"), call(3, 3, { key: "a/1", method: "Range" }), fail(5, "a/1")], "4 s of a/1"],
+  ["a success of another client", [fail(1, "a/1"), call(3, 3, { key: "a/1", agent: "b" }), fail(5, "a/1")], "4 s of a/1"],
+  ["a doubling backoff", [1, 2, 4, 8, 15, 29].map((second) => fail(second, "a")), "28 s of a"],
+  ["rare calls that fail by chance", [fail(1, "a"), fail(15, "a"), fail(29, "a")], ""],
+  ["a timeout and its slow retry", [call(1, 4, { outcome: "cancelled", key: "a" }), call(4.5, 7, { key: "a" })], "6 s of a"],
+  ["a failure and a much later success", [fail(1, "a"), call(4, 4, { key: "a" })], ""],
+  ["campaigns that are refused", [1, 3, 5].map((second) => fail(second, "a", { expects: "nothing" })), "4 s of a"],
+  ["campaigns that wait until a fault ends them", [1, 4, 7].map((at) => call(at, at + 2, { outcome: "failed", expects: "nothing" })), ""],
+  [
+    "handshakes that fail between served calls",
+    [fail(1, "", { method: "a connection" }), call(2, 2), fail(3, "", { method: "a connection" })],
+    "",
+  ],
+])("the longest outage with %s", (_, calls, expected) => {
+  let [longestMs, text] = [0, ""];
+  const outages = new Outages((outage) => {
+    if (lengthOf(outage) > longestMs) [longestMs, text] = [lengthOf(outage), `${lengthOf(outage) / 1_000} s of ${outage.keys}`];
+  });
+  for (const one of calls) outages.update([one], [], one.endMs);
+  outages.finish();
+  expect(text).toBe(expected);
 });

@@ -1,15 +1,16 @@
 import { describe, expect, test } from "vitest";
-import { createAttacks, listUntriedFaults, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
+import type { Call } from "../../src/faults/calls/index.js";
+import { createAttacks, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
 import type { Entry } from "../../src/faults/findings/entries.js";
-import { ClientObserver, type RelayedCall, toFaultId } from "../../src/faults/findings/index.js";
+import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
 import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
+import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
 
 const CLIENT = { side: "store", user: "app", agent: "a" } as const;
 const at = (second: number, master: string, details: object) =>
   ({ ...CLIENT, verb: "put", resource: "k", subresource: "", name: "", atMs: second * 1_000, master, source: master, ...details }) as Entry;
-const call = (second: number, master: string, more = {}) =>
-  at(second, master, { kind: "call", isError: false, tookMs: 0, hasDeadline: false, ...more });
+const call = (second: number, master: string, more = {}) => at(second, master, { kind: "call", isError: false, ...more });
 const open = (second: number, master: string, more = {}) => at(second, master, { kind: "watch opened", watch: 1, selection: "", ...more });
 const end = (second: number, how: string) => at(second, "m1", { kind: "watch ended", watch: 1, how });
 const send = (second: number, revision: number) => at(second, "m1", { kind: "sent", watch: 1, shown: [{ name: "k", revision }] });
@@ -19,10 +20,21 @@ const grant = (second: number, lease: string) => at(second, "m1", { kind: "lease
 /** This is a call as the relay records it. */
 const relayed = (fromSecond: number, toSecond: number, master: string, more = {}) =>
   ({
-    ...{ client: CLIENT, side: "store", method: "Put", isGrpc: true, expects: "response", outcome: "answered", master },
+    ...{
+      side: "store",
+      instance: "",
+      agent: CLIENT.agent,
+      key: "k",
+      method: "Put",
+      isGrpc: true,
+      expects: "response",
+      outcome: "answered",
+      master,
+    },
     ...{ kind: "relayed", atMs: fromSecond * 1_000, startMs: fromSecond * 1_000, endMs: toSecond * 1_000, ...more },
   }) as unknown as Entry;
-const listFindings = ({ findings }: ClientObserver): string => findings.map(({ kind, level }) => `${level}: ${kind}`).join();
+const listFindings = ({ findings, gaps }: ClientObserver): string =>
+  [...findings.all.map(({ kind, level }) => `${level}: ${kind}`), ...[...gaps].map(() => "not judged")].join();
 
 const CALLS = [6, 7, 8, 9].map((second) => call(second, "m1"));
 const WATCH = open(1, "m1");
@@ -32,7 +44,9 @@ const REVISION = 100;
 async function play(name: string, journal: readonly Entry[], exitSecond = 300, attemptsMax = 1) {
   const observer = new ClientObserver(() => Number.POSITIVE_INFINITY);
   const isRelayed = ({ kind }: { kind: string }): boolean => kind === "relayed";
-  const calls = journal.filter(isRelayed) as unknown as RelayedCall[];
+  const calls = journal.filter(isRelayed) as unknown as Call[];
+  const relay = new RelayedCalls([], observer);
+  for (const entry of journal.filter(({ kind }) => kind === "call")) relay.addJournalClient(entry);
   const pending = journal.filter((entry) => !isRelayed(entry)).toSorted((a, b) => a.atMs - b.atMs);
   const actions: string[] = [];
   let nowMs = 0;
@@ -45,10 +59,11 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, a
       for (const endMs = nowMs + limitMs; nowMs < endMs && !condition() && !stage.isOver(); ) {
         nowMs += 1_000;
         while (pending[0] !== undefined && pending[0].atMs <= nowMs) observer.add(pending.shift() as Entry);
-        observer.addRelayedCalls(
-          calls.filter((call) => call.endMs > nowMs - 1_000 && call.endMs <= nowMs),
-          calls.flatMap((call) => (call.startMs <= nowMs && call.endMs > nowMs ? { ...call, endMs: nowMs, outcome: "waiting" } : [])),
-        );
+        const ended = calls.filter((call) => call.endMs > nowMs - 1_000 && call.endMs <= nowMs);
+        const waiting = calls
+          .filter((call) => call.startMs <= nowMs && call.endMs > nowMs)
+          .map((call): Call => ({ ...call, endMs: nowMs, outcome: "waiting" }));
+        relay.addBatch({ atMs: nowMs, ended, waiting, connections: [], notSeen: [], refusals: [], ownResets: 0 });
       }
       if (stage.isOver()) nemesis.stop();
     },
@@ -83,10 +98,10 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, a
   await wait(9_000);
   await nemesis.run();
   observer.finish(exitSecond * 1_000, () => []);
-  const untried = listUntriedFaults({ faults: nemesis.faults, faultNames: [name], endMs: exitSecond * 1_000, isCovered: true })
-    .filter((fault) => fault.name === name)
-    .map(({ why, client }) => (client ? `${client.agent}: ${why}` : why));
-  return { actions: actions.join(", "), findings: listFindings(observer), text: observer.findings[0]?.text, untried: untried.join() };
+  const outcomes = nemesis.faults.flatMap(({ outcome }) => outcome ?? []);
+  const coverage = nemesis.coverageOf(name.replace("-leader", " leader"));
+  const untried = outcomes.some(({ hadEffect }) => hadEffect) ? "" : (outcomes[0]?.whyNot ?? coverage);
+  return { actions: actions.join(", "), findings: listFindings(observer), text: observer.findings.all[0]?.text, untried, coverage };
 }
 
 describe("a long fault", () => {
@@ -109,11 +124,11 @@ describe("a long fault", () => {
     ["long-pause", "a rare call waits", [call(9, "m1"), relayed(12, 99, "m1")], "failure: no deadline"],
     ["long-pause", "a call is given up", [...CALLS, relayed(10, 15, "m1", { outcome: "cancelled" }), call(15, "m2")], ""],
     ["long-pause", "a call waits for a lock", [...CALLS, relayed(10, 99, "m1", { expects: "nothing" }), call(15, "m2")], ""],
-    ["long-pause", "a call waits at another master", [...CALLS, relayed(10, 99, "m2"), call(15, "m2")], ""],
+    ["long-pause", "a call waits at another master", [...CALLS, relayed(10, 99, "m2"), call(15, "m2")], "failure: long wait"],
     [
       "long-pause",
       "a call of the API waits",
-      [...CALLS, relayed(10, 101, "m1", { isGrpc: false, client: { ...CLIENT, side: "api" } }), call(101, "m1")].map((entry) => ({
+      [...CALLS, relayed(10, 101, "m1", { isGrpc: false }), call(101, "m1")].map((entry) => ({
         ...entry,
         side: "api" as const,
       })),
@@ -124,11 +139,10 @@ describe("a long fault", () => {
       "long-pause",
       "a renewal waits",
       [call(9, "m1", { verb: "renew" }), relayed(10, 71, "m1", { expects: "renewal" })],
-      "warning: no pings",
+      "failure: no pings",
     ],
     ["long-pause", "a call that bypassed the relay returns", [...CALLS, call(71, "m1")], "warning: no failover"],
-    ["long-pause", "a call with a deadline waits", [...CALLS, call(71, "m1", { hasDeadline: true })], "warning: no failover"],
-    ["long-pause", "a caller is idle", [call(9, "m1")], "warning: not judged"],
+    ["long-pause", "a caller is idle", [call(9, "m1")], "not judged"],
     ["long-pause", "a watch waits", [WATCH, send(71, REVISION)], "failure: no pings"],
     [
       "long-pause",
@@ -136,7 +150,7 @@ describe("a long fault", () => {
       [WATCH, ...CALLS, send(71, REVISION), call(72, "m2")],
       "failure: no pings",
     ],
-    ["long-pause", "a watch was closed", [WATCH, send(71, REVISION), end(72, "by the client")], "warning: not judged"],
+    ["long-pause", "a watch was closed", [WATCH, send(71, REVISION), end(72, "by the client")], "not judged"],
     ["long-cut", "a watch waits", [WATCH, send(41, REVISION)], "failure: no leader required"],
     ["long-cut", "a watch without events waits", [WATCH, send(41, REVISION + 1)], "warning: no leader required"],
     ["long-cut", "a watch is closed", [WATCH, end(12, "by the client")], ""],
@@ -147,7 +161,7 @@ describe("a long fault", () => {
   });
 
   test("proves nothing if the command exits before its limit, but keeps the evidence of a command that exits after it", async () => {
-    expect((await play("long-cut", [WATCH], 20)).findings).toBe("warning: not judged");
+    expect(await play("long-cut", [WATCH], 20)).toMatchObject({ findings: "not judged", coverage: "due" });
     expect((await play("long-pause", [...CALLS, relayed(10, 71, "m1")], 72)).findings).toBe("failure: no deadline");
   });
 
@@ -181,17 +195,32 @@ describe("a client whose calls alternate between masters", () => {
     ...[5, 6, 7, 8, 9].map((second) => call(second, second % 2 === 0 ? "m2" : "m1")),
     ...[14, 41, 71].map((second) => call(second, "m2")),
   ];
-  const fail = (seconds: readonly number[], tookMs: number, user = "replica-1") => [
-    relayed(14, 14, "m2", { client: { ...CLIENT, user } }),
-    ...seconds.map((second) => relayed(second - tookMs / 1_000, second, "m1", { outcome: "failed", client: { ...CLIENT, user } })),
-  ];
+  const fail = (seconds: readonly number[], tookMs: number, instance = "replica-1") =>
+    seconds.flatMap((second) => [
+      relayed(second - tookMs / 1_000, second, "m1", { outcome: "failed", instance }),
+      relayed(second, second + 0.1, "m2", { instance }),
+    ]);
+  const EACH_SECOND = Array.from({ length: 31 }, (_, i) => 10 + i);
+  const heartbeats = EACH_SECOND.map((second) => relayed(second + 0.5, second + 0.5, "m2", { key: "heartbeat" }));
+  const refusals = (more = {}) =>
+    EACH_SECOND.map((second) => relayed(second, second, "m1", { outcome: "failed", key: `jobs/${second}`, ...more }));
 
   test("has not left while some stall, so the fault is held and their share is reported", async () => {
-    expect(await play("long-cut", [...TURNS, ...fail([21, 28, 35], 7_000, "app")])).toMatchObject({
+    expect(await play("long-cut", [...TURNS, ...fail([21, 28, 35], 7_000, "")])).toMatchObject({
       actions: "10 m1, 40 heal",
-      findings: "failure: stalled calls",
-      text: expect.stringContaining("3 of 4 calls (75%)"),
+      findings: "warning: stalled calls",
+      text: expect.stringContaining("3 of 6 calls stall, such as Put of k"),
+      coverage: "met",
     });
+  });
+
+  test("has an outage if one kind of call is refused at once through the whole fault", async () => {
+    expect(await play("long-cut", [...TURNS, ...heartbeats, ...refusals()])).toMatchObject({
+      findings: "failure: stalled calls",
+      text: expect.stringMatching(/^had every Put of jobs\/\* fail for 30 s \(31 calls, the last at m1\) while m1 was cut off/),
+    });
+    expect((await play("long-cut", [...TURNS, ...refusals({ isGrpc: false })])).findings).toBe("warning: no failover");
+    expect((await play("long-cut", [...TURNS, ...refusals({ isProbe: true })])).findings).toBe("");
   });
 
   test.each([
@@ -199,7 +228,7 @@ describe("a client whose calls alternate between masters", () => {
     ["long-cut", "requires a leader", asReplica(1, [...TURNS, ...fail([21, 28, 35], 0)]), ""],
     ["long-pause", "stalls until its pings fail", asReplica(1, [...TURNS, ...fail([20, 25, 30], 5_000)]), "warning: stalled calls"],
     ["long-pause", "may be probing to the end", asReplica(1, [...TURNS, ...fail([20, 40, 69], 5_000)]), "warning: stalled calls"],
-    ["long-kill", "may be two processes", TURNS, "warning: not told apart"],
+    ["long-kill", "may be two processes", TURNS, "not judged"],
     ["long-kill", "is one replica", asReplica(1, TURNS), ""],
   ])("%s: %s", async (name, _, journal, findings) => {
     expect((await play(name, journal)).findings).toBe(findings);
@@ -211,11 +240,11 @@ describe("a fault counts only with its effect", () => {
 
   test.each([
     ["lease-loss", [grant(1, "1"), renew(9, "m1"), hit(12, "renewals-withheld")], "no lease ended for lack of a renewal"],
-    ["lease-loss", CALLS, "the command gave them no target"],
+    ["lease-loss", CALLS, "no target"],
     ["compaction", [WATCH, end(11, "by the client")], "no revision was refused"],
     ["compaction", [WATCH, hit(13, "watch-expire")], ""],
     ["lost-response", [store(9)], "no write was stored"],
-    ["overload", [...CALLS, call(9, "m1", { agent: "b" }), hit(12, "read-error")], "b: no call was refused"],
+    ["overload", CALLS, "no call was refused"],
     ["long-pause", [call(9, "m1")], "no call needed that master"],
     ["long-pause", [...CALLS, call(15, "m2")], ""],
     ["kill-leader", [], "no client used those masters"],
@@ -293,7 +322,6 @@ describe("a client that", () => {
     ["has two loops that each retry every 20 ms", errors(10, ["a", "b"]), "warning: no backoff"],
     ["has several streams refused in turn", errors(70, [""]), ""],
     ["reopens a refused stream at once", errors(10, [""]), "warning: no backoff"],
-    ["probes its endpoints", errors(25, ["health"]).map((entry) => ({ ...entry, verb: "read" })), ""],
     ["has many concurrent calls fail", errors(0), ""],
     ["reads an old state", [at(9, "m1", { kind: "serializable read", revision: 5 })], "warning: stale reads"],
     ["reads a recent state", [at(9, "m1", { kind: "serializable read", revision: 8 })], ""],

@@ -4,34 +4,49 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { formatChaosReport, hasClientViolation, hasVerdict } from "../../src/cli/chaos/report.js";
+import { formatChaosReport } from "../../src/cli/chaos/report.js";
 import { PLAIN } from "../../src/cli/style.js";
 import type { FaultRecord } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
 import { JournalReader, startJournalFile } from "../../src/faults/journal/index.js";
 import { ResponseReporter } from "../../src/faults/store/responses.js";
 import { singleKeyScope } from "../../src/faults/table/index.js";
+import { decide } from "../../src/faults/verdict/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { EtcdError } from "../../src/store/etcd/api/index.js";
 import { ClientStats } from "../../src/testing/chaos/client.js";
+import { collectEvidence } from "../../src/testing/chaos/index.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
-const REPORT = {
-  isCovered: false,
-  relay: { callCount: 0, byFault: [], marks: [], disconnections: [], bypassers: [], notSeen: [], refusals: [] },
-  masters: [],
-  leaders: [],
-  application: undefined,
-  seed: 1,
-  faultNames: ["cut"],
-  startMs: 0,
-  endMs: 5_000,
-  faults: [],
-  masterProblems: [],
-  audit: { lost: 0, examples: [], uncheckedReasons: [] },
-};
+const END_MS = 5_000;
+const POLICY = { isStrict: true, requiresVerdict: true, failOn: [], allow: [], hasMaxWait: false, namedFaults: [], groupedFaults: [] };
+
+/** Returns the text of a run's report, if the relay and the history have nothing to add to the journals. */
+async function reportOf(tally: ClientStats, faults: readonly FaultRecord[], { endMs = END_MS, journalProblem = "" } = {}): Promise<string> {
+  await tally.evaluateRemainingWatches(endMs);
+  tally.finish(endMs);
+  const report = {
+    ...{ seed: 1, startMs: 0, endMs, faults, coverage: {}, masters: [], leaders: [], masterProblems: [], application: undefined },
+    relay: {
+      callCount: 1,
+      lastAnsweredMs: 4_000,
+      ownResets: 0,
+      byFault: [],
+      marks: [],
+      disconnections: [],
+      bypassers: [],
+      notSeen: [],
+      refusals: [],
+    },
+    audit: { lost: 0, examples: [], uncheckedReasons: [], rounds: 1 },
+    journalProblem: journalProblem || undefined,
+    client: tally.summary,
+  };
+  const verdict = decide(collectEvidence(report, 0), POLICY);
+  return formatChaosReport(PLAIN, { report, verdict, command: [], exitCode: 0, replayCommand: () => "" });
+}
 
 const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
 const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
@@ -68,7 +83,7 @@ test("a long backlog is read in pieces, and still in order", () => {
   expect([times.length, times.every((atMs, i) => atMs >= (times[i - 1] ?? 0))]).toEqual([150_000, true]);
 });
 
-test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (state) => {
+test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", async (state) => {
   const [injector, reader] = [new Injector(createNodeClock()), new JournalReader(folder)];
   startJournalFile(injector, "store", folder, 200);
   injector.record(SUBJECT, READ);
@@ -76,8 +91,8 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
   if (state === "gone") for (const name of readdirSync(folder)) rmSync(join(folder, name));
   injector.record(SUBJECT, READ);
   reader.read(0);
-  const text = formatChaosReport(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
-  expect(text).toMatch(new RegExp(`watches could not be checked\n.*not all acknowledged writes could be checked.*\n.*${state}`));
+  const text = await reportOf(newTally(), [], { journalProblem: reader.problem ?? "" });
+  expect(text).toMatch(new RegExp(`no verdict.*\n.*not judged: .*${state}.*\n.*not all acknowledged writes could be checked`));
 });
 
 const CUT = {
@@ -88,40 +103,28 @@ const CUT = {
   healedMs: 4_100,
   outcome: { hadEffect: true, whyNot: "", targets: [] },
 };
-async function reportOf(tally: ClientStats, faults: readonly FaultRecord[]): Promise<string> {
-  await tally.evaluateRemainingWatches(REPORT.endMs);
-  return formatChaosReport(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
-}
 
 test.each([
-  [REPORT.endMs - 1, false],
-  [REPORT.endMs, true],
-])("a long fault that ends at %i ms is listed as not tried: %s", (endMs, isListed) => {
-  const played = {
-    faultNames: ["compaction"],
-    faults: [{ ...CUT, name: "compaction", endMs }],
-  };
-  const text = formatChaosReport(PLAIN, { ...REPORT, ...played, journalProblem: undefined, client: newTally().summary });
-  expect(text.includes("not tried: compaction (the command ended first")).toBe(isListed);
+  [3_900, "passed"],
+  [END_MS, "no verdict"],
+])("a long fault that ends at %i ms gives: %s", async (endMs, headline) => {
+  const faults = [{ ...CUT, name: "overload", endMs }];
+  const tally = newTally(faults);
+  tally.add(response(900));
+  expect(await reportOf(tally, faults)).toContain(`${headline}: 1 fault`);
 });
 
-test("a server error ends no gap, the command's last sleep is none, and misconduct is reported", async () => {
-  const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, healedMs: 4_900 }];
+test("a fault after the last response is not judged, and a broken rule of conduct fails the run", async () => {
+  const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, endMs: 4_800, healedMs: 4_900 }];
   const tally = newTally(faults);
   tally.add(response(1_000));
-  tally.add(response(2_000, { isError: true }));
-  for (let i = 0; i < 20; i++) {
-    tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
-    tally.add(response(3_000 + i, { isError: true, isWrite: true }));
-  }
-  tally.add(response(4_000));
+  for (let i = 0; i < 20; i++) tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
   const text = await reportOf(tally, faults);
-  expect(text).toMatch(/cut +m1 +2.8 s +200 ms +3 s +- +-\n.* kill .* - +- +-\n/);
-  expect(text).toContain("no response and no event after +4 s, so it was not tested against 1 later fault");
-  expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*\n.*conduct: app repeated "put a" 20 times/);
+  expect(text).toMatch(/^ +✗ failed \(1 failure\).*\n +✗ no-backoff: app repeated "put a" 20 times.*fault 1 \(cut\)/);
+  expect(text).toMatch(/1 cut .* ok +FAILED +- .*\n +2 kill .* \? +\? +- .*\n +\? in fault 2: no client was seen to be served afterwards/);
 });
 
-test("a resumption whose history cannot be read is counted, and gets no tick", async () => {
+test("a resumption whose history cannot be read leaves the run without a verdict", async () => {
   const tally = newTally([CUT]);
   const opened = { ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" } } as const;
   tally.add(response(900));
@@ -129,10 +132,7 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
   const text = await reportOf(tally, [CUT]);
-  expect(text).toMatch(/1 of 1 after 800 ms.*! watches: 1 terminated by faults; 1 not judged\n.*could not be read: no master/s);
-  expect(text).not.toContain("no broken rule");
-  expect(text).toMatch(/not tried: kill-leader, .* cut-leader, slow, long-kill, .*--faults all adds them\)$/);
-  expect(hasVerdict({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(false);
+  expect(text).toMatch(/no verdict.*\n.*not judged: the history could not be read: no master/);
 });
 
 test.each([
@@ -144,14 +144,8 @@ test.each([
   tally.add({ ...watch, kind: "watch opened", present: 3, atMs: 1_000, source });
   tally.add({ ...watch, kind: "watch ended", how: "by the client", atMs: 2_000, source });
   tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_100, source: "m3" });
-  await tally.evaluateRemainingWatches(REPORT.endMs);
+  await tally.evaluateRemainingWatches(END_MS);
   expect(tally.summary.watches.verdicts.fine).toBe(count);
-});
-
-test.each(["failure", "warning"] as const)("a finding fails --strict only as a failure: %s", (level) => {
-  const findings = [{ kind: "no deadline", client: SUBJECT, level, text: "", count: 1 }] as const;
-  const client = { ...newTally().summary, findings };
-  expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client })).toBe(level === "failure");
 });
 
 test("a line break in a client's names adds no line to the report", async () => {
@@ -171,19 +165,37 @@ test("a line break in a client's names adds no line to the report", async () => 
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
   const text = await reportOf(tally, [CUT]);
-  expect(text).toContain(`watch of ${JSON.stringify(forged)}`);
+  expect(text).toContain(`watch of ${JSON.stringify(forged).slice(1, -1)}`);
   expect(text).not.toMatch(/^\s*::error/m);
 });
 
-test("a watch that never comes back is a broken rule", async () => {
+const LEASED = { kind: "stored", revision: 3, resource: "leader/1", lease: "1", atMs: 1_100 };
+
+test.each([
+  ["shows nothing else", [], "✗"],
+  [
+    "goes on deleting jobs and reading other keys",
+    [
+      { kind: "deletion", resource: "jobs/1" },
+      { ...READ, resource: "b" },
+    ],
+    "✗",
+  ],
+  ["has only a neighbour that opens a watch", [{ kind: "watch opened", watch: 2, agent: "other" }], "✗"],
+  ["had given up a lease before", [{ kind: "lease revocation", lease: "1", atMs: 1_100 }], "✗"],
+  ["opens another watch", [{ kind: "watch opened", watch: 2, resource: "b", scope: singleKeyScope("0") }], "!"],
+  ["reads those keys again", [READ], "!"],
+  ["gives up a lease", [{ kind: "lease revocation", lease: "1" }], "!"],
+  ["resigns", [LEASED, { kind: "deletion", resource: "leader/1" }], "!"],
+])("a client that never reopens its watch, and %s", async (_, entries, mark) => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };
   const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
+  tally.add(response(900));
   tally.add({ ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" }, present: 3, atMs: 1_000, source: "m1" });
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  for (const entry of entries) tally.add({ ...SUBJECT, atMs: 1_500, source: "m2", ...entry } as never);
   tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
-  await tally.evaluateRemainingWatches(60_000);
-  expect(hasClientViolation({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
-  expect(hasVerdict({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
+  expect(await reportOf(tally, [CUT], { endMs: 60_000 })).toContain(`${mark} deaf: app never reopened its watch of a`);
 });
 
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
@@ -199,7 +211,7 @@ test("the cluster's own writes reach the audit but are not the command's, and an
   expect(await reportOf(tally, [])).toContain("0 of 1 acknowledged write lost");
 });
 
-test("many harmless repetitions do not hide a watch that was not judged", async () => {
+test("one watch that was not judged is shown among many that were, and the run passes", async () => {
   const tally = new ClientStats([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
   const watches = Array.from({ length: 40 }, (_, watch) => ({
     ...SUBJECT,
@@ -213,7 +225,7 @@ test("many harmless repetitions do not hide a watch that was not judged", async 
   for (const watch of watches) tally.add({ ...watch, kind: "sent", shown: [{ name: "k", revision: 4 }], atMs: 1_050, source: "m1" });
   tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
   for (const watch of watches.slice(1)) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_000, source: "m2" });
-  expect(await reportOf(tally, [CUT])).toMatch(/k0: 1 not judged.*was sent 1 event again.*and 10 more/s);
+  expect(await reportOf(tally, [CUT])).toMatch(/passed: .*\n.*not judged: 1 end of the watch of k0 by app/);
 });
 
 test.each([
@@ -226,7 +238,7 @@ test.each([
   tally.add({ ...watch, kind: "watch ended", how: "cleanly", sent: 9 });
   tally.addRestart(1);
   tally.add({ ...watch, kind: "watch opened", after: 3 });
-  expect(tally.summary.misconduct).toHaveLength(count);
+  expect(tally.summary.findings).toHaveLength(count);
 });
 
 test("the note of a failed call names its key, so that retries can be recognized", async () => {
@@ -234,12 +246,7 @@ test("the note of a failed call names its key, so that retries can be recognized
   const injector = new Injector(clock);
   startJournalFile(injector, "store", folder);
   const range = { key: utf8("jobs/1"), rangeEnd: utf8("") };
-  const call = new ResponseReporter(injector, clock).track(
-    { user: "app", context: {} },
-    "read",
-    Promise.reject(new EtcdError("timeout")),
-    range,
-  );
+  const call = new ResponseReporter(injector).track({ user: "app", context: {} }, "read", Promise.reject(new EtcdError("timeout")), range);
   await expect(call).rejects.toThrow();
   expect(new JournalReader(folder).read(Number.POSITIVE_INFINITY)[0]).toMatchObject({ kind: "call", isError: true, resource: "jobs/1" });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import {
+  delayOf,
   EventCounter,
   EventCounters,
   type EventsQuery,
   type FaultSpan,
-  findWatchGapMs,
   WatchResumptionTracker,
 } from "../../src/faults/resumption/index.js";
 import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
@@ -69,7 +69,8 @@ function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unkno
   const verdicts = ledger
     .review(resumptions)
     .map(({ verdict }) => ("count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind));
-  return { verdicts, resumptions, earlyResumers: ledger.earlyResumers, gapMs: findWatchGapMs(ledger.lateEventsByFault.get(0)) };
+  const delays = (ledger.lateEventsByFault.get(0) ?? []).filter(({ isCertain }) => isCertain).map(delayOf);
+  return { verdicts, resumptions, gapMs: delays.length === 0 ? undefined : Math.max(...delays) };
 }
 
 describe("after its master was killed, a client", () => {
@@ -121,7 +122,7 @@ describe("after its master was killed, a client", () => {
       "skipped 3 from 13",
     ],
     ["never comes back", [], "deaf 3 from 13"],
-    ["reads again, but never watches", [read(12, 15)], "not judged"],
+    ["reads again, but never watches", [read(12, 15)], "deaf 3 from 13"],
     ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "not judged"],
     ["comes back after long, at its revision", [open(55, "m2", { after: 10 })], "fine"],
     ["comes back after long, or another client comes", [open(55, "m2", {})], "not judged"],
@@ -297,18 +298,6 @@ test("a resumption is awaited until the watch counts as never reopened", () => {
   const ledger = new WatchResumptionTracker(() => [FAULT]);
   for (const step of KILLED) step(ledger);
   expect([39_000, 40_000].map((nowMs) => ledger.isAwaitingResumption(nowMs))).toEqual([true, false]);
-});
-
-test.each([
-  ["always resumes at its last event", [4, 8, 9], 1],
-  ["did not receive one last event", [4, 9, 10], 0],
-])("a client that %s", (_, starts, count) => {
-  const steps = starts.flatMap((after, i) => [
-    send(10 + i, `m${i}`, REVISIONS[i] ?? 0),
-    kill(10.5 + i, `m${i}`),
-    open(10.7 + i, `m${i + 1}`, { after }),
-  ]);
-  expect(judge([open(1, "m0", { present: 4 }), ...steps]).earlyResumers).toHaveLength(count);
 });
 
 test("the watch of a suite's next test is not taken for a resumption that would skip events", () => {

@@ -2,36 +2,32 @@ import { expect, test } from "vitest";
 import { WaitCheck } from "../../src/faults/findings/waits.js";
 
 const call = (master: string, fromSecond: number, toSecond: number, outcome = "answered") => ({
-  ...{ master, outcome, expects: "response", startMs: fromSecond * 1_000, endMs: toSecond * 1_000 },
+  ...{ method: "Put", key: "k", master, outcome, expects: "response", startMs: fromSecond * 1_000, endMs: toSecond * 1_000 },
 });
 const stalls = (...seconds: readonly number[]) => seconds.map((second) => call("m1", second, second + 2, "cancelled"));
 const SERVED = call("m2", 12, 12);
 const LATE = stalls(11, 20, 30);
 
 /** m1 is cut off from second 10 to second 40. */
-function judge(calls: readonly object[], { side = "store", isCutShort = false } = {}): string {
+function judge(calls: readonly object[]): string {
   const check = new WaitCheck({ master: "m1", state: "cut off", startMs: 10_000, limitMs: { store: 30_000, api: 90_000 } });
-  check.update(calls.map((one) => ({ ...one, side, client: { side, user: "app" } })) as never, []);
+  check.update({ ended: calls as never, openOutages: [], identify: () => ({ side: "store", user: "app" }) });
   check.end(40_000);
   return check
-    .conclude({ isCutShort })
+    .conclude()
     .map(({ level, text }) => `${level}: ${/\d+ of \d+/.exec(text)}`)
     .join();
 }
 
 test.each([
-  ["keeps calling the faulty master", [SERVED, ...LATE], "failure: 3 of 4"],
-  ["has its latest stall end first", [SERVED, ...LATE.toReversed()], "failure: 3 of 4"],
-  ["was also served before the fault", [call("m2", 1, 1), ...stalls(2), SERVED, ...LATE], "failure: 3 of 4"],
-  ["also gets errors from another master", [SERVED, call("m2", 13, 13, "failed"), ...LATE], "failure: 3 of 4"],
-  ["also gets quick responses from the faulty master", [SERVED, call("m1", 13, 13), ...LATE], "failure: 3 of 4"],
+  ["keeps calling the faulty master", [SERVED, ...LATE], "warning: 3 of 4"],
+  ["has its latest stall end first", [SERVED, ...LATE.toReversed()], "warning: 3 of 4"],
+  ["was also served before the fault", [call("m2", 1, 1), ...stalls(2), SERVED, ...LATE], "warning: 3 of 4"],
+  ["also gets errors from another master", [SERVED, call("m2", 13, 13, "failed"), ...LATE], "warning: 3 of 4"],
+  ["also gets quick responses from the faulty master", [SERVED, call("m1", 13, 13), ...LATE], "warning: 3 of 4"],
   ["has only two stalls", [SERVED, ...stalls(20, 30)], ""],
   ["is served nowhere else", LATE, ""],
   ["sent all stalled calls before it could notice", [SERVED, ...stalls(10, 11, 12)], ""],
 ])("a client that %s", (_, calls, finding) => {
   expect(judge(calls)).toBe(finding);
-});
-
-test.each([{ side: "api" }, { isCutShort: true }])("stalls are only a warning with %j", (options) => {
-  expect(judge([SERVED, ...LATE], options)).toBe("warning: 3 of 4");
 });

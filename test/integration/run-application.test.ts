@@ -31,7 +31,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
       ["--faults", "lease-loss", "--replicas", "2", "--until-covered", ...hooks],
       SERVER,
     );
-    expect([code, report.problems, report.application?.end], stderr).toEqual([0, [], { kind: "covered" }]);
+    expect([code, report.notJudged, report.application?.end], stderr).toEqual([0, [], { kind: "covered" }]);
     expect(report.faults, stderr).toMatchObject([{ hadEffect: true }, { hadEffect: true }]);
     for (const replica of [1, 2]) expect(report.application?.restarts).toContainEqual({ replica, code: 9, fault: "lease-loss" });
     expect(readLines("checks").slice(0, 3)).toEqual(["after ", "after lease-loss", "after lease-loss"]);
@@ -41,7 +41,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
   test("names the fault after which the check fails, with its output and a command that plays it alone", async () => {
     const check = 'echo "a row is missing"; test "$TRIMAST_FAULT" != slow';
     const { code, stderr } = await run(["--faults=slow,compaction", "--until-covered", "--patience", "3s", "--check", check], SERVER);
-    expect([code, stderr]).toEqual([1, expect.stringMatching(/--check exited with 1 after slow\n +\| a row is missing\n/)]);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/--check exited with 1 after slow; fault 1.*\n +\| a row is missing\n/)]);
     expect(stderr.replace(/slow@\w+/, "slow@VICTIM")).toContain(
       `run --chaos 1 --faults slow@VICTIM --roles store --no-recording -o json --until-covered --patience 3s --check '${check}' -- `,
     );
@@ -54,7 +54,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
       ["--faults", "slow", "--check", `[ -z "$TRIMAST_FAULT" ] || { ${fail}; }`],
       ["sh", "-c", server],
     );
-    expect([code, report.hasVerdict], stderr).toEqual([3, false]);
+    expect([code, report.outcome], stderr).toEqual([3, "not judged"]);
     expect(stderr).toMatch(/exited without a passed check after slow\n +\| a row is missing\n/);
   });
 
@@ -69,7 +69,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with a server", () => {
     const hooks = ["--ready", 'cat "$STATE/up"', "--check", `${put} b 1 && kill -TERM $PPID`];
     const { code, stderr, report } = await run(["--replicas", "2", ...hooks], ["sh", "-c", server]);
     expect([code, report.writes], stderr).toEqual([143, { acknowledged: 1, lost: 0 }]);
-    expect(stderr).toMatch(/no request of replica-2 was seen.*not told apart: system:anonymous may be any replica/s);
+    expect(stderr).toMatch(/no request of replica-2 was seen.*not judged: system:anonymous may be any replica/s);
   });
 
   test("ends with the code of a replica that fails beside one that runs on", async () => {

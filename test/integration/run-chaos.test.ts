@@ -36,31 +36,29 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       echo done; exit 7`;
     const { code, stdout, stderr } = await runScript(["--nodes", "1"], script);
     expect([code, stdout], stderr).toEqual([7, "done\n"]);
-    expect(stderr).toMatch(
-      /\+[\d.]+ m?s +kill leader +m\d +\S+ m?s +\S+ m?s +\d.*conduct: no broken.* 0 of [1-4] acknowledged writes? lost/s,
-    );
+    expect(stderr).toMatch(/✗ the command exited with 7: .*1 kill-leader +m\d +\+[\d.]+ m?s .* 0 of [1-4] acknowledged writes? lost/s);
   });
 
   test("counts nothing that masters and nodes do, also when a master steps aside", async () => {
     const script = `until grep -qs "steps aside" logs/m*.log; do sleep 0.2; done
       until grep -qs "serves again" logs/m*.log; do sleep 0.2; done`;
     const { code, stderr } = await runScript(["--nodes", "1"], script);
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/saw no requests from the command.*saw no writes from the command/s)]);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(/saw no requests from the command.*0 of 0 acknowledged writes/s)]);
   });
 
-  test("reports a watch that skips events, and fails the run for it with --strict", async () => {
+  test("reports a watch that skips events, and fails the run for it", async () => {
     const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT; "${process.execPath}" "${SKIPPER}" $PPID`;
-    const { code, stderr } = await runScript(["--roles", "store", "--strict"], script);
-    expect([code, stderr]).toEqual([1, expect.stringMatching(/watch of k\/\*: skipped [1-9].* the first is "k\/\d+" at revision/)]);
-    expect(stderr).not.toContain("no broken rule");
+    const { code, stderr } = await runScript(["--roles", "store"], script);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/✗ skipped: .* skipped [1-9].* watch of k\/\*; the first is "k\/\d+" at revision/),
+    ]);
   });
 
   test("keeps its first fault for a client that is slow to start", async () => {
     const script = `sleep 5; "${process.execPath}" "${WATCHER}" --fixed`;
-    const { code, stderr } = await runScript(["--roles", "store", "--strict"], script);
-    const [firstFault] = stderr.match(/ \+\d.*/) ?? [];
-    // The third duration is the request gap, which only a fault between two responses has.
-    expect([code, firstFault], stderr).toEqual([0, expect.stringMatching(/kill leader +m\d( +\S+ m?s){3}/)]);
+    const { code, stderr } = await runScript(["--roles", "store"], script);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/ 1 kill-leader +m\d( +\S+ m?s){2} +ok +ok /)]);
   });
 
   test("restarted masters serve the shared address while the last original one is paused", async () => {
@@ -68,13 +66,29 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       for master in m2 m3; do trimast kill $master; trimast start $master; done
       trimast pause m1
       for attempt in 1 2 3 4 5 6; do kubectl get --raw /version && exit; done`;
-    const { code, stdout, stderr } = await runScript(["--roles", "store,apiserver"], script);
+    const { code, stdout, stderr } = await runScript(["--roles", "store,apiserver", "--no-require-verdict"], script);
     expect([code, stdout], stderr).toEqual([0, expect.stringContaining("gitVersion")]);
   });
 
-  test("exits with 3 if a verdict is required and nothing was judged", async () => {
-    const { code, stderr } = await runScript(["--roles", "store", "--faults", "compaction", "--require-verdict"], "true");
-    expect([code, stderr]).toEqual([3, expect.stringMatching(/not tried: compaction \(the command ended.*no reaction to a fault/s)]);
+  test("exits with 3 if nothing was judged, unless the verdict is waived", async () => {
+    const flags = ["--roles", "store", "--faults", "compaction"];
+    const [required, waived] = await Promise.all(
+      [[], ["--no-require-verdict"]].map((more) => at.run(["run", ...flags, ...more, "--chaos", SEED, "--", "true"])),
+    );
+    expect([required?.code, waived?.code], required?.stderr).toEqual([3, 0]);
+    expect(required?.stderr).toMatch(/✗ no verdict: .*\n +✗ not judged: the cluster saw no requests from the command\n +fix: /);
+  });
+
+  test.each([
+    [
+      "the relay",
+      `kill -KILL $(grep -l relay-process $(sed 's|[0-9][0-9]*|/proc/&/cmdline|g' /proc/$PPID/task/*/children) | cut -d/ -f3)`,
+      /relay's process ended/,
+    ],
+    ["a journal", "rm ../journals/*", /journal is gone or damaged/],
+  ])("exits with 3 if %s goes missing after a fault was judged", async (_, removal, words) => {
+    const { code, stderr } = await runScript(["--roles", "store"], `"${process.execPath}" "${WATCHER}" --fixed; ${removal}; sleep 1`);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(words)]);
   });
 
   test("reports a write that all disks have lost, with exit code 1", async () => {
@@ -86,7 +100,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       crash; rm -r m1 m2 m3; mv ../old/* .; echo rolled back`;
     const { code, stdout, stderr } = await runScript(["--roles", "store"], script);
     expect([code, stdout], stderr).toEqual([1, expect.stringContaining("rolled back")]);
-    expect(stderr).toMatch(/1 acknowledged write lost\n +the write of key "precious" at revision \d+ is not in the history of m1/);
+    expect(stderr).toMatch(/1 acknowledged write lost\n +\| the write of key "precious" at revision \d+ is not in the history of m1/);
   });
 
   test("starts a master again that died during its start", async () => {
@@ -95,7 +109,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       setInterval(() => fs.readFileSync("logs/m2.log", "utf8").includes("cannot start") && process.exit(), 100)`;
     const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
       trimast kill m2; "${process.execPath}" -e '${holdsPort}' $PPID`;
-    const { code, stderr } = await runScript(["--roles", "store"], script);
+    const { code, stderr } = await runScript(["--roles", "store", "--no-require-verdict"], script);
     expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown|be checked/)]);
   });
 
@@ -104,7 +118,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       trimast kill m2; rm -r m2
       (while kill -0 $$; do sleep 0.2; done; while [ -e cluster.json ] && kill -TERM $PPID; do sleep 0.2; done) >/dev/null 2>&1 &`;
     const { stderr } = await runScript(["--roles", "store"], script);
-    expect(stderr).toMatch(/Ctrl-C skips that.*not all acknowledged writes could be checked.*the last check was interrupted/s);
+    expect(stderr).toMatch(/Ctrl-C skips that.*the last check was interrupted.*not all acknowledged writes could be checked/s);
   });
 
   test.each([
@@ -112,6 +126,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     [["--faults", "all", "--", "echo", "ran"], /--faults requires --chaos/],
     [["--chaos", "--faults", "kill,fire", "--", "echo", "ran"], /unknown fault "fire".*long-kill/s],
     [["--strict", "--", "echo", "ran"], /--strict requires --chaos/],
+    [["--no-strict", "--", "echo", "ran"], /--no-strict requires --chaos/],
     [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],
   ])("refuses %j", async (args, words) => {
     expect(await at.run(["run", ...args])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });

@@ -40,19 +40,21 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(pause?.experience?.longestWait?.ms).toBeLessThanOrEqual(1 + Math.max(...logged.map(({ startMs, endMs }) => endMs - startMs)));
     expect(kill?.experience, stderr).toMatchObject({ noConnectionMs: expect.any(Number), servedAgainMs: expect.any(Number) });
     expect(pause?.replayCommand).toContain("--faults pause@used ");
-    expect([code, report.relay.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "long wait"]);
-    expect(stderr).toMatch(/FAULT +MASTERS +CALLS.*\n.* Put, at m\d/);
-    expect(read("run.xml")).toMatch(/<testcase classname="chaos" name="fault \d: pause of m\d".*<failure type="long wait"/s);
-    expect(read("out/run.html")).toMatch(/<svg.*long wait \(fails the run\)/s);
+    expect([code, report.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "long wait"]);
+    expect(stderr).toMatch(/FAULT +MASTERS .* LONGEST OUTAGE\n.* Put of \S+ at m\d/);
+    expect(read("run.xml")).toMatch(
+      /<testcase classname="chaos" name="fault \d: pause".*<failure type="long-wait" message="found long-wait: /s,
+    );
+    expect(read("out/run.html")).toMatch(/<h2>Failures.*long-wait.*<svg/s);
     expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);
   });
 
-  test("the first table shows how long a watch waited for an event", async () => {
+  test("the table shows how long a watch waited for an event", async () => {
     const { stderr, report } = await run(
       [...STORE, "--faults", "watch-drop"],
       [process.execPath, resolve("examples/watcher.mjs"), "--fixed"],
     );
-    expect(report.faults[0]?.experience?.longestWait?.method, stderr).toBe("event of jobs/*");
+    expect(report.faults[0]?.experience?.longestWait, stderr).toMatchObject({ method: "an event", key: "jobs/*" });
   });
 
   test("--always runs beside --check, fails the run with exit code 1, and counts other codes as not judged", async () => {
@@ -71,15 +73,15 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
       const script = `"${KUBECTL}" auth whoami >"$STATE/user"; while "${KUBECTL}" get --raw /api/v1/namespaces/default >/dev/null; do :; done`;
       const flags = ["--roles", "store,apiserver", "--until-covered", "--faults", "rolling-restart"];
       const { code, stderr, report, read } = await run(flags, ["sh", "-c", script]);
-      expect([code, report.application?.restarts, report.relay.notJudged], stderr).toEqual([0, [], []]);
+      expect([code, report.application?.restarts, report.notJudged], stderr).toEqual([0, [], []]);
       expect(read("user")).toContain("trimast-run");
       expect(report.faults[0]?.experience, stderr).toMatchObject({ failed: 0, longestWait: { master: expect.stringMatching(/^m\d$/) } });
     },
   );
 
   if (IS_LONG_RUN)
-    test("a call that waits out a long pause fails --strict, although another master serves its client", async () => {
-      const { code, stderr, report } = await run([...STORE, "--faults", "long-pause", "--strict"], [...CLIENT, "--heartbeat"]);
+    test("a call that waits out a long pause fails the run, although another master serves its client", async () => {
+      const { code, stderr, report } = await run([...STORE, "--faults", "long-pause"], [...CLIENT, "--heartbeat"]);
       expect([code, report.findings.filter(({ fails }) => fails).map(({ kind }) => kind)], stderr).toEqual([1, ["no deadline"]]);
     }, 600_000);
 
@@ -88,10 +90,10 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
       const flags = [...STORE, "--faults", "long-pause", "--max-wait", "20s"];
       const { code, stderr, report } = await run(flags, [process.execPath, join(import.meta.dirname, "locking-client.mjs")]);
       expect(report.faults[0]?.experience?.longestWait, stderr).toMatchObject({
-        method: expect.stringMatching(/^event of job\//),
+        key: expect.stringMatching(/^job\//),
         master: "m1",
       });
-      expect([code, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, "long wait"]);
+      expect([code, report.findings.find(({ exceedsLimit }) => exceedsLimit)?.kind], stderr).toEqual([1, "no pings"]);
     }, 600_000);
 
   test.each([

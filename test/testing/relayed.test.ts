@@ -4,7 +4,7 @@ import { ClientObserver } from "../../src/faults/findings/index.js";
 import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
 
 const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
-const PUT = { ...CLIENT, instance: "replica-1", method: "Put", expects: "response", master: "m2", outcome: "answered" };
+const PUT = { ...CLIENT, instance: "replica-1", method: "Put", key: "k", expects: "response", master: "m2", outcome: "answered" };
 const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, heldUntilMs: 19_000, sentMs: 19_000, isCertain: true };
 
 function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}) {
@@ -13,18 +13,18 @@ function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 1
   const relayed = new RelayedCalls(faults, observer, 5_000);
   relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
   relayed.addLateEvent(faults, { ...EVENT, ...event } as never, "m1");
-  return { experience: relayed.summary.byFault[0], findings: observer.findings.map(({ text }) => text) };
+  return { experience: relayed.summary.byFault[0], findings: observer.findings.all.map(({ text }) => text) };
 }
 
 test("a late event is the longest wait, is no call, and counts for --max-wait", () => {
   expect(measure("pause")).toMatchObject({
-    experience: { calls: 1, longestWait: { method: "event of jobs/*", master: "m1" }, servedAgainMs: 9_000 },
-    findings: ["waited 8 s for event of jobs/* at m1, and --max-wait is 5 s"],
+    experience: { calls: 1, longestWait: { method: "an event", key: "jobs/*", master: "m1" }, servedAgainMs: 9_000 },
+    findings: ["waited 8 s for an event of jobs/* at m1, and --max-wait is 5 s"],
   });
 });
 
 test.each(["watch-drop", "all-down"])("no client is blamed for an event that %s withheld from all", (faultName) => {
-  expect(measure(faultName)).toMatchObject({ experience: { longestWait: { method: "event of jobs/*" } }, findings: [] });
+  expect(measure(faultName)).toMatchObject({ experience: { longestWait: { method: "an event", key: "jobs/*" } }, findings: [] });
 });
 
 test("the waits of a client that bypasses the relay are not judged", () => {
@@ -33,7 +33,7 @@ test("the waits of a client that bypasses the relay are not judged", () => {
 
 test("a fault that withholds events excuses neither a slow call nor a slow reconnection", () => {
   expect(measure("watch-drop", [{ ...PUT, startMs: 11_000, endMs: 18_000 }]).findings).toEqual([expect.stringContaining("7 s for Put")]);
-  expect(measure("watch-drop", undefined, { heldUntilMs: 12_000 }).findings).toEqual([expect.stringContaining("8 s for event")]);
+  expect(measure("watch-drop", undefined, { heldUntilMs: 12_000 }).findings).toEqual([expect.stringContaining("8 s for an event")]);
 });
 
 test.each([
@@ -42,4 +42,16 @@ test.each([
 ])("an event for a watch that may have been closed counts only with proof: the client %s", (_, endMs, count) => {
   const lock = { ...PUT, method: "Lock", expects: "nothing", master: "m1", startMs: 5_000, endMs };
   expect(measure("pause", [lock], { isCertain: false }).findings).toHaveLength(count);
+});
+
+const REFUSED = [11, 13, 15, 17].map((second) => ({ ...PUT, outcome: "failed", startMs: second * 1_000, endMs: second * 1_000 }));
+const NO_EVENT = { dueMs: 19_000 };
+
+test.each([
+  ["cut", REFUSED, ["had every Put of k fail for 6 s (4 calls, the last at m2), and --max-wait is 5 s"]],
+  ["overload", REFUSED, []],
+  ["majority-down", REFUSED, []],
+  ["pause", [{ ...PUT, isProbe: true, startMs: 10_000, endMs: 19_000 }], []],
+])("failing counts as waiting does, unless no master would have served the call: %s", (faultName, calls, findings) => {
+  expect(measure(faultName, calls, NO_EVENT).findings).toEqual(findings);
 });

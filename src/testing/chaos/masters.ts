@@ -35,7 +35,7 @@ export class ClusterMasters implements Masters {
   readonly #paused = new Set<string>();
   #isHealingStopped = false;
 
-  /** `onChange` is awaited before a master is stopped, and after one has exited or started. It gets those that are about to stop. */
+  /** `onChange` is awaited before a master is stopped, and after one has exited or started. It gets those that are held down. */
   constructor(dataDir: string, onChange: (leaving: readonly string[]) => Promise<void>) {
     this.#onChange = onChange;
     this.#dataDir = dataDir;
@@ -53,7 +53,7 @@ export class ClusterMasters implements Masters {
     if (how === "SIGTERM") await this.#onChange([...this.#leaving.add(name)]);
     signal(master, how);
     const hasExited = await pollUntil(EXIT_TIMEOUT_MS, () => (isAlive(master) ? undefined : true));
-    this.#leaving.delete(name);
+    this.#leaving.add(name);
     if (!hasExited) throw new Error(`${name} did not exit`);
     await this.#onChange([...this.#leaving]);
   }
@@ -127,6 +127,8 @@ export class ClusterMasters implements Masters {
   /** Resumes, reconnects and restarts all masters, and retries until each of them serves. */
   async heal(): Promise<void> {
     let lastError = "";
+    if (this.#leaving.size > 0) await this.#onChange([]);
+    this.#leaving.clear();
     const attempt = async (): Promise<true | undefined> => {
       // This error is not caught, because a stopped cluster ends the retries.
       const file = this.#requireHealableCluster();

@@ -83,7 +83,8 @@ export class RelayPort {
     // Closing a listener resets the connections in its backlog, so those are accepted first.
     if (isRefused) await nextTurn();
     if (this.#isClosed) return;
-    if (isRefused || performance.now() < this.#watchUntilMs) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
+    const mayChange = !this.#isTargetLeaving && (isRefused || performance.now() < this.#watchUntilMs);
+    if (mayChange) this.#retry = setTimeout(() => void this.sync(), PROBE_INTERVAL_MS);
     if (isRefused && this.#server.listening) this.#server.close();
     if (!isRefused && !this.#isTargetLeaving && !this.#server.listening) await once(this.#server.listen(this.#listen), "listening");
   }
