@@ -3,6 +3,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../src/cluster/processes/index.js";
+import { acceptRelay } from "../../src/master/process/client-ports/relayed.js";
 import { Recorder } from "../../src/testing/relay/recorder.js";
 import { openRelay } from "../../src/testing/relay/relay.js";
 
@@ -70,4 +71,40 @@ test("a handshake without a response is a waiting call, unless the client has an
     .toMatchObject([2, [{ method: "a connection", master: "m1" }]]);
   sockets[0]?.write(Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]));
   await expect.poll(listWaiting, { timeout: 60_000 }).toEqual([]);
+});
+
+test("the port of a master that is about to stop refuses connections at once, and stays closed until that master is back", async () => {
+  const { open, relay, recorder } = await start((socket) => socket.end("hello"));
+  await relay.sync(["m1"]);
+  await expect(once(open(), "connect")).rejects.toMatchObject({ code: "ECONNREFUSED" });
+  await relay.sync();
+  expect([`${await buffer(open().end())}`, recorder.ownResets]).toEqual(["hello", 0]);
+});
+
+test("a refusal that it has turned into a reset is counted as its own", async () => {
+  const { open, master, recorder } = await start((socket) => socket.end("hello"));
+  master.close();
+  await expect(buffer(open())).rejects.toMatchObject({ code: "ECONNRESET" });
+  expect(recorder.ownResets).toBe(1);
+});
+
+test.each([
+  ['{"secret":"right","certificateName":"alice"}\nrequest', ["alice", "request"]],
+  ['{"secret":"wrong","certificateName":"alice"}\nrequest', []],
+  ["{}\nrequest", []],
+  ["GET /version HTTP/1.1\r\n\r\n", []],
+  ["x".repeat(5_000), []],
+])("a master's port behind the relay admits only a connection with the run's secret: case %#", async (bytes, expected) => {
+  const admitted: unknown[] = [];
+  const acceptor = acceptRelay("right")((socket, _, name) =>
+    socket.once("data", (request) => admitted.push(name, `${request}`) && socket.destroy()),
+  );
+  const { open } = await start((socket) => acceptor.take(socket));
+  const client = open()
+    .on("error", () => {})
+    .resume();
+  client.write(bytes);
+  await new Promise((resolve) => client.on("end", resolve).on("close", resolve));
+  client.destroy();
+  expect(admitted).toEqual(expected);
 });

@@ -1,6 +1,7 @@
 import { describeClientFault, observeClients } from "../../cluster/members/index.js";
 import type { ClientsView, ClientView } from "../../faults/conduct/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { formatAge } from "../printers.js";
@@ -51,12 +52,13 @@ function formatTable(clientViews: readonly ClientView[]): string {
 
 function toTableRow({ user, sides, watches, reads, writes, failedWrites }: ClientView): readonly string[] {
   const lagMs = Math.max(0, ...watches.map((watch) => watch.lagMs));
+  const behind = Math.max(0, ...watches.map(({ revisionsBehind = 0 }) => revisionsBehind));
   const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
   return [
     user,
     servers,
     String(watches.length),
-    lagMs === 0 ? "-" : formatShortDuration(lagMs),
+    lagMs === 0 ? "-" : `${formatShortDuration(lagMs)}${behind > 0 ? `, ${pluralize(behind, "revision")}` : ""}`,
     String(reads),
     String(writes),
     String(failedWrites),

@@ -17,6 +17,8 @@ export interface WatchControls {
   expire(revision: number): void;
   /** Returns how many bytes are waiting for the client to read them. */
   unreadBytes(): number;
+  /** The store keeps no bytes for a slow client. It knows instead how far the watcher is behind, and since when. */
+  backlog?(): { readonly revisions: number; readonly sinceMs: number } | undefined;
 }
 
 /** A batch of complete events on its way to a client. */
@@ -56,6 +58,8 @@ export class WatchGate {
   /** Maps each fault that currently affects this watch, such as a delay, to a function that stops listening for the fault's end. */
   #ongoingFaults: Map<ActiveFault, () => void> | undefined;
   /** The batches that are held back, oldest first. It is undefined while there are none. */
+  /** At this time, the client had last read all that it was sent. */
+  #caughtUpMs: number | undefined;
   #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;
@@ -85,6 +89,7 @@ export class WatchGate {
   /** Sends a batch to the client, or buffers it while a fault delays the watch. */
   pass(batch: EventBatch): void {
     if (this.#isClosed) return;
+    if (this.#controls.unreadBytes() === 0) this.#caughtUpMs = this.#host.clock.monotonicMs();
     if (!this.isHolding && this.#delayMsFor(batch) === 0) return this.#send(batch);
 
     this.#buffered ??= [];
@@ -144,15 +149,19 @@ export class WatchGate {
     const { side, user, resource, selection } = this.subject;
     const nowMs = this.#host.clock.monotonicMs();
     const heldBatches = this.#buffered?.filter(({ batch }) => batch.shown.length > 0) ?? [];
+    const [backlog, unreadBytes] = [this.#controls.backlog?.(), this.#controls.unreadBytes()];
+    this.#caughtUpMs ??= nowMs;
+    const behindSinceMs = backlog?.sinceMs ?? (unreadBytes > 0 ? this.#caughtUpMs : nowMs);
     return {
       side,
       user,
       resource,
       selection,
       openMs: Math.round(nowMs - this.#openedMs),
-      lagMs: Math.round(nowMs - (heldBatches[0]?.atMs ?? nowMs)),
+      lagMs: Math.round(nowMs - Math.min(behindSinceMs, heldBatches[0]?.atMs ?? nowMs)),
       heldEvents: heldBatches.reduce((sum, { batch }) => sum + batch.shown.length, 0),
-      unreadBytes: this.#controls.unreadBytes(),
+      ...(backlog && { revisionsBehind: backlog.revisions }),
+      unreadBytes,
     };
   }
 

@@ -76,6 +76,8 @@ export class FaultInjectingWatchStream implements WatchStream {
   readonly #expired = new Set<bigint>();
   readonly #unsubscribeFromNoLeader: (() => void) | undefined;
   #isClosed = false;
+  /** The client stopped reading at this time, and its watchers have not all caught up since. */
+  #behindSinceMs: number | undefined;
 
   constructor(deps: StoreFaultDependencies, context: CallContext, sink: WatchSink) {
     const { api, injector } = deps;
@@ -118,6 +120,7 @@ export class FaultInjectingWatchStream implements WatchStream {
     this.#source.requestProgress();
   }
   pause(): void {
+    if (this.#behindSinceMs === undefined || !this.#source.revisionsBehind?.()) this.#behindSinceMs = this.#deps.clock.monotonicMs();
     this.#source.pause();
   }
   resume(): void {
@@ -169,10 +172,16 @@ export class FaultInjectingWatchStream implements WatchStream {
       expire: (revision) => this.#expire(response, revision),
       // The number of bytes that the client has yet to read is not known at this layer.
       unreadBytes: () => 0,
+      backlog: () => this.#findBacklog(response.watchId),
     });
     this.#watchers.set(response.watchId, { gate, acceptsFragments: pending.request.fragment });
     // `begin` records the watch in the journal, and applies any matching faults that were set before the watch was opened.
     if (injector.isActive) injector.begin(gate, describeWatchStart(pending, response.header.revision));
+  }
+  /** A watcher that only replays the history which it asked for has no slow client. */
+  #findBacklog(watchId: bigint): { readonly revisions: number; readonly sinceMs: number } | undefined {
+    const [revisions = 0, sinceMs] = [this.#source.revisionsBehind?.(watchId), this.#behindSinceMs];
+    return revisions === 0 || sinceMs === undefined ? undefined : { revisions, sinceMs };
   }
   #onCanceled(response: WatchResponse): void {
     if (this.#expired.delete(response.watchId)) return;

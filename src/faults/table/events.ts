@@ -190,9 +190,11 @@ export interface WatchView {
   readonly selection: string;
   /** How long the watch has been open. */
   readonly openMs: number;
-  /** Age of the oldest event that a fault holds back. */
+  /** This is the time since the watch fell behind, because its client reads too slowly or because a fault holds its events back. */
   readonly lagMs: number;
   readonly heldEvents: number;
+  /** Counts the revisions of the store that a slow watcher has yet to be sent. It is absent if there are none. */
+  readonly revisionsBehind?: number;
   /** Counts the bytes that were sent but that the client has not read yet. */
   readonly unreadBytes: number;
 }

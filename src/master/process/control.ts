@@ -145,7 +145,7 @@ export function statusOf(watched: WatchedMember): MasterStatus {
 /** What the dashboard shows of the store. */
 function storeOf(member: StoreMember): StoreFrame {
   const { mvcc } = member;
-  const { streams, watchers, slow, pendingEvents } = mvcc.watches.counts();
+  const { streams, watchers, slow } = mvcc.watches.counts();
   return {
     atMs: Date.now(),
     revision: mvcc.revision(),
@@ -156,7 +156,7 @@ function storeOf(member: StoreMember): StoreFrame {
     quotaBytes: member.quotaBytes,
     walBytes: member.walBytes(),
     leases: mvcc.leases().length,
-    watches: { streams, watchers, late: slow, pendingEvents },
+    watches: { streams, watchers, late: slow, revisionsBehind: mvcc.watches.revisionsBehind() },
   };
 }
 

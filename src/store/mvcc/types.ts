@@ -173,6 +173,8 @@ export interface WatchHub {
   catchUp(recordsMax: number): "idle" | "more";
   /** Sends progress notifications to watchers that asked for them and got no events since the last call (called by the member's timer). */
   notifyProgress(): void;
+  /** Counts the revisions that the slowest watcher has yet to be sent. */
+  revisionsBehind(): number;
   counts(): {
     readonly streams: number;
     readonly watchers: number;
@@ -193,6 +195,8 @@ export interface HubSink {
 export type HubResponse = Omit<WatchResponse, "header"> & { readonly revision: number };
 
 export interface HubStream {
+  /** Counts the revisions that this watcher, or else the slowest of the stream, has yet to be sent. */
+  revisionsBehind(watchId?: bigint): number;
   /** `refusal`: the caller already refused the request (permissions). The answer is created + canceled with this reason and id -1. */
   create(request: WatchCreateRequest): void;
   refuse(reason: string): void;

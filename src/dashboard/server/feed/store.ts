@@ -15,8 +15,9 @@ export interface StoreFrame {
   readonly watches: {
     readonly streams: number;
     readonly watchers: number;
-    /** Those that have not been sent all that happened, and how much it is. */
+    /** Counts the watchers that have not been sent all that happened. */
     readonly late: number;
-    readonly pendingEvents: number;
+    /** This is the distance of the slowest one. A master of 0.9.0 does not report it. */
+    readonly revisionsBehind?: number;
   };
 }

@@ -151,10 +151,13 @@ function Watches({ watches }: Pick<ClientView, "watches">) {
             </tr>
           </thead>
           <tbody>
-            {visibleWatches.map(({ resource, selection, master, openMs, lagMs, heldEvents }, i) => (
+            {visibleWatches.map(({ resource, selection, master, openMs, lagMs, heldEvents, revisionsBehind }, i) => (
               <tr key={i}>
                 <th scope="row">{resource}</th>
-                <td class={lagMs === 0 ? "number faint" : "number warn"}>{lagMs === 0 ? "none" : formatShortDuration(lagMs)}</td>
+                <td class={lagMs === 0 ? "number faint" : "number warn"}>
+                  {lagMs === 0 ? "none" : formatShortDuration(lagMs)}
+                  {revisionsBehind !== undefined && `, ${pluralize(revisionsBehind, "revision")}`}
+                </td>
                 <td class={heldEvents === 0 ? "number faint" : "number warn"}>{formatNumber(heldEvents)}</td>
                 <td>{selection.trim() || <span class="faint">all</span>}</td>
                 <td>{master}</td>

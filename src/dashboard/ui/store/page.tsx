@@ -47,7 +47,9 @@ function Numbers({ frame }: { readonly frame: StoreFrame }) {
     [
       `Watchers of ${feed.master.value}`,
       formatNumber(watches.watchers),
-      watches.late === 0 ? "none is behind" : `${watches.late} behind by ${pluralize(watches.pendingEvents, "change")}`,
+      watches.late === 0
+        ? "none is behind"
+        : `${watches.late} behind${watches.revisionsBehind ? ` by up to ${pluralize(watches.revisionsBehind, "revision")}` : ""}`,
     ],
   ];
   return (

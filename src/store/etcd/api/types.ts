@@ -234,6 +234,8 @@ export interface WatchStream {
   pause(): void;
   resume(): void;
   close(): void;
+  /** @internal Counts the revisions that this watcher, or else the slowest of the stream, has yet to be sent. */
+  revisionsBehind?(watchId?: bigint): number;
 }
 
 // ---------------------------------------------------------------- leases

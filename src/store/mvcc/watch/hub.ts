@@ -50,6 +50,10 @@ export class Hub implements WatchHub {
     return { streams: this.#streams.size, watchers: this.#watchers, slow: this.#slow, pendingEvents: 0 };
   }
 
+  revisionsBehind(): number {
+    return this.#slow === 0 ? 0 : [...this.#streams].reduce((most, stream) => Math.max(most, stream.revisionsBehind()), 0);
+  }
+
   // ------------------------------------------------------------ called by streams
 
   added(watcher: Watcher): void {

@@ -72,6 +72,11 @@ export class Stream implements HubStream {
     return this.#turns.next().value;
   }
 
+  revisionsBehind(watchId?: bigint): number {
+    const watchers = watchId === undefined ? [...this.lagging] : [this.#watchers.get(watchId)];
+    return watchers.reduce((most, watcher) => Math.max(most, watcher?.isLagging ? this.#hub.current - watcher.next + 1 : 0), 0);
+  }
+
   moveTo(hub: Hub): void {
     const heard = this.#hub.current;
     for (const watcher of this.#watchers.values()) {

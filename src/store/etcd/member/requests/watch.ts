@@ -107,6 +107,10 @@ export class MemberWatchStream implements WatchStream {
     this.#onClose(this);
   }
 
+  revisionsBehind(watchId?: bigint): number {
+    return this.#hub.revisionsBehind(watchId);
+  }
+
   /** The server ends the stream. */
   end(error: EtcdError): void {
     if (this.#closed) return;

@@ -1,0 +1,48 @@
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { afterAll, describe, test } from "vitest";
+import type { ChaosJson } from "../../src/cli/chaos/json.js";
+import { Workshop } from "../kit/command-line.js";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { playUntilAllMet } from "../libraries/bugs/play.js";
+import { prepareSetup } from "../libraries/bugs/setups.js";
+import { findRow } from "../libraries/bugs/table.js";
+
+const at = new Workshop();
+const stopping = new AbortController();
+afterAll(() => {
+  stopping.abort();
+  return at.close();
+});
+
+describe.skipIf(lacks(missingLinux()))("run --chaos on a secured store", () => {
+  test.concurrent.for(["users", "tls"] as const)("finds skipped events with %s, and knows the client's name", async (setup, { expect }) => {
+    const rows = ["watcher", "no-revision"].map(findRow);
+    const { report, results } = await playUntilAllMet(rows, { seed: 1, faults: "watch-drop", setup, signal: stopping.signal });
+    expect(
+      results.map(({ failures }) => failures),
+      report,
+    ).toEqual([[], ["skipped"]]);
+    expect(report).toMatch(/skipped: root \(no-revision\).*0 of \d+ acknowledged writes lost/s);
+  });
+
+  test.concurrent("measures a wait through TLS, and admits no one whom a master would refuse", async ({ expect }) => {
+    const flags = ["--chaos", "1", "--faults", "pause@m1", "--max-wait", "1s", "--until-covered", "--roles", "store", "-o", "json"];
+    const command = [process.execPath, resolve(import.meta.dirname, "tls-client.mjs")];
+    const { code, stdout, stderr } = await at.run(
+      ["run", "--no-recording", ...flags, ...prepareSetup("tls", at.directory), "--", ...command],
+      {
+        env: { TMPDIR: at.directory, STATE: at.directory },
+      },
+    );
+    const report = JSON.parse(stdout) as ChaosJson;
+    expect([code, report.notJudged], stderr).toEqual([1, []]);
+    expect(report.findings[0], stderr).toMatchObject({ exceedsLimit: true, text: expect.stringMatching(/ for kv\/put of jobs\/1 at m1/) });
+    expect(JSON.parse(readFileSync(join(at.directory, "attempts"), "utf8"))).toEqual({
+      withCertificate: "served",
+      withoutCertificate: "refused",
+      inPlainText: "refused",
+    });
+  });
+});
