@@ -136,7 +136,7 @@ export async function readRequestedCluster(flags: ClusterFlags, stored?: Pick<Cl
     throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, {
       fix: `check the path, or start from a copy of ${defaultConfigPath(count)}`,
     });
-  const requestedSpec = await readClusterConfig(file);
+  const requestedSpec = await readClusterConfig(file, defaultClusterSpec(count).masters);
   if (masters !== undefined && requestedSpec.masters.length !== count)
     throw new CliError("TE0002", `${masters.from} specifies ${count} masters, but ${config.value} has ${requestedSpec.masters.length}`, {
       fix: `leave ${masters.from} out`,

@@ -281,3 +281,15 @@ test("a streamed range meets faults, and counts as a read", async () => {
   expect([await read(), readError.hits]).toEqual([1, 1]);
   expect(cluster.clients().clients.find((client) => client.user === user)?.reads).toBe(1);
 });
+
+test("a watcher that does not read is shown with its lag, and without it once it has caught up", async () => {
+  const { cluster, theirs, watch } = await scene();
+  const view = () => cluster.clients().clients.find((one) => one.user === user)?.watches[0];
+  const { stream } = await watch();
+  stream.pause();
+  const value = "x".repeat(500_000);
+  for (let i = 0; i < 200 && (view()?.revisionsBehind ?? 0) < 2; i++) await theirs.put({}, putOf("a", value));
+  expect([view()?.revisionsBehind, (view()?.lagMs ?? 0) > 0]).toEqual([2, true]);
+  stream.resume();
+  await soon(() => [view()?.revisionsBehind, view()?.lagMs]).toEqual([undefined, 0]);
+});

@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
-import { type ClusterSpec, readFlagOrEnv } from "../../cluster/settings/index.js";
+import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath } from "../../cluster/settings/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
@@ -62,7 +62,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     // Messages go to standard error, which leaves standard output to the user's command.
     out.complain(ok(out.errorStyle, readyText(spec)));
     const config = readFlagOrEnv(flags.config, "config", process.env);
-    if (config !== undefined && !flags.keepPorts)
+    if (config !== undefined && !flags.keepPorts && (await listsMasters(config.value)))
       out.complain(warn(out.errorStyle, `free ports replace those in ${config.value}; to use the file's, add --keep-ports`));
 
     const env = buildCommandEnv(spec, dataDir, cleanup.directory);
@@ -83,6 +83,8 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
     await cleanup.end();
   }
 }
+
+const listsMasters = async (file: string): Promise<boolean> => (await readClusterConfig(resolveConfigPath(file), [])).masters.length > 0;
 
 function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
   const nodeCount = `${nodes} hollow ${nodes === 1 ? "node" : "nodes"}`;

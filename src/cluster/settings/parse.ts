@@ -20,15 +20,43 @@ import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
 import { forMaster, tlsSettings } from "./tls.js";
 import { withScheme } from "./values.js";
 
-/** Reads a cluster's file. `keys.ts` checks single values; this file checks their combinations. */
-export function parseClusterConfig(text: string, file: string): ClusterSpec {
-  const { metadata, spec } = readFile(text, { file, place: file }, FILE);
+/**
+ * Reads a cluster's file. `keys.ts` checks single values; this file checks their combinations. If `defaultMasters` is given, the file need
+ * not list any masters.
+ */
+export function parseClusterConfig(text: string, file: string, defaultMasters?: readonly MasterSpec[]): ClusterSpec {
+  const source = { file, place: file };
+  const lenient = defaultMasters && readFile(text, source, SETTINGS_FILE);
+  if (defaultMasters !== undefined && lenient?.spec !== undefined && lenient.spec.values.masters === undefined) {
+    refuseLoneKeys(lenient.spec);
+    return toClusterSpec(lenient.metadata?.values.name, lenient.spec, applyToMasters(lenient.spec.values, defaultMasters));
+  }
+  const { metadata, spec } = readFile(text, source, FILE);
   refuseLoneKeys(spec);
+  return toClusterSpec(metadata?.values.name, spec, mastersOf(spec));
+}
+
+function applyToMasters(values: Values<typeof SETTINGS>, masters: readonly MasterSpec[]): readonly MasterSpec[] {
+  const tls = values.tls && tlsSettings(values.tls);
+  const secure = (urls: readonly string[], side: "client" | "peer"): readonly string[] =>
+    tls?.[side] === undefined ? urls : urls.map((url) => url.replace(/^http:/, "https:"));
+  return masters.map((master) => ({
+    ...master,
+    clientUrls: secure(master.clientUrls, "client"),
+    peerUrls: secure(master.peerUrls, "peer"),
+    advertiseClientUrls: secure(master.advertiseClientUrls, "client"),
+    advertisePeerUrls: secure(master.advertisePeerUrls, "peer"),
+    ...(tls && { tls: forMaster(tls, master.name) }),
+    ...servingOf(values),
+  }));
+}
+
+function toClusterSpec(name: string | undefined, spec: Part<typeof SPEC_KEY_DEFINITIONS> | Part<typeof SETTINGS>, masters: readonly MasterSpec[]): ClusterSpec {
   return {
-    name: metadata?.values.name ?? "trimast",
+    name: name ?? "trimast",
     ...pickKeys(spec.values, CLUSTER_WIDE_SETTINGS),
     ...omitUndefined({ unset: spec.values.unset }),
-    masters: mastersOf(spec),
+    masters,
     store: storeOf(spec.values.store),
   };
 }

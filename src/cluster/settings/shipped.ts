@@ -47,9 +47,9 @@ export function resolveConfigPath(path: string): string {
 }
 
 /** Reads a configuration file; the YAML reader is loaded only here. */
-export async function readClusterConfig(file: string): Promise<ClusterSpec> {
+export async function readClusterConfig(file: string, defaultMasters?: readonly MasterSpec[]): Promise<ClusterSpec> {
   const text = readConfigText(file);
-  return (await import("./parse.js")).parseClusterConfig(text, file);
+  return (await import("./parse.js")).parseClusterConfig(text, file, defaultMasters);
 }
 
 /** Reads a configuration that names no masters. Relative paths in it are resolved beside `place`. */

@@ -18,10 +18,9 @@ export function prepareSetup(setup: Setup, directory: string): readonly string[]
   writeFileSync(keyFile, randomBytes(32).toString("hex"));
   // A signed token outlives a restart, so the clients without a library need no code that logs in again.
   const spec = setup === "tls" ? { tls: { cluster: true } } : { store: { authToken: `jwt,sign-method=HS256,priv-key=${keyFile},ttl=24h` } };
-  const masters = [1, 2, 3].map((n) => ({ name: `m${n}`, client: `127.0.0.1:${n}2379`, peer: `127.0.0.1:${n}2380` }));
   writeFileSync(
     file,
-    JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", metadata: { name: setup }, spec: { ...spec, masters } }),
+    JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", metadata: { name: setup }, spec }),
   );
   return ["--config", file];
 }

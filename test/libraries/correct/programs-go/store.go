@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -67,6 +68,14 @@ func put(ctx context.Context, client *etcd.Client, key string, options ...etcd.O
 	})
 }
 
+var handled sync.Map
+
+// A leader whose lease has just ended may still get events, so each is claimed before it is handled.
+func claim(revision int64) bool {
+	_, wasClaimed := handled.LoadOrStore(revision, true)
+	return !wasClaimed
+}
+
 // Only the leader watches. If its watch ends, it resigns and becomes a standby.
 func lead(number int) {
 	client := connect(number)
@@ -81,7 +90,9 @@ func lead(number int) {
 		record("list", state.Header.Revision, "")
 		for response := range client.Watch(ctx, scope, etcd.WithPrefix(), etcd.WithRev(state.Header.Revision+1)) {
 			for _, event := range response.Events {
-				record(strings.ToLower(event.Type.String()), event.Kv.ModRevision, string(event.Kv.Key))
+				if claim(event.Kv.ModRevision) {
+					record(strings.ToLower(event.Type.String()), event.Kv.ModRevision, string(event.Kv.Key))
+				}
 			}
 		}
 	})

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { unescape as unescapeUrl } from "node:querystring";
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer, tlsTrustOptions } from "../../../../lib/base/index.js";
+import { tlsTrustOptions } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
 import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.js";
 import { CheckedCredentials } from "./checked-credentials.js";
@@ -11,9 +11,9 @@ import { CheckedCredentials } from "./checked-credentials.js";
 
 /** TLS settings, as PEM data. Without `ca`, the system's CAs are trusted. */
 export interface RemoteTls {
-  readonly ca?: Uint8Array;
-  readonly cert?: Uint8Array;
-  readonly key?: Uint8Array;
+  readonly ca?: Uint8Array | string;
+  readonly cert?: Uint8Array | string;
+  readonly key?: Uint8Array | string;
   /** Skips verification of the server's certificate, for example if it is self-signed. */
   readonly insecureSkipVerify?: boolean;
 }
@@ -47,7 +47,7 @@ function toGrpcTarget(url: string): string {
 function createCredentials(url: string, tls: RemoteTls | undefined, serverName: string | undefined): grpc.ChannelCredentials {
   const secure = endpointOf(url).secure || (tls !== undefined && !/^[a-z]+:\/\//.test(url));
   if (!secure) return grpc.credentials.createInsecure();
-  const pem = (bytes: Uint8Array | undefined): Buffer | null => (bytes === undefined ? null : asBuffer(bytes));
+  const pem = (data: Uint8Array | string | undefined): Buffer | null => (data === undefined ? null : Buffer.from(data));
   const { ca, cert, key, insecureSkipVerify } = tls ?? {};
   const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const host = serverName ?? endpointHost(url);
@@ -55,9 +55,9 @@ function createCredentials(url: string, tls: RemoteTls | undefined, serverName: 
   const verifyOptions = insecureSkipVerify ? unverified : verified;
   if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), verifyOptions);
   if ((cert === undefined) !== (key === undefined)) throw new Error("a client certificate and its key must be given together");
-  const clientCertificate = cert === undefined || key === undefined ? {} : { cert: asBuffer(cert), key: asBuffer(key) };
+  const clientCertificate = cert === undefined || key === undefined ? {} : { cert: Buffer.from(cert), key: Buffer.from(key) };
   return grpc.credentials.createFromSecureContext(
-    createSecureContext({ ...tlsTrustOptions(asBuffer(ca)), ...clientCertificate }),
+    createSecureContext({ ...tlsTrustOptions(Buffer.from(ca)), ...clientCertificate }),
     verifyOptions,
   );
 }
