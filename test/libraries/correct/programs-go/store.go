@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"strings"
 	"sync"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	etcd "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
@@ -58,6 +61,16 @@ func inSessions(client *etcd.Client, run func(context.Context, *concurrency.Sess
 	}
 }
 
+// The client takes turns among the masters. Starting over with a new session would send the same step to the same sick master each time.
+func acquire(ctx context.Context, wait func() error) bool {
+	for ; ctx.Err() == nil; time.Sleep(time.Duration(100+rand.IntN(200)) * time.Millisecond) {
+		if err := wait(); err == nil || errors.Is(err, concurrency.ErrSessionExpired) || errors.Is(err, rpctypes.ErrLeaseNotFound) {
+			return err == nil
+		}
+	}
+	return false
+}
+
 func list(ctx context.Context, client *etcd.Client, prefix string) (*etcd.GetResponse, error) {
 	return retry(ctx, func(ctx context.Context) (*etcd.GetResponse, error) { return client.Get(ctx, prefix, etcd.WithPrefix()) })
 }
@@ -80,7 +93,8 @@ func claim(revision int64) bool {
 func lead(number int) {
 	client := connect(number)
 	inSessions(client, func(ctx context.Context, session *concurrency.Session) {
-		if concurrency.NewElection(session, name+"-leader").Campaign(ctx, fmt.Sprint(number)) != nil {
+		election := concurrency.NewElection(session, name+"-leader")
+		if !acquire(ctx, func() error { return election.Campaign(ctx, fmt.Sprint(number)) }) {
 			return
 		}
 		state, err := list(ctx, client, scope)
@@ -143,7 +157,7 @@ func work(number int) {
 func queue(number int) {
 	client := connect(number)
 	inSessions(client, func(ctx context.Context, session *concurrency.Session) {
-		for mutex := concurrency.NewMutex(session, scope+"lock"); mutex.Lock(ctx) == nil; {
+		for mutex := concurrency.NewMutex(session, scope+"lock"); acquire(ctx, func() error { return mutex.Lock(ctx) }); {
 			turn := fmt.Sprintf("%020d", mutex.Header().Revision)
 			written, err := retry(ctx, func(ctx context.Context) (*etcd.TxnResponse, error) {
 				return client.Txn(ctx).If(mutex.IsOwner()).Then(etcd.OpPut(scope+"turn", turn, etcd.WithPrevKV())).Commit()
