@@ -82,7 +82,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
   test.each([
     [
       "the relay",
-      `kill -KILL $(grep -l relay-process $(sed 's|[0-9][0-9]*|/proc/&/cmdline|g' /proc/$PPID/task/*/children) | cut -d/ -f3)`,
+      `kill -KILL $(grep -l "relay-proces[s]" $(sed 's|[0-9][0-9]*|/proc/&/cmdline|g' /proc/$PPID/task/*/children) | cut -d/ -f3)`,
       /relay's process ended/,
     ],
     ["a journal", "rm ../journals/*", /journal is gone or damaged/],
