@@ -51,7 +51,11 @@ function applyToMasters(values: Values<typeof SETTINGS>, masters: readonly Maste
   }));
 }
 
-function toClusterSpec(name: string | undefined, spec: Part<typeof SPEC_KEY_DEFINITIONS> | Part<typeof SETTINGS>, masters: readonly MasterSpec[]): ClusterSpec {
+function toClusterSpec(
+  name: string | undefined,
+  spec: Part<typeof SPEC_KEY_DEFINITIONS> | Part<typeof SETTINGS>,
+  masters: readonly MasterSpec[],
+): ClusterSpec {
   return {
     name: name ?? "trimast",
     ...pickKeys(spec.values, CLUSTER_WIDE_SETTINGS),

@@ -18,10 +18,7 @@ export function prepareSetup(setup: Setup, directory: string): readonly string[]
   writeFileSync(keyFile, randomBytes(32).toString("hex"));
   // A signed token outlives a restart, so the clients without a library need no code that logs in again.
   const spec = setup === "tls" ? { tls: { cluster: true } } : { store: { authToken: `jwt,sign-method=HS256,priv-key=${keyFile},ttl=24h` } };
-  writeFileSync(
-    file,
-    JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", metadata: { name: setup }, spec }),
-  );
+  writeFileSync(file, JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", metadata: { name: setup }, spec }));
   return ["--config", file];
 }
 

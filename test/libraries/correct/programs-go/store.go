@@ -71,6 +71,16 @@ func acquire(ctx context.Context, wait func() error) bool {
 	return false
 }
 
+// Repeats a watch that a master refuses, for the same reason.
+func watch(ctx context.Context, client *etcd.Client, key string, options ...etcd.OpOption) etcd.WatchChan {
+	for ; ; time.Sleep(300 * time.Millisecond) {
+		responses := client.Watch(ctx, key, append(options, etcd.WithCreatedNotify())...)
+		if first := <-responses; first.Created || ctx.Err() != nil {
+			return responses
+		}
+	}
+}
+
 func list(ctx context.Context, client *etcd.Client, prefix string) (*etcd.GetResponse, error) {
 	return retry(ctx, func(ctx context.Context) (*etcd.GetResponse, error) { return client.Get(ctx, prefix, etcd.WithPrefix()) })
 }
@@ -102,7 +112,7 @@ func lead(number int) {
 			return
 		}
 		record("list", state.Header.Revision, "")
-		for response := range client.Watch(ctx, scope, etcd.WithPrefix(), etcd.WithRev(state.Header.Revision+1)) {
+		for response := range watch(ctx, client, scope, etcd.WithPrefix(), etcd.WithRev(state.Header.Revision+1)) {
 			for _, event := range response.Events {
 				if claim(event.Kv.ModRevision) {
 					record(strings.ToLower(event.Type.String()), event.Kv.ModRevision, string(event.Kv.Key))
@@ -120,7 +130,7 @@ func request(number int) {
 		sent := must(put(withLeader, client, fmt.Sprint(scope, "requests/", id)))
 		time.AfterFunc(2*time.Second, func() { put(withLeader, server, key) })
 		ctx, cancel := context.WithTimeout(withLeader, 2*timeout)
-		if reply := <-client.Watch(ctx, key, etcd.WithRev(sent.Header.Revision+1)); len(reply.Events) > 0 {
+		if reply := <-watch(ctx, client, key, etcd.WithRev(sent.Header.Revision+1)); len(reply.Events) > 0 {
 			progress()
 		}
 		cancel()
@@ -145,7 +155,7 @@ func work(number int) {
 		if err != nil {
 			return
 		}
-		for response := range client.Watch(ctx, scope+"inbox/"+id+"/", etcd.WithPrefix(), etcd.WithRev(registered.Header.Revision+1)) {
+		for response := range watch(ctx, client, scope+"inbox/"+id+"/", etcd.WithPrefix(), etcd.WithRev(registered.Header.Revision+1)) {
 			if len(response.Events) > 0 {
 				progress()
 			}
