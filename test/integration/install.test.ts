@@ -70,7 +70,7 @@ const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
     before: [`${UP}; ${loseDisks("m2")}`, `${loseDisks("m2", "m3")}; ${UNTIL_SICK}`],
     varying: /\b[\da-f]{9,16}\b|\d+ ms|(?<=:|term=| {2})\d+/g,
   },
-  "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?|Put, at m\d|event of \S+/g },
+  "testing/chaos.md": { varying: /\d[\d.:]*( m?s\b)?/g },
 };
 
 describe("the packed package", () => {
@@ -201,13 +201,13 @@ describe("the packed package", () => {
     // Where it can run, outgoing.test.ts has the two that find the bugs, with the README's other commands.
     const fixed = commands.filter((command) => command.endsWith("--fixed"));
     // Notes can stand between the report's lines, for example on an event that was lost with its connection and sent again.
-    const OUTPUTS = [/watches: \d+ terminated by faults; \d+ resumed without skipping events\n.*no broken rule/s, /2 of 2 plans passed/];
+    const OUTPUTS = [/✓ passed: .* [1-9]\d* resumed without a gap/s, /2 of 2 plans passed/];
 
     test("are those of the README", () => {
       const shown = readFileSync(join(ROOT, "README.md"), "utf8").match(/npx trimast .*examples\/.*/g);
       expect([fixed.length, shown]).toEqual([OUTPUTS.length, commands.filter((command) => !command.endsWith("--fixed"))]);
     });
-    const FINDINGS = [/watch of jobs\/\*: skipped [1-9]/, /with the fault +rolebindings.*shop\/deployer +\(absent\)/];
+    const FINDINGS = [/skipped [1-9].* watch of jobs\/\*/, /with the fault +rolebindings.*shop\/deployer +\(absent\)/];
     const isFoundElsewhere = (missingForMachines() ?? missingProgram("nft", "kubectl")) === undefined;
     const cases = [
       ...OUTPUTS.map((words, i) => ({ command: fixed[i], exit: 0, words })),

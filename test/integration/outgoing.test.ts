@@ -46,7 +46,7 @@ const inBackground = (command: string): string =>
 
 /** The README's examples have a bug each, so their commands end with 1. All other commands must succeed. */
 const FINDINGS = {
-  "examples/watcher.mjs": /watch of jobs\/\*: skipped [1-9]/,
+  "examples/watcher.mjs": /skipped [1-9].* watch of jobs\/\*/,
   "examples/operator.mjs": /with the fault +rolebindings.*shop\/deployer +\(absent\)/,
 };
 

@@ -104,10 +104,11 @@ export function listNotes({ masterProblems, application, relay }: ChaosReport): 
 }
 
 /** Sums up how much was looked at. */
-export function formatTotals({ client: { writes, watches }, audit, application, journalProblem }: ChaosReport): string {
+export function formatTotals({ client: { requests, serverErrors, writes, watches }, audit, application, journalProblem }: ChaosReport): string {
   const ended = Object.values(watches.verdicts).reduce((sum, count) => sum + count, 0);
   const isComplete = journalProblem === undefined && audit.uncheckedReasons.length === 0;
   return [
+    journalProblem === undefined && `${pluralize(requests, "request")}, ${serverErrors} answered with a server error`,
     isComplete ? `${audit.lost} of ${pluralize(writes, "acknowledged write")} lost` : "not all acknowledged writes could be checked",
     ended > 0 &&
       `faults ended ${ended} ${ended === 1 ? "watch" : "watches"}, ${watches.verdicts.fine + watches.verdicts.repeated} resumed without a gap`,
