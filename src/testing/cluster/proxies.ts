@@ -134,6 +134,7 @@ function openWatch(route: StoreRoute, context: CallContext, sink: WatchSink): Wa
     requestProgress: () => stream.requestProgress(),
     pause: () => stream.pause(),
     resume: () => stream.resume(),
+    revisionsBehind: (id) => stream.revisionsBehind?.(id) ?? 0,
     close: () => {
       unregister();
       stream.close();
