@@ -40,12 +40,12 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(pause?.experience?.longestWait?.ms).toBeLessThanOrEqual(1 + Math.max(...logged.map(({ startMs, endMs }) => endMs - startMs)));
     expect(kill?.experience, stderr).toMatchObject({ noConnectionMs: expect.any(Number), servedAgainMs: expect.any(Number) });
     expect(pause?.replayCommand).toContain("--faults pause@used ");
-    expect([code, report.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "long wait"]);
-    expect(stderr).toMatch(/FAULT +MASTERS .* LONGEST OUTAGE\n.* Put of \S+ at m\d/);
+    expect([code, report.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "no deadline"]);
+    expect(stderr).toMatch(/FAULT +MASTERS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
     expect(read("run.xml")).toMatch(
-      /<testcase classname="chaos" name="fault \d: pause".*<failure type="long-wait" message="found long-wait: /s,
+      /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found no-deadline: /s,
     );
-    expect(read("out/run.html")).toMatch(/<h2>Failures.*long-wait.*<svg/s);
+    expect(read("out/run.html")).toMatch(/<h2>Failures.*no-deadline.*<svg/s);
     expect(read("out/run.html")).not.toMatch(/<b>logger|<script|https?:/);
   });
 
