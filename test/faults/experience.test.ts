@@ -66,6 +66,21 @@ test.each([
   ["a success below another prefix", [fail(1, "app/a/1"), call(3, 3, { key: "app/beat" }), fail(5, "app/a/3")], "4 s of app/a/*"],
   ["a success of another method", [fail(1, "a/1"), call(3, 3, { key: "a/1", method: "Range" }), fail(5, "a/1")], "4 s of a/1"],
   ["a success of another client", [fail(1, "a/1"), call(3, 3, { key: "a/1", agent: "b" }), fail(5, "a/1")], "4 s of a/1"],
+  [
+    "refused watches",
+    [fail(1, "a/1", { method: "Watch" }), call(2, 2, { method: "Range", key: "b/" }), fail(3, "a/1", { method: "Watch" })],
+    "2 s of a/1",
+  ],
+  [
+    "a read of their keys between them",
+    [fail(1, "a/1", { method: "Watch" }), call(2, 2, { method: "Range", key: "a/" }), fail(3, "a/1", { method: "Watch" })],
+    "",
+  ],
+  [
+    "logins that fail between served calls",
+    [fail(1, "", { method: "Authenticate" }), call(2, 2), fail(3, "", { method: "Authenticate" })],
+    "",
+  ],
   ["a doubling backoff", [1, 2, 4, 8, 15, 29].map((second) => fail(second, "a")), "28 s of a"],
   ["rare calls that fail by chance", [fail(1, "a"), fail(15, "a"), fail(29, "a")], ""],
   ["a timeout and its slow retry", [call(1, 4, { outcome: "cancelled", key: "a" }), call(4.5, 7, { key: "a" })], "6 s of a"],

@@ -42,9 +42,13 @@ function listGroups({ side, key }: Call): readonly string[] {
   return [key, ...prefixes.reverse(), ""];
 }
 
-/** A handshake does not show its User-Agent. */
+/** A handshake or a login only prepares other calls, so any answer ends its outage. A handshake does not show its User-Agent. */
 const toGroupKey = (call: Call, keys: string): string =>
-  call.method === CONNECTING ? toPartyKey(call) : `${toCallerKey(call)}\n${call.method}\n${keys}`;
+  call.method === CONNECTING
+    ? toPartyKey(call)
+    : call.method === "Authenticate"
+      ? toCallerKey(call)
+      : `${toCallerKey(call)}\n${call.method}\n${keys}`;
 
 export class Outages {
   readonly #onOutage: (outage: Outage) => void;
@@ -92,7 +96,11 @@ export class Outages {
     if (call.outcome === "answered") this.#lastServed.set(toCallerKey(call), call);
     if (this.#open.size === 0) return;
     for (const keys of listGroups(call)) this.#close(toGroupKey(call, keys), call);
-    this.#close(toPartyKey(call));
+    for (const key of [toPartyKey(call), toCallerKey(call)]) this.#close(key);
+    if (call.method !== "Range") return;
+    // A client whose watch is refused, and that reads those keys instead, learns of their changes all the same.
+    for (const [key, { call: failed }] of this.#open)
+      if (failed.method === "Watch" && failed.key.startsWith(call.key) && toCallerKey(failed) === toCallerKey(call)) this.#close(key);
   }
 
   #addFailure(call: Call): void {
