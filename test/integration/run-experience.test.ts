@@ -40,7 +40,9 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     expect(pause?.experience?.longestWait?.ms).toBeLessThanOrEqual(1 + Math.max(...logged.map(({ startMs, endMs }) => endMs - startMs)));
     expect(kill?.experience, stderr).toMatchObject({ noConnectionMs: expect.any(Number), servedAgainMs: expect.any(Number) });
     expect(pause?.replayCommand).toContain("--faults pause@used ");
-    expect([code, report.notJudged, report.findings.find(({ fails }) => fails)?.kind], stderr).toEqual([1, [], "no deadline"]);
+    // The kill may exceed the limit too, if it causes an election.
+    const ofPause = report.findings.find(({ fails, faults }) => fails && faults.some((index) => report.faults[index] === pause));
+    expect([code, report.notJudged, ofPause?.kind], stderr).toEqual([1, [], "no deadline"]);
     expect(stderr).toMatch(/FAULT +MASTERS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
     expect(read("run.xml")).toMatch(
       /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found no-deadline: /s,
