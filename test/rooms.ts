@@ -135,7 +135,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // The network that counts as a machine's for its pods. node: sockets and programs in it.
   "networking/network": { may: ["lib/host", "lib/host/programs", "lib/host/node"], node: true },
   "networking/proxy/rules": { may: ["kube/api"], pure: true },
-  "networking/proxy/policies": { may: ["lib/base/ip", "kube/api", "kube/meta"], pure: true },
+  "networking/proxy/policies": { may: ["lib/base/ip", "kube/api", "kube/meta", "lib/base"], pure: true },
   "networking/proxy/nftables": { may: ["networking/proxy/rules", "networking/proxy/policies"], pure: true },
   "networking/proxy": {
     may: [
@@ -168,7 +168,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // Pure: which routes of the Gateway API belong where, and what their status says.
-  "networking/ingress/gateway": { may: ["kube/api", "kube/meta", "networking/ingress/routes"], pure: true },
+  "networking/ingress/gateway": { may: ["kube/api", "kube/meta", "networking/ingress/routes", "lib/base"], pure: true },
   "networking/ingress": {
     may: [
       "lib/base",
@@ -485,6 +485,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "control-plane/apiserver/registry",
       "control-plane/apiserver/admission",
       "control-plane/apiserver/webhooks",
+      "lib/base",
     ],
     node: true,
   },
@@ -697,7 +698,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // Which devices a pod's claims get.
-  "control-plane/scheduler/devices": { may: ["kube/api", "kube/expressions", "kube/meta", "control-plane/scheduler/cycle"], pure: true },
+  "control-plane/scheduler/devices": {
+    may: ["kube/api", "kube/expressions", "kube/meta", "control-plane/scheduler/cycle", "lib/base"],
+    pure: true,
+  },
   "control-plane/scheduler/cycle": { may: ["lib/base", "kube/csi/translation", "kube/api", "kube/meta", "kube/volumes"], pure: true },
   "control-plane/scheduler": {
     may: [
@@ -1362,6 +1366,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "store/etcd/member",
       "store/mvcc",
       "store/wal",
+      "store/raft",
     ],
     node: true,
   },
@@ -1637,6 +1642,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/member-data",
       "operations/observe",
       "operations/start",
+      "master/backups/read",
     ],
     node: true,
   },

@@ -12,6 +12,8 @@ const errorWithoutReason = (message: string): StatusError =>
 /** Converts an etcd error to an API Status, for a request that has stored nothing. Returns undefined for any other error. */
 export function translateStoreError(error: unknown): StatusError | undefined {
   if (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) return timeout("the store did not answer in time");
+  // The gRPC layer of a remote store refuses a message above its limit, and names both sizes.
+  if (error instanceof RemoteError && error.code === GRPC.resourceExhausted) return errorWithoutReason(error.message);
   if (!(error instanceof EtcdError)) {
     if (!isUnavailable(error)) return undefined;
     return failure("ServiceUnavailable", "the store cannot be reached at the moment", { details: { retryAfterSeconds: 1 }, cause: error });

@@ -1,4 +1,5 @@
 import type { Json } from "../../kube/meta/index.js";
+import { pushAll } from "../../lib/base/index.js";
 import { durationMs, HEAD, notesOn, SchedulerConfigError, Section } from "./config-read.js";
 import type { PreemptionLimits } from "./cycle/index.js";
 import { BIND_VOLUMES_MS, SEARCH_DEVICES_MS_MAX } from "./limits.js";
@@ -32,7 +33,7 @@ const preemption: Reader = (args, path) => {
 
 const volumeBinding: Reader = (args, path, notes) => {
   const section = new Section(args, path, [...HEAD, "bindTimeoutSeconds", "shape"]);
-  notes.push(...notesOn(section, { shape: "nodes are not scored by the size of their volumes (feature gate StorageCapacityScoring)" }));
+  pushAll(notes, notesOn(section, { shape: "nodes are not scored by the size of their volumes (feature gate StorageCapacityScoring)" }));
   const seconds = section.number("bindTimeoutSeconds", 0, SECONDS_MAX);
   return seconds === undefined ? {} : { bindVolumesMs: seconds * 1_000 };
 };

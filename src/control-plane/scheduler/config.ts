@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
 import type { Json } from "../../kube/meta/index.js";
 import { parseStrictYaml } from "../../kube/schema/index.js";
+import { pushAll } from "../../lib/base/index.js";
 import { BUILTIN_ARGS, type BuiltinArgs, DEFAULT_BUILTIN_ARGS } from "./builtin-args.js";
 import { notesOn, SchedulerConfigError, Section } from "./config-read.js";
 import { type CycleOptions, type CyclePlugin, DEFAULT_PLUGINS, type WeightedPlugin } from "./cycle/index.js";
@@ -98,7 +99,7 @@ function profileOf(section: Section, common: Common): Profile {
   const configured = configuredPlugins(section, common);
   const plugins = section.section("plugins", [...POINTS, ...OTHER_POINTS]);
   let list: readonly WeightedPlugin[] = DEFAULT_PLUGINS.map((w) => ({ ...w, plugin: configured.plugins.get(w.plugin.name) ?? w.plugin }));
-  if (plugins !== undefined) notes.push(...notesOn(plugins, OTHER_POINTS_WHY));
+  if (plugins !== undefined) pushAll(notes, notesOn(plugins, OTHER_POINTS_WHY));
   let preempts = true;
   for (const point of ["multiPoint", "preFilter", "filter", "preScore", "score", "postFilter"] as const) {
     const set = plugins?.section(point, ["enabled", "disabled"]);

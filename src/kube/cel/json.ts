@@ -71,7 +71,7 @@ function objectToJson(value: Exclude<CelValue, null | string | boolean | number 
   if (value instanceof Uint) return toJson(value.value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatSeconds(value);
-  if (value instanceof Uint8Array) return btoa(String.fromCharCode(...value));
+  if (value instanceof Uint8Array) return btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join(""));
   if (value instanceof Optional) return value.value === undefined ? null : toJson(value.value);
   if (value instanceof CelList) return listToJson(value);
   return value instanceof CelMap ? mapToJson(value) : undefined;

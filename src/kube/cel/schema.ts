@@ -1,3 +1,4 @@
+import { maxOf } from "../../lib/base/index.js";
 import { BYTES, type CelType, DURATION, DYN, STRING, TIMESTAMP } from "./celtypes.js";
 import {
   BOOL_DECL,
@@ -124,7 +125,7 @@ function stringType(schema: SchemaJson): DeclType {
   const words = (schema.enum ?? []).filter((value) => typeof value === "string").map((value) => new TextEncoder().encode(value).length);
   return scalar(STRING, {
     min: MIN_STRING_BYTES,
-    max: (schema.enum?.length ?? 0) > 0 ? Math.max(0, ...words) : REQUEST_BYTES_MAX - QUOTES,
+    max: (schema.enum?.length ?? 0) > 0 ? maxOf([0, ...words]) : REQUEST_BYTES_MAX - QUOTES,
   });
 }
 

@@ -1,3 +1,4 @@
+import { pushAll } from "../../lib/base/index.js";
 import type { ApiObject, Resource } from "../api/index.js";
 import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.js";
 import { checkDeleteOptions, checkName, checkOptions, checkSelection } from "./arguments.js";
@@ -142,7 +143,7 @@ export class ResourceClient<T extends ApiObject> {
         ...(resourceVersionMatch === undefined ? {} : { resourceVersionMatch }),
       };
       const page = await this.list({ limit: LIST_PAGE_OBJECTS, ...rest, ...(first ? versions : {}), ...at });
-      items.push(...page.items);
+      pushAll(items, page.items);
       if (page.continue === "") return { ...page, items };
       at = { continue: page.continue };
     }

@@ -34,6 +34,7 @@ export { Heap } from "./heap.js";
 export * from "./json/index.js";
 export { keptBytes, keptRoom } from "./kept.js";
 export { listKey } from "./list-key.js";
+export { maxOf, minOf, pushAll } from "./long-lists.js";
 export { lookupTable } from "./lookup-table.js";
 export { majority } from "./majority.js";
 export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.js";

@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
-import { type Bytes, concatBytes } from "../../lib/base/index.js";
+import { type Bytes, concatBytes, minOf } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { CACHE_ENTRIES_MAX, CACHE_SECONDS_MAX, DNS_PORT, FORWARD_MS_MAX, FORWARD_TOTAL_MS_MAX, FORWARDED_MAX } from "./limits.js";
 import { HEADER_BYTES, read16, readName, readRecords, TYPE } from "./message/index.js";
@@ -81,7 +81,7 @@ const recordsOf = (answer: Bytes) => {
 function lifeOf(answer: Bytes): number {
   const code = read16(answer, 2) & 0x0f;
   const records = recordsOf(answer);
-  return records.length === 0 || (code !== 0 && code !== 3) ? 0 : Math.min(CACHE_SECONDS_MAX, ...records.map(({ ttl }) => ttl));
+  return records.length === 0 || (code !== 0 && code !== 3) ? 0 : minOf([CACHE_SECONDS_MAX, ...records.map(({ ttl }) => ttl)]);
 }
 function withId(answer: Bytes, query: Bytes): Bytes {
   const copy = Uint8Array.from(answer);

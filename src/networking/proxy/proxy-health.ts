@@ -1,4 +1,5 @@
 import type { Node } from "../../kube/api/index.js";
+import { maxOf } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import type { Family } from "./rules/index.js";
 
@@ -53,7 +54,7 @@ export class ProxyHealth {
   /** `isEligible`: whether balancers may send more connections here; undefined where it is not needed. */
   report(isEligible?: boolean): HealthReport {
     const now = textOf(this.#clock.wallMs());
-    const last = Math.max(0, ...this.#updatedMs.values());
+    const last = maxOf([0, ...this.#updatedMs.values()]);
     const healthy = this.isHealthy;
     const status = [...this.#updatedMs].map(([family, ms]) => [family, { lastUpdated: textOf(ms), healthy: !this.#isLate(family) }]);
     return {

@@ -2,7 +2,7 @@ import { networkInterfaces } from "node:os";
 import { type EndpointSlice, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../kube/api/index.js";
 import type { ApiObject, Informer, InformerFactory, Lister } from "../../kube/client/index.js";
 import { isHollowNode } from "../../kube/meta/index.js";
-import type { Family as MetricFamily } from "../../lib/base/index.js";
+import { type Family as MetricFamily, pushAll } from "../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "../network/index.js";
 import { raiseCloseWaitTimeout } from "./half-closed.js";
@@ -190,7 +190,7 @@ export class ServiceProxy {
     try {
       rules = await this.#carryOut(here, services, slices);
     } catch (error) {
-      this.#applied.push(...waiting);
+      pushAll(this.#applied, waiting);
       throw error;
     }
     if (this.#opensPorts) {
@@ -219,7 +219,7 @@ export class ServiceProxy {
       if (carrier.listens && !this.#opensPorts) continue;
       await this.#metrics.sync(family, () => carrier.apply({ rules, ranges: this.#clusterRanges(family) }));
       this.#health.updated(family, readMs);
-      all.push(...rules);
+      pushAll(all, rules);
     }
     return all;
   }

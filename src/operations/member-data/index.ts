@@ -8,9 +8,9 @@ export {
   type BackupFacts,
   type BackupInfo,
   describeBackup,
-  holdsKubernetes,
   type RestoreOptions,
   readBackupInfo,
+  restoreAnyBackup,
   restoreBackup,
 } from "./restore.js";
 

@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import { whileLocked } from "../../cluster/lock/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
+import { type ClusterId, check, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { BackupUnreadable } from "../../master/backups/index.js";
-import type { BackupRecord } from "../../master/backups/read/index.js";
+import { type BackupRecord, type BackupRecords, forEachRecord } from "../../master/backups/read/index.js";
 import { COST, clusterIdOf, createPasswords, listBootstrapMembers, memberIdOf, restoredClusterId } from "../../master/process/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.js";
@@ -22,7 +22,9 @@ import {
   recordRevision,
   StoreContradiction,
 } from "../../store/mvcc/index.js";
+import type { HardState, LogPosition } from "../../store/raft/index.js";
 import { createWal } from "../../store/wal/index.js";
+import { copyDurably } from "./copy-durably.js";
 
 export interface NewMember {
   /** The new cluster. Every member is written from the same records with the same cluster. */
@@ -43,6 +45,8 @@ export interface NewMember {
   readonly replaces?: string;
   /** The new cluster's ID, if it has one member. By default the ID is derived from the source, so it is the same on every machine. */
   readonly clusterId?: ClusterId;
+  /** @internal These members get a copy of this one's backend, which is quicker than filling their own. They need `stageOnly`. */
+  readonly others?: readonly { readonly name: string; readonly dataDir: string; readonly onStaged: (memberId: string) => void }[];
   /** @internal The members that etcdutl has chosen, with their IDs. They replace those of `cluster`. */
   readonly membership?: RestoredMembers;
 }
@@ -55,11 +59,15 @@ export interface Restored {
 }
 
 export interface MemberSource {
-  readonly records: () => AsyncIterable<BackupRecord> | Iterable<BackupRecord>;
+  /** The values are kept until they are written, so their buffers must not be reused. */
+  readonly records: () => BackupRecords | Promise<BackupRecords>;
   /** What a real etcd's log has beyond them. */
   readonly tail?: EtcdTail;
   /** Identifies the source, and goes into the new cluster's ID. It is called after the records were read. */
   readonly checksum: () => string;
+  readonly onPair?: (key: string, value: Uint8Array) => void;
+  /** If set, it is called after the records were read, and its result replaces `bumpRevision`. */
+  readonly chooseBump?: () => number;
 }
 
 /** Pairs handed to the backend at once. */
@@ -90,8 +98,19 @@ export async function whileMarked<T>(
  * that begins right after it.
  */
 export async function stageMember(options: NewMember, source: MemberSource): Promise<Restored> {
+  const { dataDir, others = [] } = options;
+  const stagingOf = (directory: string): string => join(directory, STAGING_FOLDER);
   try {
-    return await whileLocked(options.dataDir, () => writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source));
+    return await whileLocked(dataDir, async () => {
+      const state = await writeBackend({ ...options, dataDir: stagingOf(dataDir) }, source);
+      for (const other of others)
+        await whileLocked(other.dataDir, async () => {
+          await copyDurably(join(stagingOf(dataDir), "backend"), join(stagingOf(other.dataDir), "backend"));
+          other.onStaged(await writeOwnFiles({ ...options, name: other.name, dataDir: stagingOf(other.dataDir) }, state));
+        });
+      const memberId = await writeOwnFiles({ ...options, dataDir: stagingOf(dataDir) }, state);
+      return { revision: state.revision, pairs: state.pairs, clusterId: hexId(state.clusterId), memberId };
+    });
   } catch (error) {
     // Each record reads well, and together they cannot be what a store had.
     if (!(error instanceof StoreContradiction)) throw error;
@@ -99,33 +118,48 @@ export async function stageMember(options: NewMember, source: MemberSource): Pro
   }
 }
 
-async function writeFiles(options: NewMember, source: MemberSource): Promise<Restored> {
-  const { dataDir, cluster, name, log } = options;
-  const disk = await createNodeDisk(dataDir);
+/** All members of the new cluster begin with this state. */
+interface SharedState {
+  readonly revision: number;
+  readonly pairs: number;
+  readonly clusterId: ClusterId;
+  readonly foundersId: ClusterId;
+  readonly start: LogPosition;
+  readonly hardState: HardState;
+}
+
+/** Writes the log and the identity of one member, and returns its ID. */
+async function writeOwnFiles({ dataDir, cluster, name, log, membership }: NewMember, state: SharedState): Promise<string> {
+  const { clusterId, foundersId, start, hardState } = state;
   const spec = cluster.masters.find((m) => m.name === name);
   check(spec !== undefined, `no master named ${name}`);
+  const memberId = membership?.self.id ?? memberIdOf(spec.advertisePeerUrls, cluster.store.token);
+  const disk = await createNodeDisk(dataDir);
+  await (await createWal({ disk, directory: "wal", log, identity: { clusterId, memberId }, start, hardState })).close();
+  await writeIdentity(disk, { id: memberId, clusterId, restoreFlagsClusterId: foundersId });
+  return hexId(memberId);
+}
+
+async function writeBackend(options: NewMember, source: MemberSource): Promise<SharedState> {
+  const { dataDir, cluster, log } = options;
+  const disk = await createNodeDisk(dataDir);
   const founders = options.membership?.members ?? listBootstrapMembers(cluster);
   const foundersId = clusterIdOf(founders.map((m) => m.id));
-  const memberId = options.membership?.self.id ?? memberIdOf(spec.advertisePeerUrls, cluster.store.token);
   const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });
   try {
     const replacement = await backend.beginReplace();
-    const { at, pairs } = await fill(options, source, replacement);
-    const origin = [source.checksum(), options.bumpRevision, options.replaces ?? ""];
+    const { at, pairs, bumpRevision } = await fill(options, source, replacement);
+    const origin = [source.checksum(), bumpRevision, options.replaces ?? ""];
     const members = new ClusterMembers(options.clusterId ?? restoredClusterId(foundersId, origin), founders);
     members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
-    // Loads all of it as a start does: what a start would refuse is refused here.
+    // This loads all of it as a start does, so what a start would refuse is refused here. That check needs the index of the keys.
     const hashPassword = createPasswords(COST.normal).hash;
     const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
     const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });
-    const identity = { clusterId: members.clusterId, memberId };
-    await beginIncarnation(loaded, {
-      backend,
-      beginLog: async (start, hardState) => (await createWal({ disk, directory: "wal", log, identity, start, hardState })).close(),
-    });
-    await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, restoreFlagsClusterId: foundersId });
-    return { revision: loaded.state.mvcc.revision(), pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
+    // The log is each member's own, and `stageMember` writes it.
+    const { base, hardState } = await beginIncarnation(loaded, { backend, beginLog: async () => {} });
+    return { revision: loaded.state.mvcc.revision(), pairs, clusterId: members.clusterId, foundersId, start: base, hardState };
   } finally {
     await backend.close();
   }
@@ -138,30 +172,47 @@ export const revisionOf = ({ key, value }: Extract<BackupRecord, { kind: "pair" 
 interface Filled {
   readonly at: { readonly index: Index; readonly term: Term };
   readonly pairs: number;
+  readonly bumpRevision: number;
 }
 
-async function fill({ bumpRevision }: NewMember, { records }: MemberSource, replacement: Replacement): Promise<Filled> {
+async function fill(options: NewMember, { records, onPair, chooseBump }: MemberSource, replacement: Replacement): Promise<Filled> {
   let at = { index: index(FIRST_INDEX), term: term(1) };
   let revision = 1;
   let pairs = 0;
   let batch: (readonly [string, Uint8Array])[] = [];
-  for await (const record of records()) {
+  let compactionMark: Uint8Array | undefined;
+  let writing: Promise<void> | undefined;
+  // The backend writes one batch on its own thread while the next one is read.
+  const flush = async (): Promise<void> => {
+    await writing;
+    writing = replacement.put(batch);
+    batch = [];
+    // A failure is thrown by the next wait for this batch.
+    writing.catch(() => {});
+  };
+  await forEachRecord(await records(), (record) => {
     if (record.kind === "checkpoint") {
       const { checkpoint } = record;
       at = { index: index(Math.max(FIRST_INDEX, checkpoint.index)), term: term(Math.max(1, checkpoint.term)) };
     }
     // Alarms name members that are no more; the compaction mark is written once the revision is known.
-    if (record.kind !== "pair" || record.key.startsWith(META_ALARM)) continue;
+    if (record.kind !== "pair" || record.key.startsWith(META_ALARM)) return undefined;
+    onPair?.(record.key, record.value);
     revision = Math.max(revision, revisionOf(record));
-    if (record.key === META_COMPACT && bumpRevision > 0) continue;
-    pairs++;
-    batch.push([record.key, copyBytes(record.value)]);
-    if (batch.length >= BATCH_PAIRS) {
-      await replacement.put(batch);
-      batch = [];
+    if (record.key === META_COMPACT) compactionMark = record.value;
+    else {
+      pairs++;
+      batch.push([record.key, record.value]);
     }
-  }
+    return batch.length >= BATCH_PAIRS ? flush() : undefined;
+  });
+  const bumpRevision = chooseBump?.() ?? options.bumpRevision;
   if (bumpRevision > 0) batch.push([META_COMPACT, encodeNumbers(revision + bumpRevision)]);
-  if (batch.length > 0) await replacement.put(batch);
-  return { at, pairs };
+  else if (compactionMark !== undefined) {
+    pairs++;
+    batch.push([META_COMPACT, compactionMark]);
+  }
+  if (batch.length > 0) await flush();
+  await writing;
+  return { at, pairs, bumpRevision };
 }

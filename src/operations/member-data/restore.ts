@@ -1,9 +1,9 @@
-import { hexId, latin1 } from "../../lib/base/index.js";
+import { type Bytes, hexId, latin1, utf8 } from "../../lib/base/index.js";
 import { KeyValue } from "../../lib/wire/gen/etcd-kv.js";
-import { readBackup, verifyBackup } from "../../master/backups/read/index.js";
+import { forEachRecord, readBackup, verifyBackup } from "../../master/backups/read/index.js";
 import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../../master/machine/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { recordRevision } from "../../store/mvcc/index.js";
+import { hasKeyPrefix, recordRevision } from "../../store/mvcc/index.js";
 import { type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.js";
 
 export interface RestoreOptions extends NewMember {
@@ -18,16 +18,26 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   });
 }
 
-const KUBERNETES_PREFIX = "/registry/";
+const KUBERNETES_PREFIX = utf8("/registry/");
 
-/** Whether the backup has keys of a Kubernetes API server. */
-export async function holdsKubernetes(file: string): Promise<boolean> {
-  await verifyBackup(file);
-  for await (const record of readBackup(file)) {
-    if (record.kind !== "pair" || recordRevision(record.key) === undefined) continue;
-    if (latin1(KeyValue.from(record.value).key).startsWith(KUBERNETES_PREFIX)) return true;
-  }
-  return false;
+/** Restores the backup in one pass, and chooses the revision bump from whether it has the keys of a Kubernetes API server. */
+export async function restoreAnyBackup(
+  options: Omit<RestoreOptions, "bumpRevision">,
+  verified: { readonly sha256: string },
+  chooseBump: (hasKubernetes: boolean) => number,
+): Promise<Restored> {
+  let hasKubernetes = false;
+  const onPair = (key: string, value: Bytes): void => {
+    if (hasKubernetes || recordRevision(key) === undefined) return;
+    hasKubernetes = hasKeyPrefix(value, KUBERNETES_PREFIX);
+  };
+  const source = {
+    records: () => readBackup(options.file),
+    checksum: () => verified.sha256,
+    onPair,
+    chooseBump: () => chooseBump(hasKubernetes),
+  };
+  return stageMember({ ...options, bumpRevision: 0 }, source);
 }
 
 /** The facts that a backup records about the cluster that it was taken from. */
@@ -43,7 +53,7 @@ export async function readBackupInfo(file: string): Promise<BackupInfo> {
   let revision = 1;
   let members: readonly Member[] = [];
   let recovery: RecoveryRecord | undefined;
-  for await (const record of readBackup(file)) {
+  for await (const record of await readBackup(file)) {
     if (record.kind === "checkpoint") members = record.checkpoint.members();
     if (record.kind !== "pair") continue;
     revision = Math.max(revision, revisionOf(record));
@@ -66,16 +76,17 @@ export interface BackupFacts {
 /** What a backup holds, after all of it was checked. */
 export async function describeBackup(file: string): Promise<BackupFacts> {
   const { bytes, sha256 } = await verifyBackup(file);
-  let facts = { index: 0, term: 0, revision: 1, records: 0 };
+  const facts = { index: 0, term: 0, revision: 1, records: 0 };
   let members: BackupFacts["members"] = [];
-  for await (const record of readBackup(file)) {
+  await forEachRecord(await readBackup(file), (record) => {
     if (record.kind === "checkpoint") {
-      facts = { ...facts, index: record.checkpoint.index, term: record.checkpoint.term };
+      Object.assign(facts, { index: record.checkpoint.index, term: record.checkpoint.term });
       members = record.checkpoint.members().map((m) => ({ name: m.name, id: hexId(m.id), peerUrls: m.peerUrls }));
     }
-    if (record.kind !== "pair") continue;
-    const records = facts.records + (recordRevision(record.key) === undefined ? 0 : 1);
-    facts = { ...facts, revision: Math.max(facts.revision, revisionOf(record)), records };
-  }
+    if (record.kind !== "pair") return undefined;
+    if (recordRevision(record.key) !== undefined) facts.records++;
+    facts.revision = Math.max(facts.revision, revisionOf(record));
+    return undefined;
+  });
   return { bytes, sha256, ...facts, members };
 }

@@ -55,25 +55,29 @@ export interface SnapshotOptions extends RestoreDestination {
 export async function restoreSnapshot(options: SnapshotOptions): Promise<RestoredCluster & { readonly bumpRevision: number }> {
   const { file, dataDir, member } = options;
   const prepared = await prepareRestore(file, options);
-  const { holdsKubernetes, restoreBackup } = await import("../member-data/index.js");
+  const [{ restoreAnyBackup }, { verifyBackup }] = await Promise.all([
+    import("../member-data/index.js"),
+    import("../../master/backups/read/index.js"),
+  ]);
+  const verified = await verifyBackup(file);
   // `keysSource` supplies everything that is saved apart from the snapshot: the PKI, the settings and the list of volumes.
   const savedVolumes = prepared.keysSource?.backup.volumes ?? [];
-  const hasKubernetes = await holdsKubernetes(file);
-  // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
-  // that the store has not reached, and miss changes.
-  const { bumpRevision = hasKubernetes ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0 } = options;
-  // An API server would write its own keys into the data of a plain etcd, and compact its history.
   const hasSettings = prepared.keysSource !== undefined || options.requestedCluster?.isFromFile === true;
-  const spec = hasKubernetes || hasSettings ? prepared.spec : toStoreAlone(prepared.spec);
-  const restored = await writeCluster(
-    options,
-    { ...prepared, spec },
-    {
-      // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
-      stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
-      stageMember: (newMember) => restoreBackup({ ...newMember, bumpRevision, file }),
-    },
-  );
+  let [bumpRevision, spec] = [0, prepared.spec];
+  const decide = (hasKubernetes: boolean): number => {
+    // An API server would write its own keys into the data of a plain etcd, and compact its history.
+    if (!hasKubernetes && !hasSettings) spec = toStoreAlone(spec);
+    // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
+    // that the store has not reached, and miss changes.
+    bumpRevision = options.bumpRevision ?? (hasKubernetes ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0);
+    return bumpRevision;
+  };
+  const restored = await writeCluster(options, prepared, {
+    // Skip volumes when restoring a single member, because its machine may not be the one that they were saved on.
+    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, savedVolumes) : NO_VOLUMES),
+    stageMember: (newMember) => restoreAnyBackup({ ...newMember, file }, verified, decide),
+    getFinalSpec: () => spec,
+  });
   return { ...restored, bumpRevision };
 }
 
@@ -110,6 +114,8 @@ function throwImportError(error: unknown): never {
 interface StagingSteps<Member> {
   stageVolumes(): Promise<StagedVolumes>;
   stageMember(member: Omit<NewMember, "bumpRevision">): Promise<Member>;
+  /** Returns the settings to save, if they depend on what the data has turned out to be. */
+  getFinalSpec?(): ClusterSpec;
 }
 
 /**
@@ -122,20 +128,28 @@ function writeCluster<Member extends RestoredMember>(
   steps: StagingSteps<Member>,
 ): Promise<RestoredCluster<Member>> {
   const { dataDir, command } = destination;
-  const { spec, memberNames, keysSource, warnings } = prepared;
+  const { memberNames, keysSource, warnings } = prepared;
   return restoreInto(dataDir, { command, members: memberNames }, async (transaction) => {
     const stagedVolumes = await steps.stageVolumes();
-    const oldClusterId = replacedClusterId(spec, destination);
-    const memberOptions = { cluster: spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: oldClusterId }) };
-    const members = new Map<string, Member>();
-    for (const name of memberNames) members.set(name, await steps.stageMember({ ...memberOptions, name, dataDir: join(dataDir, name) }));
+    const oldClusterId = replacedClusterId(prepared.spec, destination);
+    const memberOptions = { cluster: prepared.spec, log: SILENT, stageOnly: true, ...omitUndefined({ replaces: oldClusterId }) };
+    const [firstName = "", ...otherNames] = memberNames;
+    const otherIds = new Map<string, string>();
+    const others = otherNames.map((name) => ({
+      name,
+      dataDir: join(dataDir, name),
+      onStaged: (id: string) => void otherIds.set(name, id),
+    }));
+    const first = await steps.stageMember({ ...memberOptions, name: firstName, dataDir: join(dataDir, firstName), others });
+    const members = new Map(memberNames.map((name) => [name, { ...first, memberId: otherIds.get(name) ?? first.memberId }]));
+    const spec = steps.getFinalSpec?.() ?? prepared.spec;
 
     transaction.publish();
     const volumes = await stagedVolumes.publish(transaction);
     if (keysSource) installBackupKeys(dataDir, keysSource.backup);
     // Do not save the settings if only one member is restored. `trimast up` starts every member that they list on this
     // machine, so it would create empty duplicates of the members that belong on other machines.
-    if (destination.member === undefined) saveSettings(dataDir, prepared);
+    if (destination.member === undefined) saveSettings(dataDir, { ...prepared, spec });
     // Record that each member has data, as its first startup would, so that a later loss of that data is detected.
     for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
 

@@ -3,7 +3,7 @@ export * as mvccLimits from "./limits.js";
 export { StoreContradiction } from "./load.js";
 export { beginLoad, createMvcc } from "./mvcc.js";
 export { RangeOvertaken } from "./range-records.js";
-export { encodeRecord, isTombstone, keyValuesIn, StoredKeyValue } from "./record.js";
+export { encodeRecord, hasKeyPrefix, isTombstone, keyValuesIn, StoredKeyValue } from "./record.js";
 export {
   decodeNumber,
   encodeNumbers,

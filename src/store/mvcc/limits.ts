@@ -80,3 +80,5 @@ export const WATCH_RESPONSE_OVERHEAD_BYTES = 64;
 
 check(TREE_NODE_ENTRIES_MAX >= 4, "a node must be splittable into halves that hold two");
 check(CATCH_UP_TURN_RECORDS > 0, "a turn that reads nothing never ends");
+/** A read at an old revision leaves a shortcut after this many versions of a key, so the next one passes at most as many. */
+export const LOG_SHORTCUT_STEPS = 32;

@@ -34,6 +34,7 @@ export function visiblePosition(store: Store, slot: number, view: ReadView): num
   let pos = table.head[slot] as number;
   // In key order each look into the log misses the processor's cache, and a read of the present needs none.
   if (view.visibleSubRevisions === ALL_SUB_REVISIONS && view.revision >= store.readRevision) return table.version[slot] === 0 ? NONE : pos;
+  pos = log.newestUpTo(pos, view.revision);
   while (pos !== NONE && isTooNew(store, pos, view)) pos = log.older(pos);
   return pos === NONE || log.isTombstone(pos) ? NONE : pos;
 }

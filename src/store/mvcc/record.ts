@@ -137,6 +137,12 @@ export function isTombstone(record: Bytes): boolean {
   return at + size === record.length;
 }
 
+/** Returns whether the key of a stored record begins with these bytes. */
+export function hasKeyPrefix(record: Bytes, prefix: Bytes): boolean {
+  at = 1;
+  return readVarint(record) >= prefix.length && prefix.every((byte, i) => record[at + i] === byte);
+}
+
 class Fields {
   keyFrom = 0;
   keyTo = 0;

@@ -91,8 +91,7 @@ export class Store {
 
   /** Position of the record of `slot` that is visible at revision `at`; NONE if the key does not exist there. */
   posAt(slot: number, at: number): number {
-    let pos = this.table.head[slot] as number;
-    while (pos !== NONE && this.log.main(pos) > at) pos = this.log.older(pos);
+    const pos = this.log.newestUpTo(this.table.head[slot] as number, at);
     return pos === NONE || this.log.isTombstone(pos) ? NONE : pos;
   }
 

@@ -16,3 +16,8 @@ test.each([
   const answers = [status, withUnknownOutcome(status)].map((each) => errorResponse(each, false));
   expect(answers.map(({ code, headers }) => [code, headers.get("retry-after")])).toEqual([notStored, unknown]);
 });
+
+test("a remote store's refusal of a large message keeps its sizes", () => {
+  const error = new RemoteError(GRPC.resourceExhausted, "received message larger than max (2500255 vs. 2097152)");
+  expect(translateStoreError(error)?.status).toMatchObject({ code: 500, message: expect.stringContaining("2500255 vs. 2097152") });
+});

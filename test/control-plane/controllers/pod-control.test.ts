@@ -95,8 +95,9 @@ describe("pods that are made", () => {
     expect(expected.satisfied(KEY)).toBe(true);
   });
   test("are not missed where the namespace goes", async () => {
-    const { create, said, expected } = stage(() => terminating);
-    expect(await create(3)).toMatchObject({ error: undefined });
+    const { create, said, expected, calls } = stage(() => terminating);
+    expect(await create(500)).toEqual({ done: 0, error: undefined });
+    expect(calls()).toBe(1);
     expect(said).toEqual([]);
     expect(expected.satisfied(KEY)).toBe(true);
   });

@@ -40,7 +40,7 @@ async function all(bytes: Buffer): Promise<BackupRecord[]> {
   writeFileSync(file, bytes);
   await verifyBackup(file);
   const records: BackupRecord[] = [];
-  for await (const r of readBackup(file)) records.push(r);
+  for await (const r of await readBackup(file)) records.push(r);
   return records;
 }
 

@@ -194,3 +194,31 @@ test("thousands of keys with deletions, compactions and sweeps read as a plain m
   expect(hashOf(again, 0)).toEqual(hash);
   expect(again.sizeBytes()).toBe(mvcc.sizeBytes());
 });
+
+test("a search in a long history finds what a walk finds, while records are added, removed and moved", () => {
+  const random = seededRandom(7);
+  const heads = [NONE, NONE];
+  const log = new RevisionLog((slot, to) => {
+    heads[slot] = to;
+  });
+  const walk = (head: number, main: number): number => {
+    let pos = head;
+    while (pos !== NONE && log.main(pos) > main) pos = log.older(pos);
+    return pos;
+  };
+  for (let main = 1; main <= 30_000; main++) {
+    const slot = random.below(2);
+    heads[slot] = log.append({ main, sub: 0, tombstone: false, slot, older: heads[slot] as number, bytes: 1, encodedBytes: 1 });
+    if (main % 9_000 === 0) {
+      log.walk(0, 0, (pos) => {
+        if (log.main(pos) >= main - 1_000) return false;
+        log.remove(pos);
+        return true;
+      });
+      log.tidy();
+    }
+    if (main % 50 !== 0) continue;
+    const at = random.below(main + 1);
+    expect(log.newestUpTo(heads[slot] as number, at), `${at} of ${main}`).toBe(walk(heads[slot] as number, at));
+  }
+});

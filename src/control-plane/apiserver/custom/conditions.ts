@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { aggregate, equalJson, invalid, type JsonObject, type KubeObject, textOf } from "../../../kube/meta/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { type Approval, approvalOf, isProtected } from "./approval.js";
 import { structuralErrors, unreadable } from "./checks/structural.js";
 import { child, conditionOf, flag, objects, specOf, statusOf, text, texts } from "./read.js";
@@ -136,7 +137,7 @@ function nonStructural(crd: KubeObject): Condition | undefined {
       const message = `failed to check validation schema for version ${text(version, "name")}: ${why}`;
       return { type: NON_STRUCTURAL, status: "Unknown", reason: "StructuralError", message };
     }
-    errors.push(...structuralErrors(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
+    pushAll(errors, structuralErrors(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
   }
   return { type: NON_STRUCTURAL, status: "True", reason: "Violations", message: aggregate(errors.map(textOf)) };
 }

@@ -1,3 +1,4 @@
+import { maxOf } from "../../../lib/base/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { type ApiResponse, type RequestInfo, textResponse } from "../chain/index.js";
 import type { Fairness } from "./fairness.js";
@@ -13,7 +14,7 @@ type Row = readonly (string | number | boolean)[];
 /** Columns that line up, with a comma after each: for people and for programs. */
 function table(rows: readonly Row[]): string {
   const cells = rows.map((row) => row.map((value, i) => (i < row.length - 1 ? `${value},` : String(value))));
-  const widths = (cells[0] ?? []).map((_, i) => Math.max(COLUMN_MIN, ...cells.map((row) => (row[i] as string).length + GAP)));
+  const widths = (cells[0] ?? []).map((_, i) => maxOf([COLUMN_MIN, ...cells.map((row) => (row[i] as string).length + GAP)]));
   return cells.map((row) => `${row.map((cell, i) => (i < row.length - 1 ? cell.padEnd(widths[i] as number) : cell)).join("")}\n`).join("");
 }
 

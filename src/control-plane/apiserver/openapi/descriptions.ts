@@ -1,5 +1,6 @@
 import { apiVersionOf, encodeJson, type GroupVersionKind, type Json } from "../../../kube/meta/index.js";
 import type { FieldSchema, ScalarType, Schema } from "../../../kube/schema/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { FIELD_TEXTS } from "./field-texts.js";
 import { KIND_TEXTS } from "./kind-texts.js";
 
@@ -52,7 +53,7 @@ export function describeField(owner: string, field: FieldSchema): string {
   const text =
     FIELD_TEXTS[`${shortName(owner)}.${field.name}`] ?? FIELD_TEXTS[field.name] ?? SCALAR_TEXTS[scalarOf(field.schema) ?? "string"];
   if (text !== undefined) facts.push(text);
-  facts.push(...listFacts(field));
+  pushAll(facts, listFacts(field));
   const values = field.enum.filter((v) => v !== "").sort();
   if (values.length > 0) facts.push(`One of ${values.join(", ")}.`);
   if (field.default !== undefined) facts.push(`Default: ${plain(field.default)}.`);

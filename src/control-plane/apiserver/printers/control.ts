@@ -1,4 +1,5 @@
 import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { at, count, int, list, NONE, ofType, text, UNSET } from "./cells.js";
 import { AGE, boolean, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide } from "./columns.js";
 import { humanDuration } from "./duration.js";
@@ -104,7 +105,7 @@ function serviceState(o: KubeObject): string {
 function claimState(o: KubeObject): string {
   const states = o.metadata.deletionTimestamp ? ["deleted"] : [];
   const allocated = at(o, "status", "allocation") !== undefined;
-  if (allocated) states.push("allocated", ...(count(at(o, "status", "reservedFor")) > 0 ? ["reserved"] : []));
+  if (allocated) pushAll(states, ["allocated", ...(count(at(o, "status", "reservedFor")) > 0 ? ["reserved"] : [])]);
   else if (states.length === 0) states.push("pending");
   return states.join(",");
 }

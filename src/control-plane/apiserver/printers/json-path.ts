@@ -1,4 +1,5 @@
 import { equalJson, isObject, type Json } from "../../../kube/meta/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 
 /**
  * The JSON path of printer columns: fields, indexes and slices, wildcards, recursive descent, unions and filters, as kubectl's -o jsonpath
@@ -170,7 +171,7 @@ function follow(step: Step, value: Json, out: Json[]): boolean {
       if (isObject(value) && Object.hasOwn(value, step.name)) out.push(value[step.name] as Json);
       return true;
     case "all":
-      out.push(...inside(value));
+      pushAll(out, inside(value));
       return true;
     case "descend":
       descend(value, out);
@@ -181,7 +182,10 @@ function follow(step: Step, value: Json, out: Json[]): boolean {
       return followSlice(step, value, out);
     case "filter":
       if (!Array.isArray(value)) return value === null;
-      out.push(...value.filter((item) => holds(step, item)));
+      pushAll(
+        out,
+        value.filter((item) => holds(step, item)),
+      );
       return true;
   }
 }

@@ -1,5 +1,5 @@
 import { fromLabelSelector, type JsonObject, type KubeObject, matchesLabels } from "../../../kube/meta/index.js";
-import { trimEndOf } from "../../../lib/base/index.js";
+import { pushAll, trimEndOf } from "../../../lib/base/index.js";
 
 /** rbac.authorization.k8s.io/v1 PolicyRule. */
 export interface PolicyRule {
@@ -50,7 +50,7 @@ export function effectiveRules(role: KubeObject, all: () => readonly KubeObject[
   const rules: PolicyRule[] = [];
   const open = [role];
   for (let next = open.shift(); next !== undefined; next = open.shift()) {
-    rules.push(...rulesIn(next));
+    pushAll(rules, rulesIn(next));
     for (const chosen of chosenBy(next, all)) {
       if (taken.has(chosen.metadata.name)) continue;
       taken.add(chosen.metadata.name);

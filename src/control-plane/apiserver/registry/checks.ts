@@ -1,5 +1,6 @@
 import type { FieldError, Json, KubeObject } from "../../../kube/meta/index.js";
 import { areCommonOwners, withFormerTimes } from "../../../kube/patch/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import type { Strategy } from "../resources/index.js";
 import {
   dnsSubdomainErrors,
@@ -58,7 +59,7 @@ function changeErrors(
     ...metaErrors(metadata, { namespaced: target.row.namespaced, name: pathSegmentErrors }),
     ...metaUpdateErrors(metadata, old.metadata),
   ];
-  if (repeats) found.push(...(found.length === 0 ? finalizerNameErrors(metadata) : metaUpdateErrors(metadata, old.metadata, STANDARD)));
-  found.push(...(strategy.validateUpdate?.(object, old, { warn }) ?? []));
+  if (repeats) pushAll(found, found.length === 0 ? finalizerNameErrors(metadata) : metaUpdateErrors(metadata, old.metadata, STANDARD));
+  pushAll(found, strategy.validateUpdate?.(object, old, { warn }) ?? []);
   return found;
 }

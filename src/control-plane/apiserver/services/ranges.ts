@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../../kube/meta/index.js";
+import { maxOf } from "../../../lib/base/index.js";
 import { type Cidr, contains, formatIp, isV6, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.js";
 import type { Identifiers } from "../../../lib/host/index.js";
 import { SYSTEM_IDENTIFIERS } from "../registry/index.js";
@@ -105,7 +106,7 @@ function isUsable(text: string, { family, block }: ServiceRange): boolean {
 /** What a dry run shows where a port would be chosen: after the highest that it named itself, else one outside the range. */
 const DRY_RUN_PORT = 32_768;
 export const dryRunPort = (named: Iterable<number>): number => {
-  const highest = Math.max(0, ...named);
+  const highest = maxOf([0, ...named]);
   return (highest === 0 ? DRY_RUN_PORT : highest) + 1;
 };
 

@@ -2,6 +2,7 @@ import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
 import type { Clock, Log, Timer } from "../../../lib/host/index.js";
 import { prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../../store/etcd/api/index.js";
 import { CachedObject, type RetentionPolicy } from "./cached-object.js";
+import { EncodedForms } from "./encoded-forms.js";
 import { RevisionCompacted } from "./errors.js";
 import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
@@ -76,12 +77,14 @@ export class Cacher {
   readonly #late = new Map<string, LateLoad>();
   readonly #others: RetentionPolicy;
   readonly #large: LargeObjects;
+  readonly encoded: EncodedForms;
 
   constructor(store: ObjectStore, clock: Clock, log: Log, { unknown = () => undefined, late = [], packed = [] }: CacherOptions = {}) {
     this.#unknown = unknown;
     this.#lateResources = [...late, ...packed];
     this.#store = store;
     this.#clock = clock;
+    this.encoded = new EncodedForms(clock);
     this.#large = new LargeObjects(clock);
     this.#others = { large: this.#large };
     this.#packed = new Map(packed.map((resource) => [resource, { large: this.#large, packer: new Packer() }]));
@@ -152,6 +155,7 @@ export class Cacher {
     this.#cancelLate();
     this.#locked.stop();
     this.#large.stop();
+    this.encoded.clear();
     this.#stream?.close();
     for (const waiter of [...this.#waiters]) waiter.done(false);
   }

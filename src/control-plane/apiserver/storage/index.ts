@@ -4,6 +4,7 @@ export { atRevision, COMPLETE, encryptedBy, formatOf, isComplete, withoutRevisio
 export { Compactor } from "./compactor.js";
 export { decodeAhead } from "./decode-ahead.js";
 export { type Sought, sought } from "./differences.js";
+export type { EncodedForm } from "./encoded-forms.js";
 export { isDeadlineExceeded, RevisionCompacted, RevisionInFuture } from "./errors.js";
 export { deepFreeze, type Encoded } from "./handover.js";
 export type { CacheChange } from "./history.js";

@@ -17,6 +17,9 @@ export const TEXT_BYTES_MAX = 16 * 1024;
 export const DECODED_BYTES_KEPT = 32 * 1024;
 /** It stays decoded so long, or up to twice as long. */
 export const LARGE_DECODED_MS = 30_000;
+/** Objects are kept in the encodings of recent lists up to this many bytes, and for this long. This is Trimast's choice. */
+export const ENCODED_BYTES_MAX = 24 * 1024 * 1024;
+export const ENCODED_MS = 120_000;
 /** Objects in one transaction: an etcd takes 128 operations by default. */
 export const CREATED_TOGETHER_MAX = 100;
 /** Changes kept for watches that begin in the past, over all resources. */

@@ -12,6 +12,7 @@ import {
   required,
   tooLong,
 } from "../../../kube/meta/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { byteLength } from "./formats/text.js";
 import { MANAGER_BYTES_MAX, SUBRESOURCE_BYTES_MAX } from "./limits.js";
 import { annotationErrors, labelErrors } from "./shared/labels.js";
@@ -50,7 +51,7 @@ export function metaErrors(meta: ObjectMeta, rules: MetaRules): Errors {
     if (meta.namespace) errors.push(forbiddenField(`${path}.namespace`, "not allowed on this type"));
   } else if (!meta.namespace) errors.push(required(`${path}.namespace`));
   else for (const text of dnsLabelErrors(meta.namespace, false)) errors.push(invalid(`${path}.namespace`, meta.namespace, text));
-  errors.push(...nonNegative(`${path}.generation`, meta.generation), ...sharedErrors(meta, path, rules));
+  pushAll(errors, [...nonNegative(`${path}.generation`, meta.generation), ...sharedErrors(meta, path, rules)]);
   return errors;
 }
 
@@ -71,15 +72,15 @@ export function metaUpdateErrors(meta: ObjectMeta, old: ObjectMeta, rules: Updat
   for (const field of ["name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"] as const) {
     if (meta[field] === old[field]) continue;
     const text = field === "name" || field === "namespace" || field === "uid";
-    errors.push(...immutable(`${path}.${field}`, text ? (meta[field] ?? "") : meta[field], text ? (old[field] ?? "") : old[field]));
+    pushAll(errors, immutable(`${path}.${field}`, text ? (meta[field] ?? "") : meta[field], text ? (old[field] ?? "") : old[field]));
   }
-  errors.push(
+  pushAll(errors, [
     ...labelErrors(meta.labels, `${path}.labels`),
     ...annotationErrors(meta.annotations, `${path}.annotations`),
     ...ownerErrors(meta.ownerReferences ?? [], `${path}.ownerReferences`),
     ...managedErrors(meta.managedFields ?? [], `${path}.managedFields`),
     ...(rules.standardFinalizers ? standardErrors(meta.finalizers ?? [], `${path}.finalizers`) : []),
-  );
+  ]);
   return errors;
 }
 
@@ -96,7 +97,7 @@ function ownerErrors(owners: readonly OwnerReference[], path: string): Errors {
   const errors: FieldError[] = [];
   let controller = "";
   for (const owner of owners) {
-    errors.push(...oneOwnerErrors(owner, path));
+    pushAll(errors, oneOwnerErrors(owner, path));
     if (owner.controller !== true) continue;
     const name = `${owner.kind}/${owner.name}`;
     const why = `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`;
@@ -150,7 +151,7 @@ function managedErrors(entries: readonly ManagedFieldsEntry[], path: string): Er
     if (operation !== "Apply" && operation !== "Update") errors.push(invalid(`${at}.operation`, operation, "must be `Apply` or `Update`"));
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
       errors.push(invalid(`${at}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
-    errors.push(...managerErrors(entry.manager ?? "", `${at}.manager`));
+    pushAll(errors, managerErrors(entry.manager ?? "", `${at}.manager`));
     if (byteLength(entry.subresource ?? "") > SUBRESOURCE_BYTES_MAX) errors.push(tooLong(`${at}.subresource`, SUBRESOURCE_BYTES_MAX));
     return errors;
   });

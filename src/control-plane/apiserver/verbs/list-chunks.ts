@@ -18,6 +18,8 @@ export interface LazyList {
   element(index: number): Json;
   /** Returns the element's already encoded JSON, if the watch cache has it. */
   readonly cachedJson?: (index: number) => string | readonly Bytes[] | undefined;
+  /** Returns the bytes that an earlier list has encoded for the element, or else calls `encode`. */
+  readonly reuse?: (index: number, encode: () => Bytes) => Bytes;
   /** Returns the key under which the element's encoded size is cached. Lists that share an element return the same object for it. */
   sizeCacheKey(index: number): object;
 }
@@ -43,11 +45,13 @@ class ChunkBuffer {
   add(part: string | Bytes): void {
     this.size += part.length;
     if (typeof part === "string") this.#text += part;
+    else if (this.#text === "") this.#parts.push(part);
     else this.#parts.push(this.#takeText(), part);
   }
 
   take(): Bytes {
-    const bytes = this.#parts.length === 0 ? this.#takeText() : concatBytes([...this.#parts, this.#takeText()]);
+    if (this.#text !== "") this.#parts.push(this.#takeText());
+    const bytes = this.#parts.length > 1 ? concatBytes(this.#parts) : (this.#parts[0] ?? NO_BYTES);
     this.#parts = [];
     this.size = 0;
     return bytes;
@@ -71,7 +75,8 @@ function* jsonChunks(exchange: Exchange, list: LazyList): Generator<Bytes> {
   chunk.add(envelope.slice(0, itemsOffset));
   for (let i = 0; i < list.length; i++) {
     if (i > 0) chunk.add(",");
-    const json = list.cachedJson?.(i) ?? encodeResponseJson(exchange, list.element(i)).trimEnd();
+    const encode = (): string => encodeResponseJson(exchange, list.element(i)).trimEnd();
+    const json = list.cachedJson?.(i) ?? (list.reuse ? [list.reuse(i, () => utf8(encode()))] : encode());
     if (typeof json !== "string") for (const part of json) chunk.add(part);
     else chunk.add(isPretty ? ELEMENT_INDENT + json.replaceAll("\n", ELEMENT_INDENT) : json);
     if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
@@ -91,12 +96,17 @@ function* yamlChunks(list: LazyList): Generator<Bytes> {
 }
 
 /**
- * A protobuf list begins with the total size of its items. As in kube-apiserver, each item is therefore encoded twice: first to measure
+ * A protobuf list begins with the total size of its items. As in kube-apiserver, an item that is not kept is therefore encoded twice: first to measure
  * it, and then to send it. This cache of the sizes, for each kind of list, saves later lists the first encoding.
  */
 const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 /** Looking up a cached size takes time too. When deciding whether to yield, a lookup counts like encoding this many bytes. */
 const LOOKUP_BYTES = 16;
+
+function protobufItem(list: LazyList, index: number, kind: KindSchema): Bytes {
+  const encode = (): Bytes => encodeListItem(list.element(index), kind);
+  return list.reuse?.(index, encode) ?? encode();
+}
 
 /** Returns the total encoded size of the items. Meanwhile it yields empty chunks, which let the caller yield to the event loop. */
 function* measureItems(list: LazyList, kind: KindSchema, sizes: WeakMap<object, number>): Generator<Bytes, number> {
@@ -104,7 +114,7 @@ function* measureItems(list: LazyList, kind: KindSchema, sizes: WeakMap<object, 
   let bytesSinceYield = 0;
   for (let i = 0; i < list.length; i++) {
     const cachedSize = sizes.get(list.sizeCacheKey(i));
-    const size = cachedSize ?? encodeListItem(list.element(i), kind).length;
+    const size = cachedSize ?? protobufItem(list, i, kind).length;
     if (cachedSize === undefined) sizes.set(list.sizeCacheKey(i), size);
     totalBytes += size;
 
@@ -127,7 +137,7 @@ function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const chunk = new ChunkBuffer();
   chunk.add(head);
   for (let i = 0; i < list.length; i++) {
-    const item = encodeListItem(list.element(i), kind);
+    const item = protobufItem(list, i, kind);
     sizes.set(list.sizeCacheKey(i), item.length);
     encodedBytes += item.length;
     chunk.add(item);

@@ -20,7 +20,16 @@ import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limi
 import { encodeListInChunks, type LazyList } from "./list-chunks.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
-import { encodeValue, type ListMeta, outputOf, shaped, tableRow, toPartialObjectMetadata, warningHeaders } from "./respond.js";
+import {
+  encodeValue,
+  findEncodedForm,
+  type ListMeta,
+  outputOf,
+  shaped,
+  tableRow,
+  toPartialObjectMetadata,
+  warningHeaders,
+} from "./respond.js";
 import { badRevision, tooLarge } from "./revisions.js";
 import { type Filter, filterOf } from "./selection.js";
 
@@ -55,14 +64,22 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
   if (output.as === "PartialObjectMetadata") {
     throw failure("NotAcceptable", `you requested PartialObjectMetadata, but the requested object is a list (*core.${row.listKind})`);
   }
-  const plain = output.format === "json" && output.as === "object" && !wantsPretty(x.request.header("user-agent"), x.info.query);
+  const isPretty = wantsPretty(x.request.header("user-agent"), x.info.query);
+  const plain = output.format === "json" && output.as === "object" && !isPretty;
   const { items } = listed;
   const isJoined = plain && canServeStoredBytes(row, version);
   const { decode } = getStorageCodec(row);
-  await decodeAhead(isJoined ? items.filter((item) => !item.isEncoded(decode)) : items, decode, x.api.clock);
   const bytes = items.reduce((sum, item) => sum + item.size, 0);
   const isLarge = x.request.takesPieces === true && bytes > WHOLE_LIST_BYTES_MAX;
-  const shown = isJoined ? joinedList(x, items, meta) : await shownList(x, items, output, meta);
+  const form = !isLarge || isJoined || (output.format === "json" && isPretty) ? undefined : findEncodedForm(x, output, "item");
+  const isEncoded = (item: CachedObject): boolean => (isJoined ? item.isEncoded(decode) : form?.has(item) === true);
+  await decodeAhead(
+    items.filter((item) => !isEncoded(item)),
+    decode,
+    x.api.clock,
+  );
+  const built = isJoined ? joinedList(x, items, meta) : await shownList(x, items, output, meta);
+  const shown: LazyList = form === undefined ? built : { ...built, reuse: (i, encode) => form.get(items[i] as CachedObject, encode) };
   if (isLarge) {
     // Only converted objects are held by this list. All others belong to the cache.
     const heldBytes = canServeStoredBytes(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;

@@ -1,5 +1,6 @@
 import { badRequest, type FieldError, forbiddenField, invalid, invalidObject, notSupported, tooLong } from "../../../kube/meta/index.js";
 import type { FieldValidation } from "../../../kube/schema/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import { FIELD_MANAGER_CHARACTERS_MAX } from "./limits.js";
 
@@ -29,11 +30,11 @@ export function writeOptions(
     if (apply && fieldManager === "")
       errors.push({ type: "Required", path: "fieldManager", value: undefined, detail: "is required for apply patch" });
   }
-  errors.push(
+  pushAll(errors, [
     ...fieldManagerErrors(fieldManager),
     ...dryRunErrors(query.getAll("dryRun")),
     ...fieldValidationErrors(query.get("fieldValidation") ?? ""),
-  );
+  ]);
   if (errors.length > 0) throw optionsInvalid(kind, errors);
   const validation = (query.get("fieldValidation") || "Warn").toLowerCase() as FieldValidation;
   return { dryRun: query.getAll("dryRun").length > 0, fieldManager, fieldValidation: validation, force };
@@ -82,7 +83,7 @@ export function checkDeleteOptions(o: DeleteOptions): DeleteOptions {
       detail: 'supported values: "Foreground", "Background", "Orphan", "nil"',
     });
   }
-  errors.push(...dryRunErrors(o.dryRun ?? []));
+  pushAll(errors, dryRunErrors(o.dryRun ?? []));
   if (errors.length > 0) throw optionsInvalid("DeleteOptions", errors);
   return o;
 }

@@ -1,10 +1,10 @@
 import { apiVersionOf, encodeJson, failure, type Json, type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
 import { encodeProtobuf, encodeYaml, type KindSchema, kindSchema } from "../../../kube/schema/index.js";
-import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, listKey, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
 import { printerOf, SCALE } from "../printers/index.js";
 import { canServeStoredBytes, getStorageCodec, ordered } from "../registry/index.js";
-import { type CachedObject, withoutRevision } from "../storage/index.js";
+import { type CachedObject, type EncodedForm, withoutRevision } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.js";
 import { MEDIA_TYPES, negotiate, type Output } from "./negotiation.js";
@@ -43,6 +43,20 @@ function bounded(texts: readonly string[]): readonly string[] {
     written += runes(cut);
     return [cut];
   });
+}
+
+/**
+ * Returns the cache of objects in this encoding. There is none for tables, whose ages change, for YAML, which people read, and for
+ * converted objects, which may change without a write.
+ */
+export function findEncodedForm(
+  { api, found: { row, version } }: Exchange,
+  output: Output,
+  use: "item" | "event",
+): EncodedForm | undefined {
+  if (output.as === "Table" || output.format === "yaml" || !canServeStoredBytes(row, version)) return undefined;
+  const name = listKey([use, row.group, version.name, String(row.custom?.serial), output.format, output.as, output.metaVersion]);
+  return api.cacher.encoded.form(getStorageCodec(row).decode, name);
 }
 
 const NEWLINE = Buffer.from("\n");

@@ -3,10 +3,10 @@ import { encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js"
 import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
 import { canServeStoredBytes, getStorageCodec } from "../registry/index.js";
 import type { ResourceRow, ServedVersion } from "../resources/index.js";
-import type { CachedObject } from "../storage/index.js";
+import type { CachedObject, EncodedForm } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 import type { Output } from "./negotiation.js";
-import { findKindSchema, table, toPartialObjectMetadata } from "./respond.js";
+import { findEncodedForm, findKindSchema, table, toPartialObjectMetadata } from "./respond.js";
 
 // Encodes watch events in the form that a client requested: in JSON or protobuf, and as whole objects, Tables or only metadata.
 // `Output` describes that form. `Exchange` is the context of the watch request, and includes the resource and API version that were
@@ -50,6 +50,7 @@ export class WatchEncoder {
   readonly #version: ServedVersion;
   readonly #output: Output;
   readonly #encodingKey: string;
+  readonly #initialEvents: EncodedForm | undefined;
 
   constructor(exchange: Exchange, output: Output, encodingKey: string) {
     this.#exchange = exchange;
@@ -57,12 +58,19 @@ export class WatchEncoder {
     this.#version = exchange.found.version;
     this.#output = output;
     this.#encodingKey = encodingKey;
+    this.#initialEvents = findEncodedForm(exchange, output, "event");
   }
 
   /** Encodes a change once for all watches that receive it. */
   encodeShared(event: OutgoingEvent): Bytes {
     event.bytes ??= event.object.memo(`${event.type} ${this.#encodingKey} ${event.revision}`, () => this.encodeEvent(event));
     return event.bytes;
+  }
+
+  /** Encodes the event that a watch begins with for an object. Other watches that begin soon get the same bytes. */
+  encodeInitial(event: OutgoingEvent): Bytes {
+    const encode = (): Bytes => this.encodeEvent(event);
+    return this.#initialEvents === undefined || this.#canSendStoredJson(event) ? encode() : this.#initialEvents.get(event.object, encode);
   }
 
   /** Encodes an event. If possible, it reuses the object's stored JSON, which the cache holds as either a string or bytes. */

@@ -240,7 +240,6 @@ class Watch {
     for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
   }
 
-  /** Initial events are specific to this watch, so their bytes are not cached. */
   #show(object: CachedObject): void {
     if (!object.isReadable) return this.#failWith(object);
     if (this.#view.selects(object)) this.#send(eventOf("ADDED", object), true);
@@ -281,7 +280,7 @@ class Watch {
     }
     if (!isInitial) return this.#write(this.#view.encoder.encodeShared(event));
     const text = this.#view.encoder.encodeFromStoredString(event);
-    if (text === undefined) this.#write(this.#view.encoder.encodeEvent(event));
+    if (text === undefined) this.#write(this.#view.encoder.encodeInitial(event));
     else this.#writeText(text);
   }
   #toShare(event: OutgoingEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {

@@ -1,6 +1,6 @@
 import type { CertificateSigningRequest } from "../../../kube/api/index.js";
 import { msOf } from "../../../kube/client/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
+import { lookupTable, minOf } from "../../../lib/base/index.js";
 import type { CertificateAsk } from "../framework/types.js";
 
 type Action =
@@ -93,5 +93,5 @@ export function leftMs(request: CertificateSigningRequest, nowMs: number): numbe
     return [at + (type === "Approved" && !certificate ? 24 * HOUR_MS : HOUR_MS) - nowMs];
   });
   const untouchedMs = (msOf(request.metadata.creationTimestamp) ?? nowMs) + 24 * HOUR_MS - nowMs;
-  return Math.max(0, conditions.length === 0 ? untouchedMs : Math.min(24 * HOUR_MS, ...agesMs));
+  return Math.max(0, conditions.length === 0 ? untouchedMs : minOf([24 * HOUR_MS, ...agesMs]));
 }

@@ -1,6 +1,7 @@
 import type { CronJob, CronJobStatus, Job } from "../../../kube/api/index.js";
 import { controllerOf, msOf, referenceTo, timeText } from "../../../kube/client/index.js";
 import type { CronSchedule } from "../../../kube/meta/index.js";
+import { maxOf } from "../../../lib/base/index.js";
 import type { PlannedEvent } from "../framework/types.js";
 import { finishedCondition } from "../job/tracking.js";
 import { ownerReference } from "../shared/claim.js";
@@ -160,7 +161,7 @@ function statusOf(cron: CronJob, jobs: readonly Job[], forgotten: ReadonlySet<Jo
 /** The TTL controller keeps a finished Job until its time is in the status, so that time is written even if no run is due any more. */
 function recordFinishedRuns(cron: CronJob, jobs: readonly Job[], nowMs: number): Pick<CronJobStatus, "lastScheduleTime"> {
   const times = jobs.flatMap((job) => (finishedCondition(job) && findUnrecordedRun(cron, job, nowMs)) ?? []);
-  return times.length === 0 ? {} : { lastScheduleTime: timeText(Math.max(...times)) };
+  return times.length === 0 ? {} : { lastScheduleTime: timeText(maxOf(times)) };
 }
 /** The status after its job was made. */
 export const started = (status: CronJobStatus, job: Job, scheduledMs: number): CronJobStatus => ({

@@ -1,4 +1,5 @@
 import type { DaemonSet, DaemonSetStatus, Node, Pod } from "../../../kube/api/index.js";
+import { minOf, pushAll } from "../../../lib/base/index.js";
 import type { PlannedEvent } from "../framework/types.js";
 import { scaled } from "../shared/int-or-string.js";
 import { availableInMs, isAvailable, isBeingDeleted, isReady } from "../shared/pods.js";
@@ -74,13 +75,21 @@ export function plan(observed: Observed): Plan {
     if (runs && here === undefined) creates.push(node.metadata.name);
     else if (stays && here !== undefined) {
       const kept = here.filter((p) => !isBeingDeleted(p) && !sweep(observed, node.metadata.name, p, { deletes, failedNodes, events }));
-      deletes.push(...surplus(observed, kept));
+      pushAll(deletes, surplus(observed, kept));
       if (kept.length === 0 && runs && allowsSurge(set) && here.every(isBeingDeleted)) creates.push(node.metadata.name);
-    } else if (!stays) deletes.push(...(here ?? []).filter((p) => !isBeingDeleted(p)));
+    } else if (!stays)
+      pushAll(
+        deletes,
+        (here ?? []).filter((p) => !isBeingDeleted(p)),
+      );
   }
   // Delete pods that wait for a deleted node: they would wait for ever.
   for (const [node, here] of onNode)
-    if (node !== "" && !known.has(node)) deletes.push(...here.filter((p) => !p.spec.nodeName && !isBeingDeleted(p)));
+    if (node !== "" && !known.has(node))
+      pushAll(
+        deletes,
+        here.filter((p) => !p.spec.nodeName && !isBeingDeleted(p)),
+      );
   return { creates, deletes, failedNodes, events };
 }
 /** Deletes finished pods, which makes room for new ones; returns whether the pod was one. */
@@ -226,5 +235,5 @@ export function nextLookMs({ set, pods, nowMs }: Observed): number | undefined {
   const seconds = set.spec.minReadySeconds ?? 0;
   if (seconds === 0) return undefined;
   const waits = pods.filter((p) => isReady(p) && !isAvailable(p, seconds, nowMs)).map((p) => availableInMs(p, seconds, nowMs));
-  return waits.length === 0 ? undefined : Math.max(MIN_LOOK_MS, Math.min(...waits));
+  return waits.length === 0 ? undefined : Math.max(MIN_LOOK_MS, minOf(waits));
 }

@@ -1,6 +1,7 @@
 import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.js";
 import { controllerOf, msOf } from "../../../kube/client/index.js";
 import { encodeJson, tolerates } from "../../../kube/meta/index.js";
+import { maxOf, minOf } from "../../../lib/base/index.js";
 
 const EVICTS = "NoExecute";
 interface Pool {
@@ -44,10 +45,10 @@ export function leavesAtMs(claims: readonly ResourceClaim[], slicesOf: (pool: st
     .flatMap((result) =>
       taintsOf(slicesOf(poolKey(result)), result.device).flatMap((taint) => dueOf(taint, result.tolerations ?? []) ?? []),
     );
-  return dues.length === 0 ? undefined : Math.min(...dues);
+  return dues.length === 0 ? undefined : minOf(dues);
 }
 function taintsOf(slices: readonly ResourceSlice[], name: string): readonly DeviceTaint[] {
-  const newest = Math.max(...slices.map(({ spec }) => spec.pool.generation));
+  const newest = maxOf(slices.map(({ spec }) => spec.pool.generation));
   const current = slices.filter(({ spec }) => spec.pool.generation === newest);
   const device = current.flatMap(({ spec }) => spec.devices ?? []).find((each) => each.name === name);
   return (device?.taints ?? []).filter(({ effect }) => effect === EVICTS);
@@ -60,5 +61,5 @@ function dueOf(taint: DeviceTaint, tolerations: readonly DeviceToleration[]): nu
   if (used.length === 0) return addedMs;
   const seconds = used.map(({ tolerationSeconds }) => tolerationSeconds && Number(tolerationSeconds));
   if (seconds.includes(undefined)) return undefined;
-  return addedMs + Math.max(0, Math.min(...seconds.map(Number))) * 1_000;
+  return addedMs + Math.max(0, minOf(seconds.map(Number))) * 1_000;
 }

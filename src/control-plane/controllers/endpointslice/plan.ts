@@ -1,4 +1,5 @@
 import type { Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service } from "../../../kube/api/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { HEADLESS, hostnameOf, isEndpoint, isHeadless, portOf } from "../shared/endpoints.js";
 import { isBeingDeleted, isReady } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -183,7 +184,7 @@ function place(group: Group, slices: readonly EndpointSlice[], service: Service)
     const room = ENDPOINTS_MAX - into.endpoints.length;
     if (left.length === 0 || room <= 0 || (into.endpoints.length === 0 && held.some((h) => h !== into && h.changed))) continue;
     if (!into.changed && room < left.length && left.length > ENDPOINTS_MAX) continue;
-    into.endpoints.push(...left.splice(0, room));
+    pushAll(into.endpoints, left.splice(0, room));
     into.changed = true;
   }
   const actions: Action[] = [];

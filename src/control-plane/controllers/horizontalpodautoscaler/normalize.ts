@@ -1,4 +1,5 @@
 import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../../kube/api/index.js";
+import { maxOf, minOf } from "../../../lib/base/index.js";
 import { DOWNSCALE_STABILIZATION_SECONDS, REPLICAS_MAX, SCALE_UP_FACTOR, SCALE_UP_MIN } from "./limits.js";
 import type { History, ScaleEvent } from "./types.js";
 
@@ -68,7 +69,7 @@ function stabilizeDown(asked: number, { nowMs }: Bounds, { recommendations }: Hi
   const cutoffMs = nowMs - DOWNSCALE_STABILIZATION_SECONDS * 1_000;
   const recent = recommendations.filter((r) => r.atMs >= cutoffMs).map((r) => r.replicas);
   const next = remember(recommendations, (r) => r.atMs < cutoffMs, { replicas: asked, atMs: nowMs });
-  return { replicas: Math.max(asked, ...recent), why: DOWN_STABILIZED, recommendations: next };
+  return { replicas: maxOf([asked, ...recent]), why: DOWN_STABILIZED, recommendations: next };
 }
 
 interface Rules {
@@ -97,8 +98,8 @@ function rulesOf(behavior: NonNullable<HorizontalPodAutoscaler["spec"]["behavior
 function stabilizeBoth(rules: Rules, asked: number, { current, nowMs }: Bounds, { recommendations }: History): Stabilized {
   const upMs = nowMs - rules.up.stabilizationWindowSeconds * 1_000;
   const downMs = nowMs - rules.down.stabilizationWindowSeconds * 1_000;
-  const lowest = Math.min(asked, ...recommendations.filter((r) => r.atMs > upMs).map((r) => r.replicas));
-  const highest = Math.max(asked, ...recommendations.filter((r) => r.atMs > downMs).map((r) => r.replicas));
+  const lowest = minOf([asked, ...recommendations.filter((r) => r.atMs > upMs).map((r) => r.replicas)]);
+  const highest = maxOf([asked, ...recommendations.filter((r) => r.atMs > downMs).map((r) => r.replicas)]);
   const next = remember(recommendations, (r) => r.atMs < upMs && r.atMs < downMs, { replicas: asked, atMs: nowMs });
   return {
     replicas: Math.min(Math.max(current, lowest), highest),
@@ -139,7 +140,7 @@ function reach(rules: Rules["up"], way: "up" | "down", current: number, nowMs: n
     return way === "up" ? Math.ceil(start * (1 + policy.value / 100)) : Math.trunc(start * (1 - policy.value / 100));
   });
   const isHighest = (way === "up") === (rules.selectPolicy !== "Min");
-  return isHighest ? Math.max(-REPLICAS_MAX, ...proposals) : Math.min(REPLICAS_MAX, ...proposals);
+  return isHighest ? maxOf([-REPLICAS_MAX, ...proposals]) : minOf([REPLICAS_MAX, ...proposals]);
 }
 const changedSince = (events: readonly ScaleEvent[], cutoffMs: number): number =>
   events.filter((e) => e.atMs > cutoffMs).reduce((total, e) => total + e.change, 0);
@@ -153,7 +154,7 @@ export function remembered(
   if (behavior === undefined) return history;
   const { up, down } = rulesOf(behavior);
   const rules = to > from ? up : down;
-  const cutoffMs = nowMs - Math.max(0, ...rules.policies.map((p) => p.periodSeconds)) * 1_000;
+  const cutoffMs = nowMs - maxOf([0, ...rules.policies.map((p) => p.periodSeconds)]) * 1_000;
   const event = { change: Math.abs(to - from), atMs: nowMs };
   const isOld = (e: ScaleEvent): boolean => e.atMs < cutoffMs;
   return to > from

@@ -1,6 +1,6 @@
 import type { Job, Pod } from "../../../kube/api/index.js";
 import { msOf } from "../../../kube/client/index.js";
-import { backoffMs } from "../../../lib/base/index.js";
+import { backoffMs, maxOf } from "../../../lib/base/index.js";
 import { conditionOf, isBeingDeleted } from "../shared/pods.js";
 
 /** Pause after a pod failed, doubled by each further one. */
@@ -30,7 +30,7 @@ export function finishedMs({ metadata, status }: Pod): number {
   // The time of a deletion is that at which its grace is over.
   const graceMs = Number(metadata.deletionGracePeriodSeconds ?? 0) * 1_000;
   const deletedMs = msOf(metadata.deletionTimestamp);
-  return Math.max(0, ...ends) || (unreadyMs ?? (deletedMs === undefined ? msOf(metadata.creationTimestamp) : deletedMs - graceMs) ?? 0);
+  return maxOf([0, ...ends]) || (unreadyMs ?? (deletedMs === undefined ? msOf(metadata.creationTimestamp) : deletedMs - graceMs) ?? 0);
 }
 
 /** Ends of existing pods, and the relevant ones of former pods: the last success, and the latest failures after it. */
@@ -45,9 +45,9 @@ export function endsOf(job: Job, pods: readonly Pod[], former: readonly End[]): 
 
 /** How long the next pod has to wait: longer with each failure since the last success. */
 export function pauseAfter(ends: readonly End[], nowMs: number): number {
-  const successMs = Math.max(0, ...ends.filter((e) => !e.isFailure).map((e) => e.atMs));
+  const successMs = maxOf([0, ...ends.filter((e) => !e.isFailure).map((e) => e.atMs)]);
   const failures = ends.filter((e) => e.isFailure && e.atMs > successMs);
-  return pauseFor(failures.length, Math.max(0, ...failures.map((e) => e.atMs)), nowMs);
+  return pauseFor(failures.length, maxOf([0, ...failures.map((e) => e.atMs)]), nowMs);
 }
 /** `failures`: in a row; the last one was at `lastMs`. */
 export function pauseFor(failures: number, lastMs: number, nowMs: number): number {

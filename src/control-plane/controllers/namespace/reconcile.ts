@@ -1,5 +1,6 @@
 import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, isConflict, isNotFound, msOf, type Resource, type ResourceClient, reasonOf } from "../../../kube/client/index.js";
+import { maxOf } from "../../../lib/base/index.js";
 import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
 import { ignoreNotFoundError } from "../shared/gone.js";
@@ -169,7 +170,7 @@ class NamespaceController implements RunningController {
   /** The longest grace period of a pod that runs, while the namespace is younger than that in its deletion. */
   async #graceSeconds(ns: Namespace): Promise<number> {
     const { items } = await this.#x.client.resource<GracefulPod>(RESOURCES.pods, ns.metadata.name).listAll();
-    const longest = Math.max(0, ...items.filter((p) => !isOver(p)).map((p) => Number(p.spec.terminationGracePeriodSeconds ?? 0)));
+    const longest = maxOf([0, ...items.filter((p) => !isOver(p)).map((p) => Number(p.spec.terminationGracePeriodSeconds ?? 0))]);
     const sinceMs = this.#x.clock.wallMs() - (msOf(ns.metadata.deletionTimestamp) ?? 0);
     return sinceMs >= longest * 1_000 ? 0 : longest;
   }

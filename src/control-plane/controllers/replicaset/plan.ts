@@ -1,5 +1,6 @@
 import type { Pod, ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from "../../../kube/api/index.js";
 import { timeText } from "../../../kube/client/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { BURST_REPLICAS_MAX } from "../framework/limits.js";
 import { availableInMs, conditionOf, hasLabels, isAvailable, isReady } from "../shared/pods.js";
 import { rankForDeletion, withCrowds } from "../shared/ranking.js";
@@ -70,7 +71,7 @@ export function nextLookMs(set: ReplicaSet, active: readonly Pod[], nowMs: numbe
     .filter(isReady)
     .map((pod) => availableInMs(pod, minReady, nowMs))
     .filter((ms) => ms > 0);
-  return waits.length === 0 ? undefined : Math.max(Math.min(...waits), MIN_LOOK_MS);
+  return waits.length === 0 ? undefined : Math.max(minOf(waits), MIN_LOOK_MS);
 }
 /** Conditions' times are whole seconds: a look just before would see nothing. */
 const MIN_LOOK_MS = 50;

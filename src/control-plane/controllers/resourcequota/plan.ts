@@ -21,6 +21,7 @@ import {
   usageOf,
   withExtended,
 } from "../../../kube/quota/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { isJsonEqual } from "../shared/same.js";
 
 /** The objects of one resource in the quota's namespace. */
@@ -124,5 +125,5 @@ function usageWith(counted: readonly Counted[], classes: readonly KubeObject[], 
 export function nextHangingMs(counted: readonly Counted[], nowMs: number): number | undefined {
   const pods = counted.filter(({ of }) => of.group === "" && of.resource === "pods").flatMap(({ objects }) => objects);
   const times = pods.map((pod) => hangsFromMs(pod as unknown as KubeObject)).filter((at) => at !== undefined && at >= nowMs);
-  return times.length === 0 ? undefined : Math.min(...(times as number[]));
+  return times.length === 0 ? undefined : minOf(times as number[]);
 }

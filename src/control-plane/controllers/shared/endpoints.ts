@@ -1,6 +1,7 @@
 import type { Pod, Service, ServicePort } from "../../../kube/api/index.js";
 import { type Informer, keyOf, msOf } from "../../../kube/client/index.js";
 import { encodeJson } from "../../../kube/meta/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { type Watch, watching } from "../framework/types.js";
 import { conditionOf, hasLabels, isBeingDeleted, isOver } from "./pods.js";
 
@@ -72,7 +73,7 @@ export class TriggerTimes {
     this.#of.set(key, now);
     const times = [...now.pods].filter(([uid, ms]) => ms > (known?.pods.get(uid) ?? 0)).map(([, ms]) => ms);
     if (now.service > (known?.service ?? 0)) times.push(now.service);
-    return times.length === 0 ? undefined : Math.min(...times);
+    return times.length === 0 ? undefined : minOf(times);
   }
   forget(key: string): void {
     this.#of.delete(key);

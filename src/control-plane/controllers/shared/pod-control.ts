@@ -43,14 +43,14 @@ export class PodControl {
         this.#x.events.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${pod.metadata.name}`);
       } catch (error) {
         this.#expected.added(key);
-        // The namespace is terminating, and so is the owner: do not retry.
-        if (isNamespaceTerminating(error)) return;
-        this.#x.events.event(owner, "Warning", "FailedCreate", `Error creating: ${(error as Error).message}`);
+        if (!isNamespaceTerminating(error))
+          this.#x.events.event(owner, "Warning", "FailedCreate", `Error creating: ${(error as Error).message}`);
         throw error;
       }
     });
     this.#expected.added(key, made.skipped);
-    return made;
+    // A terminating namespace ends the batches like any refusal, but the owner is about to be deleted, and needs no retry.
+    return isNamespaceTerminating(made.error) ? { done: made.done, error: undefined } : made;
   }
 
   /** All are tried; the first error. */

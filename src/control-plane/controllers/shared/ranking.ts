@@ -1,6 +1,6 @@
 import type { Pod } from "../../../kube/api/index.js";
 import { msOf } from "../../../kube/client/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
+import { lookupTable, maxOf } from "../../../lib/base/index.js";
 import { conditionOf, isReady } from "./pods.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -20,7 +20,7 @@ const magnitude = (sinceMs: number | undefined, nowMs: number): number =>
   sinceMs === undefined ? -1 : Math.floor(Math.log2(Math.max(1, nowMs - sinceMs) * 1_000_000));
 const cost = (pod: Pod): number => Number(pod.metadata.annotations?.[DELETION_COST] ?? 0) || 0;
 const mostRestarts = (statuses: readonly { readonly restartCount?: number }[] = []): number =>
-  Math.max(0, ...statuses.map((c) => c.restartCount ?? 0));
+  maxOf([0, ...statuses.map((c) => c.restartCount ?? 0)]);
 const restarts = (pod: Pod): number => mostRestarts(pod.status?.containerStatuses);
 function sidecarRestarts({ spec, status }: Pod): number {
   const isSidecar = (name: string): boolean => spec.initContainers?.find((c) => c.name === name)?.restartPolicy === "Always";

@@ -1,4 +1,5 @@
 import type { Pod, StatefulSet, StatefulSetStatus } from "../../../kube/api/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { scaled } from "../shared/int-or-string.js";
 import { availableInMs, isAvailable, isBeingDeleted, isOver, isReady } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
@@ -58,7 +59,7 @@ export function plan(observed: Observed): Plan {
     .sort(([a], [b]) => b - a)
     .map(([, p]) => p);
   const waits = observed.pods.filter((p) => isReady(p) && !isAvailable(p, seconds, nowMs)).map((p) => availableInMs(p, seconds, nowMs));
-  const requeueAfterMs = waits.length === 0 ? undefined : Math.max(50, Math.min(...waits));
+  const requeueAfterMs = waits.length === 0 ? undefined : Math.max(50, minOf(waits));
   if (isBeingDeleted(set)) return { phases: [], requeueAfterMs: undefined };
 
   const replicas = ordinals.map((n) => byOrdinal.get(n));

@@ -9,6 +9,7 @@ import type {
 } from "../../../kube/api/index.js";
 import type { DeviceSelector } from "../../../kube/expressions/index.js";
 import type { Amounts } from "../../../kube/meta/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { isTolerated, type Selectable } from "../cycle/index.js";
 import { consumedFrom } from "./capacity.js";
 import { isMet } from "./constraints.js";
@@ -106,7 +107,7 @@ class Search {
         ? firstAvailable.map((one) => this.#way(claim, `${name}/${one.name}`, one))
         : [this.#way(claim, name, exactly, exactly.adminAccess)],
     );
-    const least = ways.reduce((sum, some) => sum + Math.min(...some.map(({ count }) => count)), 0);
+    const least = ways.reduce((sum, some) => sum + minOf(some.map(({ count }) => count)), 0);
     if (least <= RESULTS_MAX) return ways;
     throw new AllocationProblem(`claim ${nameOf(claim)}: number of requested devices ${least} exceeds the claim limit of ${RESULTS_MAX}`);
   }

@@ -1,3 +1,4 @@
+import { pushAll } from "../../../lib/base/index.js";
 import { goQuote } from "./go-quote.js";
 import { parseAddress } from "./netip.js";
 /** URLs as Go's net/url reads them: what is a URL, and the text of why not, is on the wire. */
@@ -90,7 +91,7 @@ function bytesOf(text: string): Uint8Array {
   const encoder = new TextEncoder();
   for (const [whole, hex] of text.matchAll(/%([0-9a-fA-F]{2})|[^%]+|%/g)) {
     if (hex !== undefined) parts.push(Number.parseInt(hex, 16));
-    else parts.push(...encoder.encode(whole));
+    else pushAll(parts, encoder.encode(whole));
   }
   return Uint8Array.from(parts);
 }

@@ -1,3 +1,4 @@
+import { maxOf } from "../../../lib/base/index.js";
 import { COPIED_NODES_MAX } from "../limits.js";
 import { type Expr, NEGATE, NOT } from "./ast.js";
 import type { Issue } from "./errors.js";
@@ -46,11 +47,11 @@ export class Nodes {
     return this.#heights.get(expr) ?? 0;
   }
   wide(node: Expr, parts: readonly Expr[]): Expr {
-    this.#heights.set(node, Math.max(0, ...parts.map((part) => this.height(part))));
+    this.#heights.set(node, maxOf([0, ...parts.map((part) => this.height(part))]));
     return node;
   }
   tall(node: Expr, parts: readonly Expr[] = node.kind === "select" ? [node.operand] : node.kind === "call" ? node.args : []): Expr {
-    this.#heights.set(node, 1 + Math.max(0, ...parts.map((part) => this.height(part))));
+    this.#heights.set(node, 1 + maxOf([0, ...parts.map((part) => this.height(part))]));
     return node;
   }
 

@@ -1,3 +1,4 @@
+import { pushAll } from "../../../lib/base/index.js";
 import { RECOVERIES_MAX, RECURSION_MAX, SKIPPED_TOKENS_MAX } from "../limits.js";
 import type { Issue } from "./errors.js";
 import type { Lexed, Span, Token } from "./lexer.js";
@@ -125,7 +126,7 @@ export class Reader {
   expectedAfterRule(): readonly string[] {
     const kinds: string[] = [];
     for (const follow of this.#follow.toReversed()) {
-      kinds.push(...follow.kinds);
+      pushAll(kinds, follow.kinds);
       if (follow.closed) break;
     }
     return kinds;

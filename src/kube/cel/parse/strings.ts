@@ -27,7 +27,7 @@ export function unquote(literal: string, options: { readonly bytes: boolean }): 
   const out: number[] | string[] = [];
   const encoder = new TextEncoder();
   const put = (text: string): void => {
-    if (options.bytes) (out as number[]).push(...encoder.encode(text));
+    if (options.bytes) for (const byte of encoder.encode(text)) (out as number[]).push(byte);
     else (out as string[]).push(text);
   };
   if (raw) put(body);

@@ -4,13 +4,14 @@ import { open, stat } from "node:fs/promises";
 import { utf8 } from "../../../lib/base/index.js";
 import { looksLikeDatabase, PAGE_BYTES_MIN } from "../../../store/bbolt/index.js";
 import { BackupUnreadable } from "../index.js";
-import type { BackupRecord } from "./backup-record.js";
+import type { BackupRecords } from "./backup-record.js";
 import { readDatabase } from "./database-file.js";
 import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.js";
 
 /** Both formats end alike: with the SHA-256 of everything before, which is a multiple of 512 bytes long. */
 const SHA256_BYTES = 32;
 const ALIGN_BYTES = 512;
+const READ_BYTES = 1024 * 1024;
 
 type Format = "database" | "old";
 
@@ -26,7 +27,7 @@ export async function verifyBackup(file: string): Promise<{ readonly bytes: numb
     throw new BackupUnreadable(`${file} has ${size} bytes: it is cut short, or its checksum is missing${hint}`);
   }
   const hash = createHash("sha256");
-  for await (const part of createReadStream(file, { end: size - SHA256_BYTES - 1 })) hash.update(part as Buffer);
+  for await (const part of createReadStream(file, { end: size - SHA256_BYTES - 1, highWaterMark: READ_BYTES })) hash.update(part as Buffer);
   const expected = await bytesAt(file, size - SHA256_BYTES, SHA256_BYTES);
   const sha256 = hash.digest();
   if (!sha256.equals(expected)) throw new BackupUnreadable(`${file} does not match its SHA-256: it is damaged`);
@@ -41,9 +42,8 @@ async function formatOf(file: string): Promise<Format> {
 }
 
 /** The records in order; the first is the checkpoint, the last the end. Throws BackupUnreadable. */
-export async function* readBackup(file: string): AsyncGenerator<BackupRecord> {
-  yield* (await formatOf(file)) === "old" ? readOldBackup(file) : readDatabase(file);
-}
+export const readBackup = async (file: string): Promise<BackupRecords> =>
+  (await formatOf(file)) === "old" ? readOldBackup(file) : readDatabase(file);
 
 async function bytesAt(file: string, at: number, length: number): Promise<Buffer> {
   const handle = await open(file, "r");

@@ -1,3 +1,4 @@
 export * from "./backup-file.js";
 export * from "./backup-record.js";
+export { type BackupRecords, forEachRecord } from "./backup-record.js";
 export * from "./database-file.js";

@@ -1,4 +1,4 @@
-import { type Bytes, fromLatin1 } from "../../../lib/base/index.js";
+import { type Bytes, fromLatin1, pushAll } from "../../../lib/base/index.js";
 import { LABEL_BYTES_MAX, MESSAGE_BYTES_MAX, PAYLOAD_BYTES_MAX, PLAIN_BYTES_MAX } from "./limits.js";
 import { type Answer, CODE, type Code, type Query, type Question, type ResourceRecord, TYPE } from "./types.js";
 
@@ -114,7 +114,7 @@ class Writer {
 
   #putText(text: string, bytesMax: number): void {
     const bytes = fromLatin1(text).subarray(0, bytesMax);
-    this.#bytes.push(bytes.length, ...bytes);
+    pushAll(this.#bytes, [bytes.length, ...bytes]);
   }
   #putRecord(record: ResourceRecord): void {
     this.putName(record.name);
@@ -129,10 +129,10 @@ class Writer {
   #putData(record: ResourceRecord): void {
     switch (record.kind) {
       case "A":
-        this.#bytes.push(...record.address.split(".").map(Number));
+        pushAll(this.#bytes, record.address.split(".").map(Number));
         return;
       case "AAAA":
-        this.#bytes.push(...record.bytes);
+        pushAll(this.#bytes, record.bytes);
         return;
       case "TXT":
         this.#putText(record.text, TEXT_BYTES_MAX);

@@ -1,5 +1,6 @@
 import type { Service } from "../../../kube/api/index.js";
 import { parseDuration } from "../../../kube/meta/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import type { Changes, Field, HeaderChanges, Mirror, Rewrite, Route, RouteBackend, Share } from "../routes/index.js";
 import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
 import { isAllowed } from "./references.js";
@@ -88,7 +89,7 @@ function problemOf(ref: BackendRef, from: string, { grants, service }: BackendOb
 /** The shorter one: a request is sent once. */
 function timeoutOf({ request = "0s", backendRequest = "0s" }: NonNullable<RouteRule["timeouts"]> = {}): number | undefined {
   const limits = [request, backendRequest].map((text) => Number(parseDuration(text) ?? 0) / NS_PER_MS).filter((ms) => ms > 0);
-  return limits.length === 0 ? undefined : Math.min(...limits);
+  return limits.length === 0 ? undefined : minOf(limits);
 }
 
 const FILTERS: ReadonlySet<string> = new Set([

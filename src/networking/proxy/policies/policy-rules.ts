@@ -1,5 +1,6 @@
 import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Node, Pod } from "../../../kube/api/index.js";
 import { fromLabelSelector, type JsonObject, matchesLabels } from "../../../kube/meta/index.js";
+import { pushAll } from "../../../lib/base/index.js";
 import { admittedTunnelAddresses } from "./tunnel-addresses.js";
 import type { Gate, Guard, NamedPlace, Peers, PolicyRules, PortRange, Ports, Way } from "./types.js";
 
@@ -29,7 +30,7 @@ export function policyRules({ policies, namespaces, pods, nodes = [], nodeName, 
     for (const way of ["in", "out"] as const) {
       if (!policy.spec.policyTypes.includes(WAYS[way])) continue;
       const made = gatesFor(policy, { way, selected, cluster, nodes });
-      gates.push(...made);
+      pushAll(gates, made);
       for (const pod of selected) {
         const known = gatesOf.get(pod);
         if (known !== undefined) known[way] = [...(known[way] ?? []), ...made.map(({ name }) => name)];

@@ -1,5 +1,6 @@
 import type { Container, Pod } from "../../../kube/api/index.js";
 import { asWhole, containerAmounts, type JsonObject, ZERO_QUANTITY } from "../../../kube/meta/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { wholeOf } from "./fields.js";
 import { isCritical } from "./pod.js";
 
@@ -20,7 +21,7 @@ export function oomScoreOf(pod: Pod, container: Container, memoryBytes: number):
   const share = shareOfPod(pod);
   const score = (requestBytes: number): number => BEST_EFFORT - Math.trunc((1_000 * (requestBytes + share)) / memoryBytes);
   const own = score(requestOf(container));
-  const lowest = isSidecar(pod, container) ? Math.min(own, score(Math.min(...pod.spec.containers.map(requestOf)))) : own;
+  const lowest = isSidecar(pod, container) ? Math.min(own, score(minOf(pod.spec.containers.map(requestOf)))) : own;
   return Math.min(BEST_EFFORT - 1, Math.max(BURSTABLE_MIN, lowest));
 }
 const requestOf = ({ resources }: Container): number => wholeOf(resources?.requests?.["memory"]);

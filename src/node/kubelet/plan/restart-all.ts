@@ -1,4 +1,5 @@
 import type { Container, Pod } from "../../../kube/api/index.js";
+import { maxOf } from "../../../lib/base/index.js";
 import { containersOf } from "../config/index.js";
 import { restartRule } from "./restarts.js";
 import type { ContainerRun, Observed } from "./types.js";
@@ -11,7 +12,7 @@ export function restartAllMs(pod: Pod, { runs }: Pick<Observed, "runs">): number
       .filter(({ state, exitCode }) => state === "exited" && restartRule(c, exitCode) === "RestartAllContainers")
       .map(({ finishedMs }) => finishedMs),
   );
-  return Math.max(0, ...times);
+  return maxOf([0, ...times]);
 }
 export const mayRestartAll = (pod: Pod): boolean =>
   containersOf(pod).some(({ restartPolicyRules = [] }) => restartPolicyRules.some(({ action }) => action === "RestartAllContainers"));

@@ -1,6 +1,7 @@
 import type { Dirent } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { maxOf } from "../../../lib/base/index.js";
 import type { LogFolders, PodNames } from "../log-folders/index.js";
 import { releaseLoops, removePodFolder, unmountParts } from "../volumes/index.js";
 import type { NodeContext } from "./context.js";
@@ -15,7 +16,7 @@ export const podFolder = (root: string, uid: string): string => join(root, POD_F
 export async function nextAttempt(logs: string, container: string): Promise<number> {
   const folder = join(logs, container);
   const files = (await readdir(folder).catch(() => [])).filter((name) => /^\d+\.log/.test(name));
-  const last = Math.max(-1, ...files.map((name) => Number.parseInt(name, 10)));
+  const last = maxOf([-1, ...files.map((name) => Number.parseInt(name, 10))]);
   for (const name of files) if (Number.parseInt(name, 10) < last) await rm(join(folder, name), { force: true });
   return last + 1;
 }

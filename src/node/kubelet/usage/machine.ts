@@ -1,5 +1,6 @@
 import { readFile, statfs } from "node:fs/promises";
 import { cpus, totalmem, uptime } from "node:os";
+import { minOf } from "../../../lib/base/index.js";
 import type { DiskState, MachineLoad } from "./types.js";
 
 const NANOS_PER_MS = 1_000_000;
@@ -35,6 +36,6 @@ export async function readMachineLoad(root: string, nowMs: number): Promise<Omit
 /** Numbers for processes are one limit of the kernel, threads another. */
 export async function readProcessesMax(): Promise<number> {
   const limits = await Promise.all(["pid_max", "threads-max"].map((name) => textOf(`/proc/sys/kernel/${name}`)));
-  return Math.min(...limits.map(Number));
+  return minOf(limits.map(Number));
 }
 const textOf = (path: string): Promise<string> => readFile(path, "utf8").catch(() => "");

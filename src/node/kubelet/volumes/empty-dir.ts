@@ -1,5 +1,6 @@
 import { chmod, mkdir, stat } from "node:fs/promises";
 import type { EmptyDirVolumeSource, Pod } from "../../../kube/api/index.js";
+import { minOf } from "../../../lib/base/index.js";
 import { containersOf, hugePageSize, wholeOf } from "../config/index.js";
 import { mountHugePages, mountMemory } from "./mounts.js";
 import { giveTo } from "./ownership.js";
@@ -26,5 +27,5 @@ function memoryBytesOf(pod: Pod, sizeLimit: string | undefined): number {
   const own = pod.spec.resources?.limits?.["memory"];
   const ofPod = own !== undefined ? wholeOf(own) : limits.includes(0) ? 0 : limits.reduce((sum, bytes) => sum + bytes, 0);
   const bounds = [wholeOf(sizeLimit), ofPod].filter((bytes) => bytes > 0);
-  return bounds.length === 0 ? 0 : Math.min(...bounds);
+  return bounds.length === 0 ? 0 : minOf(bounds);
 }

@@ -61,10 +61,12 @@ export class EtcdDatabase {
       yield [LEASE_BUCKET + idBytes(id), encodeNumbers(ttl, Math.max(0, remainingTtl))];
     }
     if (this.compactRevision > 0) yield [META_COMPACT, encodeNumbers(this.compactRevision)];
-    const orphans = this.#findOrphans(leases);
+    let orphans: ReadonlySet<string> | undefined;
     for (const [{ main, sub }, value] of this.#records()) {
       const key = recordKey(main, sub);
-      yield [key, orphans.has(key) ? detach(value) : value];
+      // Finding the orphans takes a pass of its own, which most databases do not need.
+      if (orphans === undefined && !leases.has(new StoredKeyValue(value).lease)) orphans = this.#findOrphans(leases);
+      yield [key, orphans?.has(key) ? detach(value) : value];
     }
   }
 

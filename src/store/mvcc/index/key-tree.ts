@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check, pushAll } from "../../../lib/base/index.js";
 import { TREE_NODE_ENTRIES_MAX } from "../limits.js";
 
 const CAPACITY = TREE_NODE_ENTRIES_MAX;
@@ -83,7 +83,7 @@ export class KeyTree {
     // Keys that arrive in order fill a leaf completely before the next one starts: half-empty leaves would take a third more memory.
     const from = at === CAPACITY && leaf.next === undefined ? CAPACITY : CAPACITY >>> 1;
     const right = new Leaf();
-    right.keys.push(...leaf.keys.splice(from));
+    pushAll(right.keys, leaf.keys.splice(from));
     right.slots.set(leaf.slots.subarray(from));
     right.next = leaf.next;
     leaf.next = right;
@@ -201,12 +201,12 @@ function joinChildren(parent: Branch, at: number): void {
   if (right === undefined || sizeOf(left) + sizeOf(right) > (CAPACITY * 3) / 4) return;
   if (left.kind === "leaf" && right.kind === "leaf") {
     left.slots.set(right.slots.subarray(0, right.keys.length), left.keys.length);
-    left.keys.push(...right.keys);
+    pushAll(left.keys, right.keys);
     left.dead += right.dead;
     left.next = right.next;
   } else if (left.kind === "branch" && right.kind === "branch") {
-    left.keys.push(parent.keys[at + 1] as string, ...right.keys.slice(1));
-    left.children.push(...right.children);
+    pushAll(left.keys, [parent.keys[at + 1] as string, ...right.keys.slice(1)]);
+    pushAll(left.children, right.children);
   }
   parent.keys.splice(at + 1, 1);
   parent.children.splice(at + 1, 1);

@@ -1,5 +1,12 @@
 import { check } from "../../../lib/base/index.js";
-import { KEY_ORDER_AFTER_MISSES, KEY_ORDER_SEARCH_SKIPS, LOG_BLOCK_BITS, LOG_BLOCK_SPARSE, LOG_BLOCKS_MAX } from "../limits.js";
+import {
+  KEY_ORDER_AFTER_MISSES,
+  KEY_ORDER_SEARCH_SKIPS,
+  LOG_BLOCK_BITS,
+  LOG_BLOCK_SPARSE,
+  LOG_BLOCKS_MAX,
+  LOG_SHORTCUT_STEPS,
+} from "../limits.js";
 import { isWithin, type KeyBounds, KeyOrder } from "./key-order.js";
 
 const BLOCK = 1 << LOG_BLOCK_BITS;
@@ -75,6 +82,8 @@ export class RevisionLog {
   #freed = 0;
   #live = 0;
   readonly #sparse = new Set<Block>();
+  /** These are shortcuts into long histories: for a slot, some of its positions, oldest first. Removing or moving a record drops all of them. */
+  readonly #shortcuts = new Map<number, number[]>();
   readonly #onMove: (slot: number, to: number) => void;
 
   /** `onMove` is called when the newest record of `slot` gets a new position. */
@@ -118,6 +127,32 @@ export class RevisionLog {
     return this.bytes(pos) - (this.#block(pos).slack[pos & OFFSET_MASK] as number);
   }
 
+  /** Returns the newest record up to revision `main` of the key whose newest record is `head`, or NONE. */
+  newestUpTo(head: number, main: number): number {
+    let pos = head;
+    for (let steps = 0; pos !== NONE && this.main(pos) > main; pos = this.older(pos))
+      if (++steps > LOG_SHORTCUT_STEPS) return this.#searchLongHistory(head, main);
+    return pos;
+  }
+
+  /** Starts at the nearest shortcut, and leaves new ones on the way, so that a stretch of the history is walked only once. */
+  #searchLongHistory(head: number, main: number): number {
+    const slot = this.slot(head);
+    const shortcuts = this.#shortcuts.get(slot) ?? [];
+    let [low, high] = [0, shortcuts.length];
+    while (low < high) {
+      const mid = (low + high) >>> 1;
+      if (this.main(shortcuts[mid] as number) > main) high = mid;
+      else low = mid + 1;
+    }
+    const passed: number[] = [];
+    let pos = shortcuts[low] ?? head;
+    for (let steps = 1; pos !== NONE && this.main(pos) > main; pos = this.older(pos))
+      if (steps++ % LOG_SHORTCUT_STEPS === 0) passed.push(pos);
+    if (passed.length > 0) this.#shortcuts.set(slot, shortcuts.slice(0, low).concat(passed.reverse(), shortcuts.slice(low)));
+    return pos;
+  }
+
   /** The record must be later in (main, sub) order than all others. Returns its position. */
   append(record: NewRecord): number {
     let block = this.#tail;
@@ -159,6 +194,7 @@ export class RevisionLog {
 
   /** Unlinks the record and links its neighbours of the same key to each other. */
   remove(pos: number): void {
+    if (this.#shortcuts.size > 0) this.#shortcuts.clear();
     const block = this.#block(pos);
     const offset = pos & OFFSET_MASK;
     const older = block.older[offset] as number;
@@ -261,6 +297,7 @@ export class RevisionLog {
   /** Frees blocks that are mostly holes by joining neighbours. Moves records, so no `walk` may be running. */
   tidy(): void {
     if (this.#sparse.size === 0) return;
+    this.#shortcuts.clear();
     let at = 0;
     const order: Block[] = [];
     for (const block of this.#order) {

@@ -74,10 +74,29 @@ describe.each(PROTOCOLS)("a large list over %s is written in pieces, and has the
   ])("%s%s", async (accept, query) => {
     const { metadata } = JSON.parse((await whole(`${PATH}?limit=1`, "application/json")).toString());
     const path = `${PATH}?resourceVersion=${metadata.resourceVersion}&resourceVersionMatch=Exact${query}`;
-    const got = await ask(clientOf(protocol), { path, headers: { accept, "accept-encoding": "gzip" } });
-    expect([got.code, got.headers["content-length"]]).toEqual([200, undefined]);
-    expect(stable(gunzipSync(got.body))).toBe(stable(await whole(path, accept)));
+    // The second list reuses what the first has encoded.
+    for (let i = 0; i < 2; i++) {
+      const got = await ask(clientOf(protocol), { path, headers: { accept, "accept-encoding": "gzip" } });
+      expect([got.code, got.headers["content-length"]]).toEqual([200, undefined]);
+      expect(stable(gunzipSync(got.body))).toBe(stable(await whole(path, accept)));
+    }
   });
+});
+
+test.each([PROTOBUF, `${PROTOBUF}${as("PartialObjectMetadataList")}`])("a repeated list as %s has the latest change", async (accept) => {
+  const list = async () => (await ask(clientOf("HTTP/2"), { path: PATH, headers: { accept } })).body.toString("latin1");
+  const maps = at.as("root", ["system:masters"]).resource(RESOURCES.configMaps, "large");
+  const mark = `changed-${accept.length}`;
+  expect(await list()).not.toContain(mark);
+  await maps.patch("map-3", "merge", { metadata: { labels: { mark } } });
+  expect(await list()).toContain(mark);
+});
+
+test("150,000 invalid labels are refused with the first errors", async () => {
+  const labels = Object.fromEntries(Array.from({ length: 150_000 }, (_, i) => [`!${i.toString(36)}`, ""]));
+  const body = JSON.stringify({ metadata: { name: "labels", labels } });
+  const refused = await ask(clientOf("HTTP/2"), { method: "POST", path: PATH, headers: { "content-type": "application/json" }, body });
+  expect([refused.code, JSON.parse(refused.body.toString()).reason]).toEqual([422, "Invalid"]);
 });
 
 describe("a large body", () => {

@@ -13,6 +13,7 @@ import {
   scaledValue,
   signOf,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { matchResources } from "../chain.js";
 import { isPods, listOf, podSpec } from "../pods.js";
 import { refuse } from "../requests.js";
@@ -92,10 +93,10 @@ function podErrors(spec: JsonObject, range: KubeObject): readonly string[] {
     if (limit["type"] === "Container") {
       for (const container of [...listOf(spec, "containers"), ...listOf(spec, "initContainers")]) {
         const resources = isObject(container["resources"]) ? container["resources"] : {};
-        errors.push(...limitErrors("Container", limit, amountsOf(resources["requests"]), amountsOf(resources["limits"])));
+        pushAll(errors, limitErrors("Container", limit, amountsOf(resources["requests"]), amountsOf(resources["limits"])));
       }
     }
-    if (limit["type"] === "Pod") errors.push(...limitErrors("Pod", limit, podAmounts(spec, "requests"), podAmounts(spec, "limits")));
+    if (limit["type"] === "Pod") pushAll(errors, limitErrors("Pod", limit, podAmounts(spec, "requests"), podAmounts(spec, "limits")));
   }
   return errors;
 }

@@ -1,5 +1,6 @@
 import { copyJson, equalJson, type FieldError, invalid, type Json, textOf } from "../../../../kube/meta/index.js";
 import { coerceEmbedded, DecodeError, prune, type Structural } from "../../../../kube/schema/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { embeddedErrors } from "../values/embedded.js";
 import { fieldErrors } from "../values/result.js";
 import { validateValue } from "../values/validator.js";
@@ -17,7 +18,7 @@ export function defaultErrors(
   const visit = (node: Structural, at: string, insideMeta: boolean, isRoot: boolean): void => {
     const isResource = isRoot || node.isEmbedded;
     const inMeta = insideMeta && !isResource;
-    if (node.default !== undefined) errors.push(...(inMeta ? metaErrors(node, at) : plainErrors(node, at, isResource, options)));
+    if (node.default !== undefined) pushAll(errors, inMeta ? metaErrors(node, at) : plainErrors(node, at, isResource, options));
     if (node.items) visit(node.items, `${at}.items`, inMeta, false);
     for (const [name, property] of [...node.properties].sort(([a], [b]) => (a < b ? -1 : 1)))
       visit(property, `${at}.properties[${name}]`, inMeta || (isResource && HEADER.has(name)), false);

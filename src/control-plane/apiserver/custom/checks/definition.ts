@@ -11,6 +11,7 @@ import {
   required,
 } from "../../../../kube/meta/index.js";
 import { structuralOf } from "../../../../kube/schema/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dns1035LabelErrors, dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../../validation/index.js";
 import { APPROVAL, approvalOf, isProtected } from "../approval.js";
 import { SELECTABLE_FIELDS_MAX } from "../limits.js";
@@ -252,7 +253,7 @@ function validationErrors(schema: Props | undefined, path: string, about: About)
     else {
       const wrong = structuralErrors(schema, at);
       const more = wrong.length > 0 ? wrong : wrongDefaults(schema, at, strict);
-      errors.push(...more);
+      pushAll(errors, more);
       if (more.length === 0) context = ruleContext(schema, { old: strict.old, version: about.version });
     }
   }
@@ -260,8 +261,8 @@ function validationErrors(schema: Props | undefined, path: string, about: About)
     { requireValidTypes: strict.requireTypes, requireAtomicSets: strict.requireAtomicSets, requireMapKeys: strict.requireMapKeys },
     SCHEMA_RULES,
   );
-  errors.push(...check.errors(schema, at, context));
-  if (errors.length === 0) errors.push(...lost);
+  pushAll(errors, check.errors(schema, at, context));
+  if (errors.length === 0) pushAll(errors, lost);
   return context ? [...errors, ...totalCostErrors(context, at)] : errors;
 }
 const wrongDefaults = (schema: Props, at: string, { requirePruned }: Strictness): Errors =>

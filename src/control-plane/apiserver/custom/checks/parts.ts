@@ -10,6 +10,7 @@ import {
   tooMany,
 } from "../../../../kube/meta/index.js";
 import type { Structural } from "../../../../kube/schema/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dns1035LabelErrors, webhookServiceErrors, webhookUrlErrors } from "../../validation/index.js";
 import { SELECTABLE_FIELDS_MAX } from "../limits.js";
 import { child, flag, text, texts } from "../read.js";
@@ -64,7 +65,7 @@ export function columnErrors(column: JsonObject, path: string): Errors {
   if (format !== "" && !COLUMN_FORMATS.includes(format))
     errors.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
   if (jsonPath === "") errors.push(required(`${path}.JSONPath`));
-  else errors.push(...simplePathErrors(jsonPath, `${path}.JSONPath`));
+  else pushAll(errors, simplePathErrors(jsonPath, `${path}.JSONPath`));
   return errors;
 }
 const simplePathErrors = (value: string, path: string): Errors =>
@@ -77,13 +78,13 @@ export function subresourceErrors(parts: JsonObject | undefined, path: string): 
   const at = (field: string, below: string): void => {
     const [value, name] = [text(scale, field), `${path}.scale.${field}`];
     if (value === "") errors.push(required(name));
-    else if (!value.startsWith(".")) errors.push(...simplePathErrors(value, name));
+    else if (!value.startsWith(".")) pushAll(errors, simplePathErrors(value, name));
     else if (!value.startsWith(`.${below}.`)) errors.push(invalid(name, value, `should be a json path under .${below}`));
   };
   at("specReplicasPath", "spec");
   at("statusReplicasPath", "status");
   const [selector, name] = [text(scale, "labelSelectorPath"), `${path}.scale.labelSelectorPath`];
-  if (selector !== "" && !selector.startsWith(".")) errors.push(...simplePathErrors(selector, name));
+  if (selector !== "" && !selector.startsWith(".")) pushAll(errors, simplePathErrors(selector, name));
   else if (selector !== "" && !/^\.(spec|status)\./.test(selector))
     errors.push(invalid(name, selector, "should be a json path under either .spec or .status"));
   return errors;
@@ -158,7 +159,7 @@ export function conversionErrors(conversion: JsonObject | undefined, path: strin
   const client = child(webhook, "clientConfig");
   const versions = webhook?.["conversionReviewVersions"];
   if (strategy === "Webhook") {
-    errors.push(...clientErrors(client, `${path}.webhookClientConfig`));
+    pushAll(errors, clientErrors(client, `${path}.webhookClientConfig`));
     return [...errors, ...reviewErrors(texts(webhook, "conversionReviewVersions"), `${path}.conversionReviewVersions`, requireKnown)];
   }
   const why = "should not be set when strategy is not set to Webhook";

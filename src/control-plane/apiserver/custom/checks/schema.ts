@@ -8,6 +8,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, shownJson, shownProps, text } from "./props.js";
 
 /** The rules that apply at a position in a schema. */
@@ -60,13 +61,13 @@ export class SchemaCheck<C> {
         forbiddenField(`${path}.uniqueItems`, "uniqueItems cannot be set to true since the runtime complexity becomes quadratic"),
       );
     this.#inside(s, path, scope, at, found);
-    found.schema.push(...extensionErrors(s, path, this.#options));
+    pushAll(found.schema, extensionErrors(s, path, this.#options));
     const rules = propsIn(s["x-kubernetes-validations"]);
     rules.forEach((rule, i) => {
-      found.schema.push(...this.#ruleErrors(s, rule, `${path}.x-kubernetes-validations[${i}]`));
+      pushAll(found.schema, this.#ruleErrors(s, rule, `${path}.x-kubernetes-validations[${i}]`));
     });
     if (rules.length > 0 && found.schema.length === 0 && at.context !== undefined)
-      found.rules.push(...this.#walk.errors(s, path, scope, at.context));
+      pushAll(found.rules, this.#walk.errors(s, path, scope, at.context));
     return found;
   }
 
@@ -79,8 +80,8 @@ export class SchemaCheck<C> {
   ): void {
     const into = (p: Props, where: string, inner: SchemaScope, context: C | undefined): void => {
       const { schema, rules } = this.#check(p, where, inner, { isRoot: false, context });
-      found.schema.push(...schema);
-      found.rules.push(...rules);
+      pushAll(found.schema, schema);
+      pushAll(found.rules, rules);
     };
     const { context } = at;
     const follow = (next: (c: C) => C | undefined): C | undefined => (context === undefined ? undefined : next(context));
@@ -196,20 +197,20 @@ function extensionErrors(s: Props, path: string, options: SchemaOptions): readon
   const mapType = s[MAP_TYPE];
   const listType = s[LIST_TYPE];
   if (mapType !== undefined) {
-    errors.push(...mustBe(s, path, "object", "must be object if x-kubernetes-map-type is specified"));
+    pushAll(errors, mustBe(s, path, "object", "must be object if x-kubernetes-map-type is specified"));
     if (mapType !== "atomic" && mapType !== "granular") errors.push(notSupported(`${path}.${MAP_TYPE}`, mapType, ["atomic", "granular"]));
   }
   if (listType !== undefined && s["type"] !== "array")
-    errors.push(...mustBe(s, path, "array", "must be array if x-kubernetes-list-type is specified"));
-  else if (options.requireAtomicSets && listType === "set") errors.push(...setErrors(itemsOf(s), path));
+    pushAll(errors, mustBe(s, path, "array", "must be array if x-kubernetes-list-type is specified"));
+  else if (options.requireAtomicSets && listType === "set") pushAll(errors, setErrors(itemsOf(s), path));
   if (listType !== undefined && !["atomic", "set", "map"].includes(String(listType)))
     errors.push(notSupported(`${path}.${LIST_TYPE}`, listType, ["atomic", "set", "map"]));
   if (isSet(s[MAP_KEYS]) && listType !== "map") {
     const why = "must be map if x-kubernetes-list-map-keys is non-empty";
     errors.push(listType === undefined ? required(`${path}.${LIST_TYPE}`, why) : invalid(`${path}.${LIST_TYPE}`, listType, why));
   }
-  if (listType === "map") errors.push(...mapListErrors(s, path));
-  if (options.requireMapKeys) errors.push(...keyErrors(s, path));
+  if (listType === "map") pushAll(errors, mapListErrors(s, path));
+  if (options.requireMapKeys) pushAll(errors, keyErrors(s, path));
   return errors;
 }
 function mustBe(s: Props, path: string, type: string, why: string): readonly FieldError[] {

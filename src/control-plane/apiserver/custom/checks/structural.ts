@@ -1,4 +1,5 @@
 import { equalJson, type FieldError, forbiddenField, invalid, isObject, required, textOf } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { compiledPattern } from "../values/validator.js";
 import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, text } from "./props.js";
 
@@ -47,17 +48,17 @@ function invariants(s: Props, level: Level, path: string): readonly FieldError[]
   const errors: FieldError[] = [];
   const items = itemsOf(s);
   if (s["type"] === "array" && items === undefined) errors.push(required(`${path}.items`, "must be specified"));
-  if (items) errors.push(...invariants(items, "item", `${path}.items`));
-  for (const [k, p] of schemasOf(s["properties"])) errors.push(...invariants(p, "field", `${path}.properties[${k}]`));
+  if (items) pushAll(errors, invariants(items, "item", `${path}.items`));
+  for (const [k, p] of schemasOf(s["properties"])) pushAll(errors, invariants(p, "field", `${path}.properties[${k}]`));
   if (s["additionalProperties"] !== undefined) {
     if (level === "root") errors.push(forbiddenField(`${path}.additionalProperties`, "must not be used at the root"));
     const rest = additionalOf(s);
-    if (rest) errors.push(...invariants(rest, "field", `${path}.additionalProperties`));
+    if (rest) pushAll(errors, invariants(rest, "field", `${path}.additionalProperties`));
   }
-  errors.push(...extensionErrors(s, path));
+  pushAll(errors, extensionErrors(s, path));
   const [first] = propsIn(s["allOf"]);
-  errors.push(...valueErrors(s, { anyOf: isIntOrString(s["anyOf"]), allOf: first !== undefined && isIntOrString(first["anyOf"]) }, path));
-  errors.push(...typeErrors(s, level, path), ...metadataErrors(s, level, path));
+  pushAll(errors, valueErrors(s, { anyOf: isIntOrString(s["anyOf"]), allOf: first !== undefined && isIntOrString(first["anyOf"]) }, path));
+  pushAll(errors, [...typeErrors(s, level, path), ...metadataErrors(s, level, path)]);
   return errors;
 }
 function extensionErrors(s: Props, path: string): readonly FieldError[] {
@@ -117,12 +118,12 @@ function saysMore(metadata: Props): boolean {
 function valueErrors(s: Props, skip: { readonly anyOf: boolean; readonly allOf: boolean }, path: string): readonly FieldError[] {
   const errors: FieldError[] = [];
   const none = { anyOf: false, allOf: false };
-  if (!skip.anyOf) for (const [i, p] of propsIn(s["anyOf"]).entries()) errors.push(...nestedErrors(p, none, `${path}.anyOf[${i}]`));
+  if (!skip.anyOf) for (const [i, p] of propsIn(s["anyOf"]).entries()) pushAll(errors, nestedErrors(p, none, `${path}.anyOf[${i}]`));
   propsIn(s["allOf"]).forEach((p, i) => {
-    errors.push(...nestedErrors(p, { anyOf: skip.allOf && i === 0, allOf: false }, `${path}.allOf[${i}]`));
+    pushAll(errors, nestedErrors(p, { anyOf: skip.allOf && i === 0, allOf: false }, `${path}.allOf[${i}]`));
   });
-  for (const [i, p] of propsIn(s["oneOf"]).entries()) errors.push(...nestedErrors(p, none, `${path}.oneOf[${i}]`));
-  if (isObject(s["not"])) errors.push(...nestedErrors(s["not"], none, `${path}.not`));
+  for (const [i, p] of propsIn(s["oneOf"]).entries()) pushAll(errors, nestedErrors(p, none, `${path}.oneOf[${i}]`));
+  if (isObject(s["not"])) pushAll(errors, nestedErrors(s["not"], none, `${path}.not`));
   const pattern = text(s, "pattern");
   if (pattern !== "" && compiledPattern(pattern) === undefined)
     errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: error parsing regexp: \`${pattern}\``));
@@ -144,8 +145,8 @@ function nestedErrors(s: Props, skip: { readonly anyOf: boolean; readonly allOf:
   const errors: FieldError[] = [...valueErrors(s, skip, path)];
   const none = { anyOf: false, allOf: false };
   const items = itemsOf(s);
-  if (items) errors.push(...nestedErrors(items, none, `${path}.items`));
-  for (const [k, p] of schemasOf(s["properties"])) errors.push(...nestedErrors(p, none, `${path}.properties[${k}]`));
+  if (items) pushAll(errors, nestedErrors(items, none, `${path}.items`));
+  for (const [k, p] of schemasOf(s["properties"])) pushAll(errors, nestedErrors(p, none, `${path}.properties[${k}]`));
   if (isSet(s["type"])) errors.push(forbiddenField(`${path}.type`, "must be empty to be structural"));
   if (additionalOf(s) || s["additionalProperties"] === true)
     errors.push(forbiddenField(`${path}.additionalProperties`, "must be undefined to be structural"));
@@ -164,21 +165,21 @@ const because = (path: string): string => `because it is defined in ${path}`;
 function completeness(v: Props, s: Props | undefined, sPath: string, vPath: string): readonly FieldError[] {
   if (s === undefined) return [required(sPath, because(vPath))];
   const errors: FieldError[] = [];
-  if (isObject(v["not"])) errors.push(...nested(v["not"], s, sPath, `${vPath}.not`));
+  if (isObject(v["not"])) pushAll(errors, nested(v["not"], s, sPath, `${vPath}.not`));
   for (const field of ["allOf", "anyOf", "oneOf"])
-    for (const [i, p] of propsIn(v[field]).entries()) errors.push(...nested(p, s, sPath, `${vPath}.${field}[${i}]`));
+    for (const [i, p] of propsIn(v[field]).entries()) pushAll(errors, nested(p, s, sPath, `${vPath}.${field}[${i}]`));
   return errors;
 }
 function nested(v: Props, s: Props | undefined, sPath: string, vPath: string): readonly FieldError[] {
   if (s === undefined) return [required(sPath, because(vPath))];
   const errors = [...completeness(v, s, sPath, vPath)];
   const items = itemsOf(v);
-  if (items) errors.push(...nested(items, itemsOf(s), `${sPath}.items`, `${vPath}.items`));
+  if (items) pushAll(errors, nested(items, itemsOf(s), `${sPath}.items`, `${vPath}.items`));
   const shapes = isObject(s["properties"]) ? s["properties"] : {};
   for (const [k, p] of schemasOf(v["properties"])) {
     const [at, from] = [`${sPath}.properties[${k}]`, `${vPath}.properties[${k}]`];
     const shape = shapes[k];
-    errors.push(...(isObject(shape) ? nested(p, shape, at, from) : [required(at, because(from))]));
+    pushAll(errors, isObject(shape) ? nested(p, shape, at, from) : [required(at, because(from))]);
   }
   return errors;
 }

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { encodeJson, type JsonObject, type KubeObject, StatusError } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import type { AskConverter } from "../../resources/index.js";
 import { withoutRevision } from "../../storage/index.js";
 import { CallError, type ClientConfig, type Webhooks } from "../../webhooks/index.js";
@@ -29,7 +30,7 @@ export const webhookConverters =
         const question: Question = { version, uid: randomUUID(), desiredAPIVersion: apiVersion, objects: part };
         const answer = await ask(webhooks, config, question, work?.signal);
         if (answer === undefined) return undefined;
-        converted.push(...answer);
+        pushAll(converted, answer);
       }
       return converted;
     };

@@ -9,6 +9,7 @@ import {
   required,
 } from "../../../../kube/meta/index.js";
 import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dns1035LabelErrors, metaErrors, pathSegmentErrors } from "../../validation/index.js";
 import { below } from "./paths.js";
 
@@ -21,7 +22,7 @@ export function embeddedErrors(value: Json, schema: Structural | undefined, path
   for (const key of Object.keys(value)) {
     const property = schema.properties.get(key);
     const at = property === undefined ? `${path}[${key}]` : below(path, key);
-    errors.push(...embeddedErrors(value[key] as Json, property ?? additionalNode(schema), at));
+    pushAll(errors, embeddedErrors(value[key] as Json, property ?? additionalNode(schema), at));
   }
   return errors;
 }
@@ -31,9 +32,9 @@ function headerErrors(object: JsonObject, path: string): readonly FieldError[] {
   const errors: FieldError[] = [];
   if (apiVersion === undefined) errors.push(required(below(path, "apiVersion")));
   if (kind === undefined) errors.push(required(below(path, "kind")));
-  if (apiVersion !== undefined) errors.push(...apiVersionErrors(apiVersion, below(path, "apiVersion")));
-  if (kind !== undefined) errors.push(...kindErrors(kind, below(path, "kind")));
-  if (isObject(metadata)) errors.push(...metadataErrors(metadata, below(path, "metadata")));
+  if (apiVersion !== undefined) pushAll(errors, apiVersionErrors(apiVersion, below(path, "apiVersion")));
+  if (kind !== undefined) pushAll(errors, kindErrors(kind, below(path, "kind")));
+  if (isObject(metadata)) pushAll(errors, metadataErrors(metadata, below(path, "metadata")));
   return errors;
 }
 function apiVersionErrors(value: Json, path: string): readonly FieldError[] {

@@ -1,5 +1,6 @@
 import { duplicate, type FieldError, invalid, isObject, type Json, type JsonObject, sortedJson } from "../../../../kube/meta/index.js";
 import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { below } from "./paths.js";
 
 /** Checks the whole object for duplicates: in lists of type "set", and of keys in lists of type "map". */
@@ -8,10 +9,10 @@ export function listErrors(value: Json, schema: Structural, path: string): reado
   if (!isObject(value)) return [];
   const rest = additionalNode(schema);
   const errors: FieldError[] = [];
-  if (rest) for (const key of Object.keys(value)) errors.push(...listErrors(value[key] as Json, rest, `${path}[${key}]`));
+  if (rest) for (const key of Object.keys(value)) pushAll(errors, listErrors(value[key] as Json, rest, `${path}[${key}]`));
   for (const key of Object.keys(value)) {
     const property = schema.properties.get(key);
-    if (property) errors.push(...listErrors(value[key] as Json, property, below(path, key)));
+    if (property) pushAll(errors, listErrors(value[key] as Json, property, below(path, key)));
   }
   return errors;
 }

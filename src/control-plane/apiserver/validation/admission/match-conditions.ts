@@ -1,4 +1,5 @@
 import { duplicate, type FieldError, type JsonObject, required, tooMany } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { MATCH_CONDITIONS_MAX } from "../limits.js";
 import { objects, text } from "../shared/read.js";
 import { type Errors, qualified } from "../shared/rules.js";
@@ -14,10 +15,11 @@ export function matchConditionErrors(holder: JsonObject, path: string, params = 
   conditions.forEach((c, i) => {
     const name = text(c, "name");
     const expression = text(c, "expression").trim();
-    errors.push(
-      ...(expression === "" ? [required(`${at}[${i}].expression`)] : conditionErrors(`${at}[${i}].expression`, expression, params)),
+    pushAll(
+      errors,
+      expression === "" ? [required(`${at}[${i}].expression`)] : conditionErrors(`${at}[${i}].expression`, expression, params),
     );
-    errors.push(...(name === "" ? [required(`${at}[${i}].name`)] : qualified(`${at}[${i}].name`, name)));
+    pushAll(errors, name === "" ? [required(`${at}[${i}].name`)] : qualified(`${at}[${i}].name`, name));
     if (name !== "" && seen.has(name)) errors.push(duplicate(`${at}[${i}].name`, name));
     seen.add(name);
   });

@@ -1,4 +1,5 @@
 import { duplicate, equalJson, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dns1035Label } from "../formats/names.js";
 import { WEBHOOK_SECONDS_MAX } from "../limits.js";
 import { threeSegments } from "../shared/domains.js";
@@ -80,7 +81,7 @@ function configurationErrors(o: KubeObject, lenient: Leniency, mutating: boolean
   const errors: FieldError[] = [];
   hooksOf(o).forEach((hook, i) => {
     const name = text(hook, "name");
-    errors.push(...hookErrors(hook, `webhooks[${i}]`, lenient, mutating));
+    pushAll(errors, hookErrors(hook, `webhooks[${i}]`, lenient, mutating));
     if (!lenient.names && name !== "" && seen.has(name)) errors.push(duplicate(`webhooks[${i}].name`, name));
     seen.add(name);
   });

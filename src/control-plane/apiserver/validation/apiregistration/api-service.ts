@@ -1,4 +1,5 @@
 import { type FieldError, invalid, type JsonObject, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dns1035Label, dnsSubdomain } from "../formats/names.js";
 import { metaErrors, metaUpdateErrors } from "../meta.js";
 import { child, objects, text, whole } from "../shared/read.js";
@@ -19,8 +20,8 @@ function serviceErrors(o: KubeObject): Errors {
   };
   const errors: FieldError[] = [...metaErrors(o.metadata, { namespaced: false, name })];
   if (group === "" && version !== "v1") errors.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
-  if (group !== "") errors.push(...ofFormat("spec.group", group, dnsSubdomain));
-  errors.push(...ofFormat("spec.version", version, dns1035Label));
+  if (group !== "") pushAll(errors, ofFormat("spec.group", group, dnsSubdomain));
+  pushAll(errors, ofFormat("spec.version", version, dns1035Label));
   const [groupPriority, versionPriority] = [whole(spec, "groupPriorityMinimum"), whole(spec, "versionPriority")];
   if (groupPriority <= 0 || groupPriority > GROUP_PRIORITY_MAX)
     errors.push(invalid("spec.groupPriorityMinimum", groupPriority, "must be positive and less than 20000"));

@@ -9,6 +9,7 @@ import {
   type ObjectMeta,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { invalidDump } from "../shared/internal-form.js";
 import { requirementErrors } from "../shared/labels.js";
 import { child, childAt, objects, text, texts } from "../shared/read.js";
@@ -56,7 +57,7 @@ function specErrors(spec: JsonObject, scope: Scope): Errors {
     errors.push(invalid(RESOURCE, null, "exactly one of nonResourceAttributes or resourceAttributes must be specified"));
   if (scope !== "self" && text(spec, "user") === "" && texts(spec, "groups").length === 0)
     errors.push(invalid("spec.user", "", "at least one of user or group must be specified"));
-  if (resource) errors.push(...selectorErrors(resource, "fieldSelector"), ...selectorErrors(resource, "labelSelector"));
+  if (resource) pushAll(errors, [...selectorErrors(resource, "fieldSelector"), ...selectorErrors(resource, "labelSelector")]);
   return errors;
 }
 

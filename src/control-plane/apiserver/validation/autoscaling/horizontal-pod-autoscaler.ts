@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { PERIOD_SECONDS_MAX, STABILIZATION_SECONDS_MAX } from "../limits.js";
 import { nonNegativeQuantity } from "../shared/quantities.js";
 import { child, field, has, objects, optionalText, optionalWhole, text, whole } from "../shared/read.js";
@@ -36,10 +37,13 @@ function scalingErrors(rules: JsonObject | undefined, path: string): Errors {
   const at = `${path}.stabilizationWindowSeconds`;
   const errors: FieldError[] = window < 0 ? [invalid(at, window, "must be greater than or equal to zero")] : [];
   if (window > STABILIZATION_SECONDS_MAX) errors.push(invalid(at, window, `must be less than or equal to ${STABILIZATION_SECONDS_MAX}`));
-  if (select !== undefined) errors.push(...oneOf(`${path}.selectPolicy`, select, SELECT_POLICIES));
+  if (select !== undefined) pushAll(errors, oneOf(`${path}.selectPolicy`, select, SELECT_POLICIES));
   if (policies.length === 0) errors.push(required(`${path}.policies`, "must specify at least one Policy"));
-  errors.push(...policies.flatMap((p, i) => policyErrors(p, `${path}.policies[${i}]`)));
-  if (has(rules, "tolerance")) errors.push(...nonNegativeQuantity(`${path}.tolerance`, field(rules, "tolerance")));
+  pushAll(
+    errors,
+    policies.flatMap((p, i) => policyErrors(p, `${path}.policies[${i}]`)),
+  );
+  if (has(rules, "tolerance")) pushAll(errors, nonNegativeQuantity(`${path}.tolerance`, field(rules, "tolerance")));
   return errors;
 }
 

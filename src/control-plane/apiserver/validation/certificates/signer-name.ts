@@ -1,4 +1,5 @@
 import { type FieldError, invalid, required, tooLong } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dnsLabel, dnsSubdomain, type Format } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import { SIGNER_BYTES_MAX, SIGNER_DOMAIN_BYTES_MAX } from "../limits.js";
@@ -21,9 +22,9 @@ export function signerNameErrors(path: string, name: string): Errors {
   if (domain === undefined || rest === undefined || more.length > 0) return [invalid(path, name, FORM)];
   const errors: FieldError[] = [];
   if (byteLength(domain) > SIGNER_DOMAIN_BYTES_MAX) errors.push(tooLong(path, SIGNER_DOMAIN_BYTES_MAX));
-  errors.push(...labelErrors(path, domain, dnsLabel));
+  pushAll(errors, labelErrors(path, domain, dnsLabel));
   if (!domain.includes(".")) errors.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
-  errors.push(...labelErrors(path, rest, dnsSubdomain));
+  pushAll(errors, labelErrors(path, rest, dnsSubdomain));
   if (byteLength(name) > SIGNER_BYTES_MAX) errors.push(tooLong(path, SIGNER_BYTES_MAX));
   return errors;
 }

@@ -7,6 +7,7 @@ import {
   type KubeObject,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { parseRequest } from "../../../../lib/pki/codec/index.js";
 import { bytesText } from "../formats/base64.js";
 import { CERTIFICATE_SECONDS_MIN } from "../limits.js";
@@ -62,7 +63,7 @@ function conditionErrors(o: KubeObject, old: KubeObject | undefined): Errors {
   return conditionsOf(o).flatMap((c, i) => {
     const [path, type] = [`status.conditions[${i}]`, text(c, "type")];
     const errors: FieldError[] = type === "" && !was.includes("") ? [required(`${path}.type`)] : [];
-    errors.push(...oneOf(`${path}.status`, text(c, "status"), statusesOf(type), "required"));
+    pushAll(errors, oneOf(`${path}.status`, text(c, "status"), statusesOf(type), "required"));
     const other = type === APPROVED ? DENIED : type === DENIED ? APPROVED : undefined;
     if (other && types.indexOf(other) >= 0 && types.indexOf(other) < i && !bothWere)
       errors.push(invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive"));

@@ -7,6 +7,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dnsSubdomain } from "../formats/names.js";
 import { type SelectorOptions, selectorErrors } from "../shared/labels.js";
 import { positiveQuantity } from "../shared/quantities.js";
@@ -56,7 +57,7 @@ function sourceErrors(source: JsonObject | undefined, path: string, options: Cla
   if (kind === "") errors.push(required(`${path}.kind`));
   if (group === "" && kind !== "PersistentVolumeClaim")
     errors.push(invalid(path, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
-  if (group !== "" && !options.anyGroup) errors.push(...ofFormat(`${path}.apiGroup`, group, dnsSubdomain));
+  if (group !== "" && !options.anyGroup) pushAll(errors, ofFormat(`${path}.apiGroup`, group, dnsSubdomain));
   const namespace = text(source, "namespace");
   return namespace === "" ? errors : [...errors, ...label(`${path}.namespace`, namespace)];
 }

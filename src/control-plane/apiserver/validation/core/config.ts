@@ -8,7 +8,7 @@ import {
   required,
   tooLong,
 } from "../../../../kube/meta/index.js";
-import { lookupTable, trimEndOf } from "../../../../lib/base/index.js";
+import { lookupTable, pushAll, trimEndOf } from "../../../../lib/base/index.js";
 import { configKey } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import { VALUES_BYTES_MAX } from "../limits.js";
@@ -35,12 +35,12 @@ function configMapErrors(map: KubeObject): Errors {
   let bytes = 0;
   const errors: FieldError[] = [];
   for (const [key, value] of entries(map, "data")) {
-    errors.push(...keyErrors("data", key));
+    pushAll(errors, keyErrors("data", key));
     if (Object.hasOwn(binary, key)) errors.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
     bytes += byteLength(String(value));
   }
   for (const [key, value] of entries(map, "binaryData")) {
-    errors.push(...keyErrors("binaryData", key));
+    pushAll(errors, keyErrors("binaryData", key));
     bytes += decodedLength(String(value ?? ""));
   }
   return bytes > VALUES_BYTES_MAX ? [...errors, tooLong("", VALUES_BYTES_MAX)] : errors;

@@ -11,6 +11,7 @@ import {
   quantityOf,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { qualifiedName } from "../formats/names.js";
 import { metaOf } from "../shared/meta-of.js";
 import { quantity } from "../shared/quantities.js";
@@ -37,13 +38,13 @@ function limitErrors(limit: JsonObject, path: string): Errors {
   const type = text(limit, "type");
   const errors: FieldError[] = [...nameErrors(limit, "max", path), ...nameErrors(limit, "min", path)];
   for (const list of ["default", "defaultRequest"]) {
-    if (type !== "Pod") errors.push(...nameErrors(limit, list, path));
+    if (type !== "Pod") pushAll(errors, nameErrors(limit, list, path));
     else if (entries(limit, list).length > 0) errors.push(forbiddenField(`${path}.${list}`, "may not be specified when `type` is 'Pod'"));
   }
   const bounded = ["min", "max"].some((l) => optionalText(child(limit, l), "storage") !== undefined);
   const why = "either minimum or maximum storage value is required, but neither was provided";
   if (type === "PersistentVolumeClaim" && !bounded) errors.push(required(`${path}.limits`, why));
-  errors.push(...nameErrors(limit, "maxLimitRequestRatio", path));
+  pushAll(errors, nameErrors(limit, "maxLimitRequestRatio", path));
   const lists = ["max", "min", ...(type === "Pod" ? [] : ["default", "defaultRequest"]), "maxLimitRequestRatio"];
   const keys = [...new Set(lists.flatMap((l) => entries(limit, l).map(([name]) => name)))].sort();
   return [...errors, ...keys.flatMap((key) => orderErrors(limit, key, path, type === "Pod"))];
@@ -68,7 +69,7 @@ function orderErrors(limit: JsonObject, key: string, path: string, ofPod: boolea
   // These two print the bound, not the value.
   tell(more(min, usual), "default", min, `min value ${min} is greater than default value ${usual}`);
   tell(more(usual, max), "default", max, `default value ${usual} is greater than max value ${max}`);
-  errors.push(...ratioErrors(ratio, min, max, at("maxLimitRequestRatio")));
+  pushAll(errors, ratioErrors(ratio, min, max, at("maxLimitRequestRatio")));
   const differ = usual !== undefined && request !== undefined && compareQuantities(quantity(usual), quantity(request)) !== 0;
   tell(
     differ && !isOvercommittable(key),

@@ -11,6 +11,7 @@ import {
   required,
   sortedJson,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { isV6, parseCidr } from "../../../../lib/base/ip/index.js";
 import { configKey, dnsSubdomain } from "../formats/names.js";
 import { byteLength, longText } from "../formats/text.js";
@@ -38,7 +39,7 @@ function taintErrors(taints: readonly JsonObject[], path: string): Errors {
     const wrong = labelValueErrors(text(taint, "value"));
     const errors: FieldError[] = [...qualified(`${at}.key`, key)];
     if (wrong.length > 0) errors.push(invalid(`${at}.value`, text(taint, "value"), wrong.join(";")));
-    errors.push(...oneOf(`${at}.effect`, effect, TAINT_EFFECTS, "required"));
+    pushAll(errors, oneOf(`${at}.effect`, effect, TAINT_EFFECTS, "required"));
     if (seen.has(`${effect}/${key}`))
       errors.push({ ...duplicate(at, null), value: taintDump(taint), detail: "taints must be unique by key and effect pair" });
     seen.add(`${effect}/${key}`);

@@ -9,6 +9,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { qualifiedName } from "../formats/names.js";
 import { jsonDiff } from "../shared/diff.js";
 import { selectorErrors } from "../shared/labels.js";
@@ -37,10 +38,10 @@ function updateErrors(o: KubeObject, old: KubeObject): Errors {
   const errors: FieldError[] = [...metaOf(o), ...claimSpecErrors(spec, "spec", toleranceOf(old))];
   const upgraded = classFromAnnotation(o, old);
   const [annotation, before] = [o.metadata.annotations?.[CLASS] ?? "", old.metadata.annotations?.[CLASS] ?? ""];
-  if (!upgraded) errors.push(...immutable(`metadata.annotations.${CLASS}`, annotation, before));
+  if (!upgraded) pushAll(errors, immutable(`metadata.annotations.${CLASS}`, annotation, before));
   const [now, then] = comparable(o, old, upgraded);
   if (!equalJson(now, then)) errors.push(forbiddenField("spec", `${FIXED}\n${jsonDiff(then, now)}`));
-  errors.push(...shrinkErrors(o, old), ...immutable("volumeMode", field(spec, "volumeMode"), field(was, "volumeMode")));
+  pushAll(errors, [...shrinkErrors(o, old), ...immutable("volumeMode", field(spec, "volumeMode"), field(was, "volumeMode"))]);
   return [...errors, ...attributesErrors(o, old)];
 }
 /** Both specs with everything that may change made equal. */

@@ -10,7 +10,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
-import { lookupTable } from "../../../../lib/base/index.js";
+import { lookupTable, pushAll } from "../../../../lib/base/index.js";
 import { dnsSubdomain } from "../formats/names.js";
 import { nodeSelectorErrors } from "../pods/scheduling.js";
 import { jsonDiff } from "../shared/diff.js";
@@ -184,7 +184,7 @@ function updateErrors(o: KubeObject, old: KubeObject): Errors {
     const why = "spec.persistentvolumesource is immutable after creation";
     errors.push(forbiddenField("spec.persistentvolumesource", `${why}\n${jsonDiff(before, now)}`));
   }
-  errors.push(...immutable("volumeMode", field(spec, "volumeMode"), field(was, "volumeMode")));
+  pushAll(errors, immutable("volumeMode", field(spec, "volumeMode"), field(was, "volumeMode")));
   const [affinity, oldAffinity] = [field(spec, "nodeAffinity"), field(was, "nodeAffinity")];
   if (oldAffinity !== undefined && !equalJson(affinity ?? null, withNewLabels(oldAffinity, affinity)))
     errors.push(invalid("nodeAffinity", affinityDump(affinity), "field is immutable, except for updating from beta label to GA"));

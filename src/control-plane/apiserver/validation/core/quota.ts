@@ -7,6 +7,7 @@ import {
   type KubeObject,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { invalidDump } from "../shared/internal-form.js";
 import { quantity } from "../shared/quantities.js";
 import { child, entries, field, objects, optionalText, text, texts } from "../shared/read.js";
@@ -73,7 +74,10 @@ function selectorErrors(spec: JsonObject, selector: JsonObject | undefined): Err
   const errors = expressions.flatMap((e) => {
     const [scope, operator, values] = [text(e, "scopeName"), text(e, "operator"), texts(e, "values")];
     const own: FieldError[] = SCOPES.includes(scope) ? [] : [invalid(`${PATH}.scopeName`, scope, "unsupported scope")];
-    own.push(...misfits(spec, scope).map(() => invalidDump(PATH, selector, "unsupported scope applied to resource")));
+    pushAll(
+      own,
+      misfits(spec, scope).map(() => invalidDump(PATH, selector, "unsupported scope applied to resource")),
+    );
     if (BARE.includes(scope) && operator !== "Exists") own.push(invalid(`${PATH}.operator`, operator, ONLY_EXISTS));
     if (operator === "In" || operator === "NotIn") {
       if (values.length === 0)

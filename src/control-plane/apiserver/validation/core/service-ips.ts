@@ -1,4 +1,5 @@
 import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { isV6, parseIp } from "../../../../lib/base/ip/index.js";
 import { ipErrors } from "../shared/addresses.js";
 import { field, optionalText, text, texts } from "../shared/read.js";
@@ -25,11 +26,11 @@ export function clusterIpErrors(spec: JsonObject, old: JsonObject | undefined): 
   if (ip !== "" && ips.length === 0) errors.push(required(IPS));
   else if (ip !== "" && ips[0] !== ip) errors.push(invalid(IPS, [...ips], "first value must match `clusterIP`"));
   else if (ip === "" && ips.length > 0) errors.push(invalid(IPS, [...ips], "must be empty when `clusterIP` is not specified"));
-  errors.push(...familyErrors(texts(spec, "ipFamilies")));
+  pushAll(errors, familyErrors(texts(spec, "ipFamilies")));
   const policy = optionalText(spec, "ipFamilyPolicy");
   if (policy !== undefined && !POLICIES.includes(policy)) errors.push(notSupported("spec.ipFamilyPolicy", policy, POLICIES));
   const addresses = addressErrors(ips, texts(old, "clusterIPs"));
-  errors.push(...addresses);
+  pushAll(errors, addresses);
   if (ips.length > 2) errors.push(invalid(IPS, [...ips], "may only hold up to 2 values"));
   if (addresses.length > 0) return errors;
   if (ips.length > 1 && new Set(ips.map(v6)).size < 2)

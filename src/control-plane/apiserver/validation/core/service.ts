@@ -7,6 +7,7 @@ import {
   type KubeObject,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { parseIp } from "../../../../lib/base/ip/index.js";
 import { dnsLabel } from "../formats/names.js";
 import { AFFINITY_SECONDS_MAX } from "../limits.js";
@@ -76,7 +77,7 @@ function portErrors(spec: JsonObject): Errors {
     const errors: FieldError[] = [];
     if (name === "" && ports.length > 1) errors.push(required(`${at}.name`));
     else if (name !== "") {
-      errors.push(...ofFormat(`${at}.name`, name, dnsLabel));
+      pushAll(errors, ofFormat(`${at}.name`, name, dnsLabel));
       if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
       names.add(name);
     }
@@ -173,16 +174,16 @@ function trafficErrors(spec: JsonObject): Errors {
   const [health, distribution] = [whole(spec, "healthCheckNodePort"), optionalText(spec, "trafficDistribution")];
   const [at, healthAt] = ["spec.externalTrafficPolicy", "spec.healthCheckNodePort"];
   const errors: FieldError[] = [];
-  if (isExternal(spec)) errors.push(...oneOf(at, policy, ["Cluster", "Local"], "required"));
+  if (isExternal(spec)) pushAll(errors, oneOf(at, policy, ["Cluster", "Local"], "required"));
   else if (policy !== "") errors.push(invalid(at, policy, "may only be set for externally-accessible services"));
   const only = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-  if (needsHealthCheck(spec)) errors.push(...(health === 0 ? [required(healthAt)] : portNumber(healthAt, health)));
+  if (needsHealthCheck(spec)) pushAll(errors, health === 0 ? [required(healthAt)] : portNumber(healthAt, health));
   else if (health !== 0) errors.push(invalid(healthAt, health, only));
   const typed = ["ClusterIP", "NodePort", "LoadBalancer"].includes(text(spec, "type"));
   if (internal === undefined && typed) errors.push(required("spec.internalTrafficPolicy"));
-  if (internal !== undefined) errors.push(...oneOf("spec.internalTrafficPolicy", internal, ["Cluster", "Local"]));
+  if (internal !== undefined) pushAll(errors, oneOf("spec.internalTrafficPolicy", internal, ["Cluster", "Local"]));
   if (distribution !== undefined)
-    errors.push(...oneOf("spec.trafficDistribution", distribution, ["PreferClose", "PreferSameZone", "PreferSameNode"]));
+    pushAll(errors, oneOf("spec.trafficDistribution", distribution, ["PreferClose", "PreferSameZone", "PreferSameNode"]));
   return errors;
 }
 
@@ -214,11 +215,11 @@ function statusErrors(service: KubeObject, old: KubeObject): Errors {
 function ingressErrors(one: JsonObject, path: string, known: readonly string[]): Errors {
   const [ip, mode, host] = [text(one, "ip"), optionalText(one, "ipMode"), text(one, "hostname")];
   const errors: FieldError[] = ip === "" ? [] : [...ipErrors(`${path}.ip`, ip, known)];
-  if (mode === undefined) errors.push(...(ip === "" ? [] : [required(`${path}.ipMode`, "must be specified when `ip` is set")]));
+  if (mode === undefined) pushAll(errors, ip === "" ? [] : [required(`${path}.ipMode`, "must be specified when `ip` is set")]);
   else if (ip === "") errors.push(forbiddenField(`${path}.ipMode`, "may not be specified when `ip` is not set"));
-  else errors.push(...oneOf(`${path}.ipMode`, mode, ["Proxy", "VIP"]));
+  else pushAll(errors, oneOf(`${path}.ipMode`, mode, ["Proxy", "VIP"]));
   if (host === "") return errors;
-  errors.push(...subdomain(`${path}.hostname`, host));
+  pushAll(errors, subdomain(`${path}.hostname`, host));
   if (parseIp(host) !== undefined) errors.push(invalid(`${path}.hostname`, host, "must be a DNS name, not an IP address"));
   return errors;
 }

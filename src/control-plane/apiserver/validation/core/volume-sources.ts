@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dnsSubdomain } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import { FILE_MODE_MAX } from "../limits.js";
@@ -28,7 +29,7 @@ export function sourceErrors(holder: JsonObject, path: string, rows: readonly So
     const source = child(holder, row.field);
     if (source === undefined) continue;
     if (found++ > 0) errors.push(forbiddenField(`${path}.${row.second ?? row.field}`, TOO_MANY));
-    else errors.push(...row.rules(source, `${path}.${row.at ?? row.field}`));
+    else pushAll(errors, row.rules(source, `${path}.${row.at ?? row.field}`));
   }
   return errors;
 }
@@ -130,7 +131,7 @@ export const fibreChannel: SourceRules = (source, path) => {
   if (targets.length === 0) return errors;
   const lun = optionalWhole(source, "lun");
   if (lun === undefined) errors.push(required(`${path}.lun`, "lun is required if targetWWNs is specified"));
-  else errors.push(...inRange(`${path}.lun`, lun, 0, 255));
+  else pushAll(errors, inRange(`${path}.lun`, lun, 0, 255));
   return errors;
 };
 const partition: SourceRules = (source, path) => {

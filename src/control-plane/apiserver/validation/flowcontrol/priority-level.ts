@@ -1,4 +1,5 @@
 import { equalJson, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { HASH_BITS_MAX, QUEUES_MAX } from "../limits.js";
 import { invalidDump } from "../shared/internal-form.js";
 import { metaOf } from "../shared/meta-of.js";
@@ -63,13 +64,13 @@ function specErrors(spec: JsonObject, name: string): Errors {
   if ((name === EXEMPT) !== (type === "Exempt"))
     errors.push(invalid("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'"));
   if (type === "Exempt") {
-    errors.push(...forbiddenWhen(limited !== undefined, "spec.limited", "must be nil if the type is not Limited"));
-    if (exempt) errors.push(...sharesErrors(exempt, "spec.exempt"), ...lendableErrors(exempt, "spec.exempt"));
+    pushAll(errors, forbiddenWhen(limited !== undefined, "spec.limited", "must be nil if the type is not Limited"));
+    if (exempt) pushAll(errors, [...sharesErrors(exempt, "spec.exempt"), ...lendableErrors(exempt, "spec.exempt")]);
   } else if (type === "Limited") {
-    errors.push(...forbiddenWhen(exempt !== undefined, "spec.exempt", "must be nil if the type is Limited"));
-    if (limited) errors.push(...limitedErrors(limited, "spec.limited"));
+    pushAll(errors, forbiddenWhen(exempt !== undefined, "spec.exempt", "must be nil if the type is Limited"));
+    if (limited) pushAll(errors, limitedErrors(limited, "spec.limited"));
     else errors.push(required("spec.limited", "must not be empty when type is Limited"));
-  } else errors.push(...oneOf("spec.type", type, TYPES));
+  } else pushAll(errors, oneOf("spec.type", type, TYPES));
   return errors;
 }
 function fixedErrors(spec: JsonObject, name: string): Errors {

@@ -1,4 +1,5 @@
 import { dnsSubdomainErrors, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { parseIp } from "../../../../lib/base/ip/index.js";
 import { dnsLabel, dnsSubdomain, type Format, portName, wildcardSubdomain } from "../formats/names.js";
 import { ipErrors, ipWarnings } from "../shared/addresses.js";
@@ -29,8 +30,8 @@ function serviceErrors(service: JsonObject, path: string): Errors {
   const [name, number] = [text(port, "name"), whole(port, "number")];
   const errors: FieldError[] = [...requiredText(`${path}.service.name`, text(service, "name"), dnsLabel)];
   if (name !== "" && number !== 0) errors.push(invalid(path, "", "cannot set both port name & port number"));
-  else if (name !== "") errors.push(...ofFormat(`${path}.service.port.name`, name, portName));
-  else if (number !== 0) errors.push(...portNumber(`${path}.service.port.number`, number));
+  else if (name !== "") pushAll(errors, ofFormat(`${path}.service.port.name`, name, portName));
+  else if (number !== 0) pushAll(errors, portNumber(`${path}.service.port.number`, number));
   else errors.push(required(path, "port name or number is required"));
   return errors;
 }

@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { type Cidr, contains, masked, parseCidr } from "../../../../lib/base/ip/index.js";
 import { portName } from "../formats/names.js";
 import { cidrErrors, cidrWarnings } from "../shared/addresses.js";
@@ -25,13 +26,13 @@ function portErrors(port: JsonObject, path: string): Errors {
   const endTold = (shown: number | bigint, why: string): FieldError => invalid(`${path}.endPort`, shown, why);
   const errors: FieldError[] = protocol === undefined ? [] : [...oneOf(`${path}.protocol`, protocol, PROTOCOLS)];
   if (typeof value === "number") {
-    errors.push(...portNumber(`${path}.port`, value));
+    pushAll(errors, portNumber(`${path}.port`, value));
     if (end === undefined) return errors;
     if (end < value) errors.push(endTold(value, "must be greater than or equal to `port`"));
-    errors.push(...portNumber(`${path}.endPort`, end));
+    pushAll(errors, portNumber(`${path}.endPort`, end));
   } else if (typeof value === "string") {
     if (end !== undefined) errors.push(endTold(end, "may not be specified when `port` is non-numeric"));
-    errors.push(...ofFormat(`${path}.port`, value, portName));
+    pushAll(errors, ofFormat(`${path}.port`, value, portName));
   } else if (end !== undefined) errors.push(endTold(end, "may not be specified when `port` is not specified"));
   return errors;
 }
@@ -46,7 +47,7 @@ function blockErrors(block: JsonObject, path: string, known: readonly string[]):
   texts(block, "except").forEach((except, i) => {
     const at = `${path}.except[${i}]`;
     const part = parseCidr(except);
-    errors.push(...cidrErrors(at, except, known));
+    pushAll(errors, cidrErrors(at, except, known));
     if (part !== undefined && !isStrictSubset(part, all)) errors.push(invalid(at, except, "must be a strict subset of `cidr`"));
   });
   return errors;

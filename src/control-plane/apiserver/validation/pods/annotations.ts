@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { descending } from "../shared/paths.js";
 import { child, childAt, optionalText, text } from "../shared/read.js";
 import { type Errors, NONE } from "../shared/rules.js";
@@ -30,8 +31,8 @@ export function podAnnotationErrors(annotations: Annotations, spec: JsonObject, 
   const cost = annotations[DELETION_COST];
   if (cost !== undefined && !options.anyDeletionCost && !isDeletionCost(cost))
     errors.push(invalid(`${path}[${DELETION_COST}]`, cost, "must be a 32bit integer"));
-  if (annotations[SECCOMP_POD] !== undefined) errors.push(...seccomp(`${path}.${SECCOMP_POD}`, annotations[SECCOMP_POD]));
-  for (const [key, value] of sorted(annotations)) if (key.startsWith(SECCOMP_CONTAINER)) errors.push(...seccomp(`${path}.${key}`, value));
+  if (annotations[SECCOMP_POD] !== undefined) pushAll(errors, seccomp(`${path}.${SECCOMP_POD}`, annotations[SECCOMP_POD]));
+  for (const [key, value] of sorted(annotations)) if (key.startsWith(SECCOMP_CONTAINER)) pushAll(errors, seccomp(`${path}.${key}`, value));
   const names = new Set(allContainers(spec, "").map(({ container }) => text(container, "name")));
   for (const [key, value] of sorted(annotations)) {
     if (!key.startsWith(APPARMOR)) continue;

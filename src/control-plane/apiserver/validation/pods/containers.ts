@@ -8,6 +8,7 @@ import {
   required,
   tooMany,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { portName } from "../formats/names.js";
 import { EXIT_CODES_MAX, RULES_MAX } from "../limits.js";
 import { child, has, list, objects, optionalText, text, whole } from "../shared/read.js";
@@ -53,8 +54,8 @@ function portErrors(ports: readonly JsonObject[], path: string): Errors {
       if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
       names.add(name);
     }
-    errors.push(...(number === 0 ? [required(`${at}.containerPort`)] : portNumber(`${at}.containerPort`, number)));
-    if (host !== 0) errors.push(...portNumber(`${at}.hostPort`, host));
+    pushAll(errors, number === 0 ? [required(`${at}.containerPort`)] : portNumber(`${at}.containerPort`, number));
+    if (host !== 0) pushAll(errors, portNumber(`${at}.hostPort`, host));
     return [...errors, ...oneOf(`${at}.protocol`, text(port, "protocol"), ["SCTP", "TCP", "UDP"], "required")];
   });
 }
@@ -78,15 +79,15 @@ function restartErrors(container: JsonObject, path: string): Errors {
   if (policy === undefined) {
     if (rules.length === 0) return NONE;
     errors.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
-  } else errors.push(...oneOf(`${path}.restartPolicy`, policy, ["Always", "Never", "OnFailure"]));
+  } else pushAll(errors, oneOf(`${path}.restartPolicy`, policy, ["Always", "Never", "OnFailure"]));
   if (rules.length > RULES_MAX) errors.push(tooMany(`${path}.restartPolicyRules`, rules.length, RULES_MAX));
   rules.forEach((rule, i) => {
     const at = `${path}.restartPolicyRules[${i}]`;
     const codes = child(rule, "exitCodes");
-    errors.push(...oneOf(`${at}.action`, text(rule, "action"), ["Restart", "RestartAllContainers"]));
+    pushAll(errors, oneOf(`${at}.action`, text(rule, "action"), ["Restart", "RestartAllContainers"]));
     if (codes === undefined) errors.push(required(`${at}.exitCodes`, "must be specified"));
     else {
-      errors.push(...oneOf(`${at}.exitCodes.operator`, text(codes, "operator"), ["In", "NotIn"]));
+      pushAll(errors, oneOf(`${at}.exitCodes.operator`, text(codes, "operator"), ["In", "NotIn"]));
       const count = list(codes, "values").length;
       if (count > EXIT_CODES_MAX) errors.push(tooMany(`${at}.exitCodes.values`, count, EXIT_CODES_MAX));
     }
@@ -125,8 +126,8 @@ export function initContainerErrors(spec: JsonObject, path: string, facts: PodFa
     if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
     else if (name !== "") names.add(name);
     // Init containers run one at a time, so each is checked for port conflicts on its own.
-    errors.push(...hostPortConflicts([container], path));
-    errors.push(...(sidecar ? runningErrors(container, at, facts.graceSeconds) : notRunningErrors(container, at)));
+    pushAll(errors, hostPortConflicts([container], path));
+    pushAll(errors, sidecar ? runningErrors(container, at, facts.graceSeconds) : notRunningErrors(container, at));
     if (sidecar || facts.options.restartsOfInit) return errors;
     objects(container, "resizePolicy").forEach((policy, j) => {
       const restart = text(policy, "restartPolicy");
@@ -165,7 +166,10 @@ export function ephemeralContainerErrors(spec: JsonObject, path: string, facts: 
     if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
     names.add(name);
     if (target !== "" && !others.has(target)) errors.push(missing(`${at}.targetContainerName`, target));
-    errors.push(...NOT_EPHEMERAL.filter((f) => isSet(container, f)).map((f) => forbiddenField(`${at}.${f}`, CANNOT)));
+    pushAll(
+      errors,
+      NOT_EPHEMERAL.filter((f) => isSet(container, f)).map((f) => forbiddenField(`${at}.${f}`, CANNOT)),
+    );
     objects(container, "volumeMounts").forEach((mount, j) => {
       for (const f of ["subPath", "subPathExpr"])
         if (text(mount, f) !== "") errors.push(forbiddenField(`${at}.volumeMounts[${j}].${f}`, CANNOT));

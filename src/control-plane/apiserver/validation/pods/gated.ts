@@ -1,4 +1,5 @@
 import { equalJson, type FieldError, invalid, type Json, type JsonObject } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { child, childAt, field, list, objects, text, texts } from "../shared/read.js";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
@@ -28,7 +29,7 @@ export function withoutGatedChanges(
   }
   const [affinity, old] = [childAt(spec, "affinity", "nodeAffinity"), childAt(was, "affinity", "nodeAffinity")];
   if (!equalJson(affinity, old)) {
-    errors.push(...affinityErrors(affinity, old));
+    pushAll(errors, affinityErrors(affinity, old));
     putAffinityBack(back, was, old);
   }
   return { errors, spec: back };

@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject, missing, notSupported, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { descending, noBacksteps } from "../shared/paths.js";
 import { childAt, has, isTrue, objects, optionalText, text } from "../shared/read.js";
 import { type Errors, NONE } from "../shared/rules.js";
@@ -26,12 +27,15 @@ export function mountErrors(container: JsonObject, volumes: Volumes, path: strin
     if (devices.some((d) => text(d, "name") === name)) errors.push(invalid(`${at}.name`, name, "must not already exist in volumeDevices"));
     if (lastPaths(devices, "devicePath").has(where))
       errors.push(invalid(`${at}.mountPath`, where, "must not already exist as a path in volumeDevices"));
-    if (sub !== "") errors.push(...descending(`${path}.subPath`, sub));
+    if (sub !== "") pushAll(errors, descending(`${path}.subPath`, sub));
     if (expr !== "") {
       if (sub !== "") errors.push(invalid(`${at}.subPathExpr`, expr, "subPathExpr and subPath are mutually exclusive"));
-      errors.push(...descending(`${path}.subPathExpr`, expr));
+      pushAll(errors, descending(`${path}.subPathExpr`, expr));
     }
-    errors.push(...propagationErrors(mount, container, `${path}.mountPropagation`), ...recursiveErrors(mount, `${path}.recursiveReadOnly`));
+    pushAll(errors, [
+      ...propagationErrors(mount, container, `${path}.mountPropagation`),
+      ...recursiveErrors(mount, `${path}.recursiveReadOnly`),
+    ]);
     return errors;
   });
 }

@@ -1,5 +1,5 @@
 import type { JsonObject } from "../../../../kube/meta/index.js";
-import { trimEndOf } from "../../../../lib/base/index.js";
+import { pushAll, trimEndOf } from "../../../../lib/base/index.js";
 import { child, has, objects, text } from "../shared/read.js";
 
 /** An answer has room for some 4,000 characters of warnings. */
@@ -52,7 +52,10 @@ function collisions(places: readonly Place[]): readonly string[] {
     const place = { ...given, path: trimEndOf(given.path, "/"), number };
     if (place.path === "") continue;
     const hits = addPlace(root, place).sort((a, b) => a.number - b.number);
-    found.push(...hits.map((b) => `${placeText(place)} with ${placeText(b)}`));
+    pushAll(
+      found,
+      hits.map((b) => `${placeText(place)} with ${placeText(b)}`),
+    );
     if (found.length > OVERLAPS_MAX) break;
   }
   return found;
@@ -75,9 +78,9 @@ function addPlace(root: Folder, place: Numbered): Numbered[] {
     folder.inside.set(name, next);
     if (folder !== root) folder.below.push(place);
     folder = next;
-    hits.push(...folder.at.slice(0, OVERLAPS_MAX));
+    pushAll(hits, folder.at.slice(0, OVERLAPS_MAX));
   }
-  hits.push(...folder.below.slice(0, OVERLAPS_MAX));
+  pushAll(hits, folder.below.slice(0, OVERLAPS_MAX));
   folder.at.push(place);
   return hits;
 }

@@ -8,6 +8,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { jsonDiff } from "../shared/diff.js";
 import { quantity } from "../shared/quantities.js";
 import { child, entries, field, has, list, objects, text } from "../shared/read.js";
@@ -49,14 +50,17 @@ export function resizeErrors(pod: KubeObject, old: KubeObject): Errors {
     errors.push(invalid("spec", text(child(pod, "status"), "qosClass"), "Pod QOS Class may not change as a result of resizing"));
   if (!isSupported(old)) errors.push(forbiddenField("spec", "Pod running on node without support for resize"));
   const copy: JsonObject = { ...spec };
-  if (hasPodLevel(was) || hasPodLevel(spec)) errors.push(...podLevelErrors(spec, was, copy));
+  if (hasPodLevel(was) || hasPodLevel(spec)) pushAll(errors, podLevelErrors(spec, was, copy));
   if (list(child(old, "status"), "nodeAllocatableResourceClaimStatuses").length > 0)
     errors.push(forbiddenField("spec", "pods with node allocatable resource claims cannot be resized"));
   const order = orderErrors(spec, was);
   if (order.length > 0) return [...errors, ...order];
   for (const name of ["initContainers", "containers"])
-    errors.push(...objects(was, name).flatMap((c, i) => removedErrors(objects(spec, name)[i], c, `spec.${name}[${i}].resources`)));
-  errors.push(...containerChanges(spec, was, copy), ...initContainerChanges(spec, was, copy));
+    pushAll(
+      errors,
+      objects(was, name).flatMap((c, i) => removedErrors(objects(spec, name)[i], c, `spec.${name}[${i}].resources`)),
+    );
+  pushAll(errors, [...containerChanges(spec, was, copy), ...initContainerChanges(spec, was, copy)]);
   return errors.length === 0 && !sameSpec(copy, was) ? [forbiddenField("spec", ONLY)] : errors;
 }
 /** A running container that has no resources in its status runs on a node that cannot resize. */

@@ -9,6 +9,7 @@ import {
   type KubeObject,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { INT32_MAX } from "../limits.js";
 import { metaErrors } from "../meta.js";
 import { jsonDiff } from "../shared/diff.js";
@@ -78,16 +79,19 @@ export function updateErrors(pod: KubeObject, old: KubeObject): Errors {
   for (const name of ["containers", "initContainers"]) {
     const [now, before] = [objects(spec, name), objects(was, name)];
     if (now.length !== before.length) return [...errors, forbiddenField(`spec.${name}`, "pod updates may not add or remove containers")];
-    errors.push(...now.flatMap((c, i) => imageErrors(c, `spec.${name}[${i}]`)));
+    pushAll(
+      errors,
+      now.flatMap((c, i) => imageErrors(c, `spec.${name}[${i}]`)),
+    );
   }
   const deadline = deadlineErrors(spec, was);
-  errors.push(...deadline.errors);
+  pushAll(errors, deadline.errors);
   if (deadline.stop) return errors;
-  errors.push(...addedTolerations(objects(spec, "tolerations"), objects(was, "tolerations"), "spec.tolerations"));
-  errors.push(...deletedGates(objects(spec, "schedulingGates"), objects(was, "schedulingGates")));
+  pushAll(errors, addedTolerations(objects(spec, "tolerations"), objects(was, "tolerations"), "spec.tolerations"));
+  pushAll(errors, deletedGates(objects(spec, "schedulingGates"), objects(was, "schedulingGates")));
   if (equalJson(spec, was)) return errors;
   const gated = withoutGatedChanges(withoutAllowed(spec, was), was);
-  errors.push(...gated.errors);
+  pushAll(errors, gated.errors);
   if (!equalJson(gated.spec, was)) errors.push(forbiddenField("spec", `${ONLY}\n${jsonDiff(was, gated.spec)}`));
   return errors;
 }

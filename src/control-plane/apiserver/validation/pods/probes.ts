@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type JsonObject, required } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { httpHeader } from "../formats/names.js";
 import { child, field, has, list, objects, optionalWhole, text, whole } from "../shared/read.js";
 import { type Errors, NONE, nonNegative, ofFormat, oneOf, portNumber, portNumberOrName } from "../shared/rules.js";
@@ -40,7 +41,7 @@ function handlerErrors(holder: JsonObject, path: string, kinds: typeof OF_PROBE,
     const handler = child(holder, name);
     if (handler === undefined) continue;
     if (found++ > 0) errors.push(forbiddenField(`${path}.${name}`, "may not specify more than 1 handler type"));
-    else errors.push(...rules(handler, `${path}.${name}`, grace));
+    else pushAll(errors, rules(handler, `${path}.${name}`, grace));
   }
   return found === 0 ? [required(path, "must specify a handler type")] : errors;
 }

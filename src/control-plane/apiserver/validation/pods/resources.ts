@@ -11,6 +11,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { invalidDump } from "../shared/internal-form.js";
 import { quantity } from "../shared/quantities.js";
 import { child, childAt, entries, has, objects, text } from "../shared/read.js";
@@ -45,11 +46,11 @@ function requirements(resources: JsonObject, path: string, nameOf: NameRules, fa
   const errors: FieldError[] = [];
   for (const [name, value] of limits) {
     const at = `${path}.limits[${name}]`;
-    errors.push(...one(at, name, value), ...pages(at, name, value));
+    pushAll(errors, [...one(at, name, value), ...pages(at, name, value)]);
   }
   for (const [name, value] of requests) {
     const at = `${path}.requests[${name}]`;
-    errors.push(...one(at, name, value), ...againstLimit(resources, name, String(value), path), ...pages(at, name, value));
+    pushAll(errors, [...one(at, name, value), ...againstLimit(resources, name, String(value), path), ...pages(at, name, value)]);
   }
   const names = [...limits, ...requests].map(([name]) => name);
   if (names.some(isHugePage) && !names.some((n) => POD_LEVEL.includes(n)))
@@ -82,10 +83,14 @@ function claimErrors(claims: readonly JsonObject[], path: string, known: readonl
     if (seen.has(name)) errors.push(duplicate(at, name));
     else {
       const key = request === "" ? name : `${name}/${request}`;
-      if (request !== "") errors.push(...label(`${at}.request`, request));
+      if (request !== "") pushAll(errors, label(`${at}.request`, request));
       if (seen.has(key)) errors.push(duplicate(at, key));
       else if (request !== "") requested.set(name, (requested.get(name) ?? 0) + 1);
-      else errors.push(...Array.from({ length: Math.min(requested.get(name) ?? 0, REPEATS_TOLD_MAX) }, () => duplicate(at, name)));
+      else
+        pushAll(
+          errors,
+          Array.from({ length: Math.min(requested.get(name) ?? 0, REPEATS_TOLD_MAX) }, () => duplicate(at, name)),
+        );
       seen.add(key);
     }
     if (names.has(name)) return errors;
@@ -136,8 +141,8 @@ export function resizePolicies(policies: readonly JsonObject[], path: string, re
     const [name, restart] = [text(policy, "resourceName"), text(policy, "restartPolicy")];
     const errors: FieldError[] = seen.has(name) ? [duplicate(`${path}[${i}]`, name)] : [];
     seen.add(name);
-    errors.push(...oneOf(path, name, ["cpu", "memory"], "required"));
-    errors.push(...oneOf(path, restart, ["NotRequired", "RestartContainer"], "required"));
+    pushAll(errors, oneOf(path, name, ["cpu", "memory"], "required"));
+    pushAll(errors, oneOf(path, restart, ["NotRequired", "RestartContainer"], "required"));
     if (restartPolicy === "Never" && restart !== "NotRequired")
       errors.push(invalid(path, restart, "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
     return errors;
@@ -153,7 +158,7 @@ export function podClaimErrors(spec: JsonObject, path: string, mirror: boolean):
     const errors: FieldError[] = [];
     if (name === "") errors.push(required(`${at}.name`));
     else if (seen.has(name)) errors.push(duplicate(`${at}.name`, name));
-    else errors.push(...label(`${at}.name`, name));
+    else pushAll(errors, label(`${at}.name`, name));
     seen.add(name);
     const [direct, template] = [has(claim, "resourceClaimName"), has(claim, "resourceClaimTemplateName")];
     if (direct && template)

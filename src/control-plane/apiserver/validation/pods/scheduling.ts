@@ -8,7 +8,7 @@ import {
   notSupported,
   required,
 } from "../../../../kube/meta/index.js";
-import { listKey } from "../../../../lib/base/index.js";
+import { listKey, pushAll } from "../../../../lib/base/index.js";
 import { dnsSubdomain } from "../formats/names.js";
 import { selectorErrors } from "../shared/labels.js";
 import { child, has, objects, optionalText, optionalWhole, text, textEntries, texts, whole } from "../shared/read.js";
@@ -28,8 +28,8 @@ function requirement(r: JsonObject, path: string, anyValue: boolean): Errors {
   } else if (operator === "Gt" || operator === "Lt") {
     if (values.length !== 1) errors.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
   } else errors.push(invalid(`${path}.operator`, operator, "not a valid selector operator"));
-  errors.push(...qualified(`${path}.key`, text(r, "key")));
-  if (!anyValue) for (const [i, value] of values.entries()) errors.push(...ofFormat(`${path}.values[${i}]`, value, labelValueErrors));
+  pushAll(errors, qualified(`${path}.key`, text(r, "key")));
+  if (!anyValue) for (const [i, value] of values.entries()) pushAll(errors, ofFormat(`${path}.values[${i}]`, value, labelValueErrors));
   return errors;
 }
 function fieldRequirement(r: JsonObject, path: string): Errors {
@@ -132,7 +132,7 @@ export function spreadErrors(constraints: readonly JsonObject[], path: string, o
     const [skew, key, action] = [whole(c, "maxSkew"), text(c, "topologyKey"), text(c, "whenUnsatisfiable")];
     const errors: FieldError[] = skew <= 0 ? [invalid(`${at}.maxSkew`, skew, "must be greater than zero")] : [];
     if (key === "") errors.push(required(`${at}.topologyKey`, "can not be empty"));
-    errors.push(...oneOf(`${at}.whenUnsatisfiable`, action, ACTIONS));
+    pushAll(errors, oneOf(`${at}.whenUnsatisfiable`, action, ACTIONS));
     if (last.get(pairOf(c)) !== i) errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${key}, ${action}}`));
     const domains = optionalWhole(c, "minDomains");
     if (domains !== undefined && domains <= 0) errors.push(invalid(`${at}.minDomains`, domains, "must be greater than zero"));
@@ -140,9 +140,9 @@ export function spreadErrors(constraints: readonly JsonObject[], path: string, o
     if (domains !== undefined && action !== "DoNotSchedule") errors.push(invalid(`${at}.minDomains`, domains, onlyWhen));
     for (const policy of ["nodeAffinityPolicy", "nodeTaintsPolicy"]) {
       const value = optionalText(c, policy);
-      if (value !== undefined) errors.push(...oneOf(`${at}.${policy}`, value, ["Honor", "Ignore"]));
+      if (value !== undefined) pushAll(errors, oneOf(`${at}.${policy}`, value, ["Honor", "Ignore"]));
     }
-    errors.push(...labelKeyErrors(c, at));
+    pushAll(errors, labelKeyErrors(c, at));
     return options.anySpreadSelector ? errors : [...errors, ...selectorErrors(child(c, "labelSelector"), `${at}.labelSelector`)];
   });
 }
@@ -159,7 +159,7 @@ export function tolerationErrors(tolerations: readonly JsonObject[], path: strin
     if (key === "" && operator !== "Exists") errors.push(invalid(`${at}.operator`, operator, ALONE));
     if (has(t, "tolerationSeconds") && effect !== "NoExecute")
       errors.push(invalid(`${at}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set"));
-    errors.push(...operatorErrors(operator, text(t, "value"), `${at}.operator`));
+    pushAll(errors, operatorErrors(operator, text(t, "value"), `${at}.operator`));
     return effect === "" ? errors : [...errors, ...oneOf(`${at}.effect`, effect, TAINT_EFFECTS)];
   });
 }

@@ -1,4 +1,5 @@
 import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required, tooLong } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { byteLength } from "../formats/text.js";
 import { APPARMOR_BYTES_MAX, INT32_MAX, SYSCTL_BYTES_MAX } from "../limits.js";
 import { invalidDump } from "../shared/internal-form.js";
@@ -24,7 +25,7 @@ function seccompErrors(profile: JsonObject | undefined, path: string): Errors {
       ? [required(`${path}.type`, "type is required when seccompProfile is set")]
       : [...oneOf(`${path}.type`, type, PROFILE_TYPES)];
   if (type === "Localhost")
-    errors.push(...(local === undefined ? [required(at, "must be set when seccomp type is Localhost")] : descending(at, local)));
+    pushAll(errors, local === undefined ? [required(at, "must be set when seccomp type is Localhost")] : descending(at, local));
   else if (local !== undefined) errors.push(invalidDump(at, profile, "can only be set when seccomp type is Localhost"));
   return errors;
 }
@@ -51,10 +52,10 @@ export function containerSecurity(context: JsonObject | undefined, path: string,
   const mount = optionalText(context, "procMount");
   const errors: FieldError[] = [...ids(context, path, "runAsUser", "runAsGroup")];
   if (mount !== undefined) {
-    errors.push(...oneOf(`${path}.procMount`, mount, ["Default", "Unmasked"]));
+    pushAll(errors, oneOf(`${path}.procMount`, mount, ["Default", "Unmasked"]));
     if (hostUsers && mount === "Unmasked") errors.push(invalid(`${path}.procMount`, mount, "`hostUsers` must be false to use `Unmasked`"));
   }
-  errors.push(...seccompErrors(child(context, "seccompProfile"), `${path}.seccompProfile`));
+  pushAll(errors, seccompErrors(child(context, "seccompProfile"), `${path}.seccompProfile`));
   if (context["allowPrivilegeEscalation"] === false) {
     if (isTrue(context, "privileged"))
       errors.push(invalidDump(path, context, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
@@ -74,11 +75,11 @@ export function podSecurity(spec: JsonObject, path: string, hostSysctls: boolean
   const context = child(spec, "securityContext") ?? {};
   const errors: FieldError[] = [...ids(context, path, "fsGroup", "runAsUser", "runAsGroup")];
   list(context, "supplementalGroups").forEach((id, i) => {
-    errors.push(...inRange(`${path}.supplementalGroups[${i}]`, id as number, 0, INT32_MAX));
+    pushAll(errors, inRange(`${path}.supplementalGroups[${i}]`, id as number, 0, INT32_MAX));
   });
   if (isTrue(spec, "shareProcessNamespace") && isTrue(spec, "hostPID"))
     errors.push(invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled"));
-  errors.push(...sysctlErrors(spec, objects(context, "sysctls"), `${path}.sysctls`, hostSysctls));
+  pushAll(errors, sysctlErrors(spec, objects(context, "sysctls"), `${path}.sysctls`, hostSysctls));
   const either = (field: string, supported: readonly string[]): Errors => {
     const value = optionalText(context, field);
     return value === undefined ? NONE : oneOf(`${path}.${field}`, value, supported);

@@ -8,6 +8,7 @@ import {
   required,
   tooLong,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { subdomainWithUnderscore } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import { HOSTNAME_BYTES_MAX, INT32_MAX, NAMESERVERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES_MAX } from "../limits.js";
@@ -126,13 +127,16 @@ function dnsErrors(spec: JsonObject, path: string): Errors {
   const errors: FieldError[] = [];
   if (servers.length > NAMESERVERS_MAX)
     errors.push(invalid(`${path}.nameservers`, [...servers], `must not have more than ${NAMESERVERS_MAX} nameservers`));
-  errors.push(...servers.flatMap((ip, i) => ipErrors(`${path}.nameservers[${i}]`, ip)));
+  pushAll(
+    errors,
+    servers.flatMap((ip, i) => ipErrors(`${path}.nameservers[${i}]`, ip)),
+  );
   if (searches.length > SEARCHES_MAX)
     errors.push(invalid(`${path}.searches`, [...searches], `must not have more than ${SEARCHES_MAX} search paths`));
   const tooMuch = `must not have more than ${SEARCH_CHARACTERS_MAX} characters (including spaces) in the search list`;
   if (byteLength(searches.join(" ")) > SEARCH_CHARACTERS_MAX) errors.push(invalid(`${path}.searches`, [...searches], tooMuch));
   searches.forEach((search, i) => {
-    if (search !== ".") errors.push(...ofFormat(`${path}.searches[${i}]`, search.replace(/\.$/, ""), subdomainWithUnderscore));
+    if (search !== ".") pushAll(errors, ofFormat(`${path}.searches[${i}]`, search.replace(/\.$/, ""), subdomainWithUnderscore));
   });
   objects(config, "options").forEach((option, i) => {
     if (text(option, "name") === "") errors.push(required(`${path}.options[${i}]`, "must not be empty"));

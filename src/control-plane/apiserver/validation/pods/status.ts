@@ -9,6 +9,7 @@ import {
   required,
   tooLong,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { isV6, parseIp } from "../../../../lib/base/ip/index.js";
 import { byteLength } from "../formats/text.js";
 import { HEALTH_BYTES_MAX, INT32_MAX } from "../limits.js";
@@ -187,7 +188,7 @@ function extendedErrors(status: JsonObject | undefined, spec: JsonObject, path: 
         invalid(`${at}.containerName`, names[0], "must match the name of an entry in spec.initContainers.name or spec.containers.name"),
       );
     else if (!has(childAt(container, "resources", "requests"), names[1])) errors.push(invalid(`${at}.resourceName`, names[1], NO_RESOURCE));
-    errors.push(...label(`${path}.requestName`, names[2]));
+    pushAll(errors, label(`${path}.requestName`, names[2]));
     const key = JSON.stringify(names);
     if (seen.has(key))
       for (const [j, f] of ["containerName", "resourceName", "requestName"].entries()) errors.push(duplicate(`${at}.${f}`, names[j]));

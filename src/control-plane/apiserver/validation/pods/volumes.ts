@@ -8,6 +8,7 @@ import {
   required,
   signOf,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { claimSpecErrors } from "../core/claims.js";
 import type { SourceRow } from "../core/volume-sources.js";
 import * as sources from "../core/volume-sources.js";
@@ -73,10 +74,10 @@ export function volumeErrors(
     const at = `${path}[${i}]`;
     const name = text(volume, "name");
     const own: FieldError[] = [...sourcesOf(volume, at, rows, podName)];
-    own.push(...(name === "" ? [required(`${at}.name`)] : label(`${at}.name`, name)));
+    pushAll(own, name === "" ? [required(`${at}.name`)] : label(`${at}.name`, name));
     if (good.has(name)) own.push(duplicate(`${at}.name`, name));
     if (own.length === 0) good.set(name, volume);
-    errors.push(...own);
+    pushAll(errors, own);
     const claim = childAt(volume, "persistentVolumeClaim");
     const why = "must not reference a PVC that gets created for an ephemeral volume";
     if (made.has(text(claim, "claimName"))) errors.push(invalid(`${at}.persistentVolumeClaim.claimName`, text(claim, "claimName"), why));
@@ -91,7 +92,7 @@ function sourcesOf(volume: JsonObject, path: string, rows: readonly SourceRow[],
   const errors: FieldError[] = [...sources.sourceErrors(volume, path, rows)];
   // Kubernetes reports these two together with their source, among the errors of the others.
   const insert = (last: string, extra: Errors): void => {
-    errors.splice(sources.sourceErrors(volume, path, upTo(last)).length, 0, ...extra);
+    pushAll(errors, [...extra, ...errors.splice(sources.sourceErrors(volume, path, upTo(last)).length)]);
   };
   if (has(volume, "ephemeral") && podName !== "" && name !== "" && isFirst(volume, "ephemeral", rows)) {
     const claim = `${podName}-${name}`;
@@ -120,9 +121,9 @@ function downwardFile(item: JsonObject, path: string): Errors {
   const [field, resource] = [child(item, "fieldRef"), child(item, "resourceFieldRef")];
   const errors: FieldError[] = [...needs("path")(item, path), ...nonReserved(`${path}.path`, text(item, "path"))];
   if (field !== undefined) {
-    errors.push(...fieldRefErrors(field, VOLUME_FIELDS, `${path}.fieldRef`));
+    pushAll(errors, fieldRefErrors(field, VOLUME_FIELDS, `${path}.fieldRef`));
     if (resource !== undefined) errors.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
-  } else if (resource !== undefined) errors.push(...resourceRefErrors(resource, `${path}.resourceFieldRef`, "volume"));
+  } else if (resource !== undefined) pushAll(errors, resourceRefErrors(resource, `${path}.resourceFieldRef`, "volume"));
   else errors.push(required(path, "one of fieldRef and resourceFieldRef is required"));
   return [...errors, ...sources.fileMode(item, "mode", path)];
 }
@@ -141,14 +142,14 @@ function projected(source: JsonObject, path: string, options: PodOptions): Error
     for (const kind of ["secret", "configMap"] as const) {
       const from = child(one, kind);
       if (from === undefined) continue;
-      errors.push(...needs("name")(from, `${at}.${kind}`));
+      pushAll(errors, needs("name")(from, `${at}.${kind}`));
       objects(from, "items").forEach((item, j) => {
-        errors.push(...sources.keyToPath(item, `${at}.${kind}.items[${j}]`), ...twice(text(item, "path"), text(from, "name")));
+        pushAll(errors, [...sources.keyToPath(item, `${at}.${kind}.items[${j}]`), ...twice(text(item, "path"), text(from, "name"))]);
       });
     }
     for (const item of objects(child(one, "downwardAPI"), "items"))
-      errors.push(...downwardFile(item, `${at}.downwardAPI`), ...twice(text(item, "path"), text(item, "path")));
-    errors.push(...tokenErrors(child(one, "serviceAccountToken"), `${at}.serviceAccountToken`, path, options));
+      pushAll(errors, [...downwardFile(item, `${at}.downwardAPI`), ...twice(text(item, "path"), text(item, "path"))]);
+    pushAll(errors, tokenErrors(child(one, "serviceAccountToken"), `${at}.serviceAccountToken`, path, options));
     const kinds = ["secret", "configMap", "downwardAPI", "serviceAccountToken"].filter((k) => has(one, k)).length;
     if (kinds > 1) errors.push(forbiddenField(at, "may not specify more than 1 volume type per source"));
   });
@@ -165,7 +166,7 @@ function tokenErrors(token: JsonObject | undefined, at: string, volume: string, 
     errors.push(invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds"));
   const file = text(token, "path");
   if (file === "") errors.push(required(`${volume}.path`));
-  else if (!options.anyTokenPath) errors.push(...nonReserved(`${volume}.path`, file));
+  else if (!options.anyTokenPath) pushAll(errors, nonReserved(`${volume}.path`, file));
   return errors;
 }
 

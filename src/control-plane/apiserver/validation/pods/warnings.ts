@@ -1,4 +1,5 @@
 import { equalJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { claimSpecWarnings, fractional } from "../core/claim-warnings.js";
 import { dnsLabel } from "../formats/names.js";
 import { ipWarnings } from "../shared/addresses.js";
@@ -161,7 +162,7 @@ function containerWarnings(
     warnings.push(`${at}metadata.annotations[${appArmorKey(name)}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
   for (const resource of ["memory", "ephemeral-storage"])
     for (const which of ["limits", "requests"])
-      warnings.push(...fractional(`${path}.resources.${which}[${resource}]`, optionalText(child(resources, which), resource)));
+      pushAll(warnings, fractional(`${path}.resources.${which}[${resource}]`, optionalText(child(resources, which), resource)));
   return [...warnings, ...envWarnings(objects(container, "env"), `${path}.env`)];
 }
 /** A later definition that builds on the earlier one is no mistake. */

@@ -10,6 +10,7 @@ import {
   type JsonObject,
   required,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { REQUEST_OPTIONS_MAX } from "../limits.js";
 import { quantity } from "../shared/quantities.js";
 import { child, field, has, list } from "../shared/read.js";
@@ -62,7 +63,7 @@ function rangeErrors(range: JsonObject, usual: Json, all: Json | undefined, path
   const errors: FieldError[] = [];
   if (isMore(least, all)) errors.push(invalid(`${path}.min`, shown(least), `min is larger than capacity value: ${shown(all)}`));
   if (isMore(least, usual)) errors.push(invalid(`${path}.min`, shown(usual), `default is less than min: ${shown(least)}`));
-  errors.push(...mostErrors(range, usual, all, `${path}.max`));
+  pushAll(errors, mostErrors(range, usual, all, `${path}.max`));
   if (!has(range, "step")) return errors;
   const next = formatQuantity(addQuantities(quantity(shown(least)), quantity(shown(step))));
   if (isMore(next, all)) errors.push(invalid(`${path}.step`, shown(step), `one step ${next} is larger than capacity value: ${shown(all)}`));

@@ -11,6 +11,7 @@ import {
   tooLong,
   tooMany,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { cIdentifier, dnsSubdomain, qualifiedName } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import { BINDING_CONDITIONS_MAX, IDENTIFIER_BYTES_MAX, OPAQUE_BYTES_MAX, POOL_BYTES_MAX } from "../limits.js";
@@ -92,11 +93,11 @@ export function bindingErrors(holder: JsonObject, path: string): Errors {
   ];
   const errors: FieldError[] = [...each(good, wanted), ...each(bad, failing), ...good.flatMap((_, i) => doubles(good, wanted, i))];
   bad.forEach((c, i) => {
-    errors.push(...doubles(bad, failing, i));
+    pushAll(errors, doubles(bad, failing, i));
     if (good.includes(c)) errors.push(invalid(`${path}.${failing}[${i}]`, c, `${failing} must not overlap with ${wanted}`));
   });
-  if (good.length === 0 && bad.length > 0) errors.push(...needs(wanted, good, failing));
-  if (bad.length === 0 && good.length > 0) errors.push(...needs(failing, bad, wanted));
+  if (good.length === 0 && bad.length > 0) pushAll(errors, needs(wanted, good, failing));
+  if (bad.length === 0 && good.length > 0) pushAll(errors, needs(failing, bad, wanted));
   return errors;
 }
 

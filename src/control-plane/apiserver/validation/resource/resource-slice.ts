@@ -10,6 +10,7 @@ import {
   tooLong,
   tooMany,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { dnsSubdomain } from "../formats/names.js";
 import { byteLength } from "../formats/text.js";
 import {
@@ -55,11 +56,11 @@ function nodesErrors(holder: JsonObject, path: string, empty: string): { readonl
   if (node === "") errors.push(invalid(`${path}.nodeName`, node, empty));
   else if (node !== undefined) {
     set.push("`nodeName`");
-    errors.push(...ofFormat(`${path}.nodeName`, node, dnsSubdomain));
+    pushAll(errors, ofFormat(`${path}.nodeName`, node, dnsSubdomain));
   }
   if (selector !== undefined) {
     set.push("`nodeSelector`");
-    errors.push(...nodeSelectorErrors(selector, `${path}.nodeSelector`));
+    pushAll(errors, nodeSelectorErrors(selector, `${path}.nodeSelector`));
   }
   return { set, errors };
 }
@@ -107,10 +108,10 @@ function attributeErrors(attribute: JsonObject, path: string): Errors {
   const [string, version] = [optionalText(attribute, "string"), optionalText(attribute, "version")];
   const count = ["bool", "int", "string", "version"].filter((f) => has(attribute, f)).length;
   const errors: FieldError[] = [];
-  if (string !== undefined) errors.push(...bounded(`${path}.string`, string));
+  if (string !== undefined) pushAll(errors, bounded(`${path}.string`, string));
   if (version !== undefined) {
     if (!SEMVER.test(version)) errors.push(invalid(`${path}.version`, version, "must be a string compatible with semver.org spec 2.0.0"));
-    errors.push(...bounded(`${path}.version`, version));
+    pushAll(errors, bounded(`${path}.version`, version));
   }
   if (count !== 1) errors.push(invalid(path, count === 0 ? "" : internalForm(attribute), "exactly one value must be specified"));
   return errors;

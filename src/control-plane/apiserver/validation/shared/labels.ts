@@ -8,6 +8,7 @@ import {
   required,
   tooLong,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { byteLength } from "../formats/text.js";
 import { ANNOTATION_BYTES_MAX } from "../limits.js";
 import { objects, text, textEntries, texts } from "./read.js";
@@ -59,7 +60,7 @@ export function requirementErrors(e: JsonObject, path: string, options: Selector
     if (values.length > 0)
       errors.push(forbiddenField(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
   } else if (!options.anyOperator) errors.push(invalid(`${path}.operator`, operator, "not a valid selector operator"));
-  errors.push(...qualified(`${path}.key`, text(e, "key")));
+  pushAll(errors, qualified(`${path}.key`, text(e, "key")));
   if (!options.anyValue)
     values.forEach((value, i) => {
       for (const m of labelValueErrors(value)) errors.push(invalid(`${path}.values[${i}]`, value, m));

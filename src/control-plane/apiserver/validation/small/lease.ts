@@ -1,4 +1,5 @@
 import { type FieldError, forbiddenField, invalid, type KubeObject, notSupported } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { metaUpdateErrors } from "../meta.js";
 import { metaOf } from "../shared/meta-of.js";
 import { optionalText, optionalWhole, text } from "../shared/read.js";
@@ -19,8 +20,8 @@ function leaseErrors(o: KubeObject): Errors {
   const [seconds, strategy] = [optionalWhole(spec, "leaseDurationSeconds"), optionalText(spec, "strategy")];
   const errors: FieldError[] = [];
   if (seconds !== undefined && seconds <= 0) errors.push(invalid("spec.leaseDurationSeconds", seconds, "must be greater than 0"));
-  errors.push(...nonNegative("spec.leaseTransitions", optionalWhole(spec, "leaseTransitions")));
-  if (strategy !== undefined) errors.push(...strategyErrors(strategy));
+  pushAll(errors, nonNegative("spec.leaseTransitions", optionalWhole(spec, "leaseTransitions")));
+  if (strategy !== undefined) pushAll(errors, strategyErrors(strategy));
   if (text(spec, "preferredHolder") !== "" && !strategy)
     errors.push(forbiddenField("spec.preferredHolder", "may only be specified if `strategy` is defined"));
   return errors;

@@ -13,6 +13,7 @@ import {
   tooLong,
   tooMany,
 } from "../../../../kube/meta/index.js";
+import { pushAll } from "../../../../lib/base/index.js";
 import { byteLength } from "../formats/text.js";
 import {
   EXIT_CODES_MAX,
@@ -189,7 +190,7 @@ function successRule(rule: JsonObject, path: string, completions: number): Error
   if (count === undefined) return errors;
   const at = `${path}.succeededCount`;
   const most = counted.kind === "count" ? counted.count : 0;
-  errors.push(...nonNegative(at, count));
+  pushAll(errors, nonNegative(at, count));
   if (count > completions)
     errors.push(invalid(at, count, `must be less than or equal to ${completions} (the number of specified completions)`));
   if (indexes !== undefined && count > most)

@@ -35,7 +35,8 @@ export const dynamicResources: CyclePlugin = {
       normalize: (scores) => {
         const all = Float64Array.from(scores);
         normalize(all, false);
-        scores.splice(0, scores.length, ...all);
+        scores.length = all.length;
+        for (const [i, score] of all.entries()) scores[i] = score;
       },
     };
   },
