@@ -1297,6 +1297,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/up",
       "lib/base/words",
       "faults/verdict",
+      "faults/journal",
     ],
     node: true,
   },

@@ -68,6 +68,8 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, a
       if (stage.isOver()) nemesis.stop();
     },
     readRevision: async () => REVISION,
+    disturbMaster: act,
+    services: { processes: [], disturb: act, restore: act },
     stopMaster: (name) => act(`stop ${name}`),
     setFault: (_, fault) => act(validateFault(fault) ?? `+${fault.kind}`),
     endFault: (id) => act(`-${id.split(" ")[1]}`),

@@ -45,7 +45,7 @@ async function reportOf(tally: ClientStats, faults: readonly FaultRecord[], { en
     client: tally.summary,
   };
   const verdict = decide(collectEvidence(report, 0), POLICY);
-  return formatChaosReport(PLAIN, { report, verdict, command: [], exitCode: 0, replayCommand: () => "" });
+  return formatChaosReport(PLAIN, { report, jobs: [report], verdict, command: [], exitCode: 0, replayCommand: () => "" });
 }
 
 const newTally = (faults: readonly FaultRecord[] = []) => new ClientStats(faults, () => Promise.reject(new Error("no master")));
@@ -236,7 +236,7 @@ test.each([
   const tally = newTally();
   const watch = { ...SUBJECT, user, selection: "", atMs: 1_000, source: "m1" };
   tally.add({ ...watch, kind: "watch ended", how: "cleanly", sent: 9 });
-  tally.addRestart(1);
+  tally.addRestart("replica-1");
   tally.add({ ...watch, kind: "watch opened", after: 3 });
   expect(tally.summary.findings).toHaveLength(count);
 });

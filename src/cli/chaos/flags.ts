@@ -2,8 +2,11 @@ import { randomInt } from "node:crypto";
 import {
   AIMED_FAULT_NAMES,
   expandFaultName,
-  FAULT_NAMES,
   type FaultRecord,
+  HOLDER,
+  LONG_FAULT_NAMES,
+  NAMEABLE_FAULT_NAMES,
+  SERVICE_VERBS,
   toFlagName,
   VICTIM_ROLES,
   VICTIM_SEPARATOR,
@@ -18,6 +21,7 @@ const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */
 const RANDOM_SEED_LIMIT = 1_000_000;
 const REPLICAS_MAX = 9;
+const JOBS_MAX = 8;
 
 /** These flags of `trimast run` require `--chaos`. */
 export interface ChaosFlags {
@@ -34,6 +38,10 @@ export interface ChaosFlags {
   /** These two name the files for the page and for the JUnit report. */
   readonly report?: string;
   readonly junit?: string;
+  readonly setup?: string;
+  /** Each entry is NAME=COMMAND. */
+  readonly service?: readonly string[];
+  readonly jobs?: string;
   readonly always?: string;
   readonly ready?: string;
   readonly check?: string;
@@ -43,7 +51,7 @@ export interface ChaosFlags {
   readonly output?: "text" | "json";
 }
 
-export interface ApplicationSettings extends Pick<ApplicationOptions, "hooks" | "always" | "patienceMs" | "endsWhenCovered"> {
+export interface ApplicationSettings extends Pick<ApplicationOptions, "setup" | "hooks" | "always" | "patienceMs" | "endsWhenCovered"> {
   readonly replicas: number | undefined;
 }
 
@@ -64,15 +72,31 @@ export interface ChosenFaults {
   readonly victims: ReadonlyMap<string, string>;
 }
 
-export function parseFaults(list: string): ChosenFaults {
+function checkServiceFault(item: string, verb: string, serviceNames: readonly string[]): void {
+  if (serviceNames.length === 0)
+    throw new CliError("TE0001", `--faults ${item} requires --service or --replicas`, { fix: "add --replicas 2" });
+  if (!SERVICE_VERBS.some((each) => each === verb))
+    throw new CliError("TE0002", `--faults: ${item} is no fault of a service`, {
+      fix: `use any of ${SERVICE_VERBS.join(",")} before the @`,
+    });
+}
+
+/** A fault that aims at one of `serviceNames` keeps its victim in its name. */
+export function parseFaults(list: string, serviceNames: readonly string[] = []): ChosenFaults {
   const victims = new Map<string, string>();
   const singleNames: string[] = [];
+  if (list.trim() === "none") return { names: [], singleNames, victims };
   const names = list.split(",").flatMap((item) => {
     const [name = "", ...aims] = item.trim().split("@");
+    if ([HOLDER, ...serviceNames].includes(aims.join("@"))) {
+      checkServiceFault(item.trim(), name, serviceNames);
+      singleNames.push(item.trim());
+      return item.trim();
+    }
     const expanded = expandFaultName(name);
     if (expanded.length === 0)
       throw new CliError("TE0002", `--faults: unknown fault ${JSON.stringify(name)}`, {
-        fix: `use all, short, long or any of ${FAULT_NAMES.join(",")}`,
+        fix: `use none by itself, or all, short, long or any of ${NAMEABLE_FAULT_NAMES.join(",")}`,
       });
     if (aims.length > 0 && (!AIMED_FAULT_NAMES.includes(name) || victims.has(name)))
       throw new CliError("TE0002", `--faults: ${item} cannot name its victims`, {
@@ -92,13 +116,13 @@ export function checkVictims({ victims }: ChosenFaults, masters: readonly string
     const isMinority =
       names.every((name) => masters.includes(name)) && new Set(names).size === names.length && 2 * names.length < masters.length;
     if (isMinority || VICTIM_ROLES.some((role) => role === text)) continue;
-    throw new CliError("TE0002", `--faults ${fault}@${text} names no minority of the masters`, {
+    throw new CliError("TE0002", `--faults ${fault}@${text} names no service and no minority of the masters`, {
       fix: `use ${VICTIM_ROLES.join(", ")}, or fewer than half of ${masters.join(VICTIM_SEPARATOR)}`,
     });
   }
 }
 
-function parseHook(flag: "--ready" | "--check" | "--always", commandLine: string | undefined): ApplicationOptions["hooks"] {
+function parseHook(flag: ApplicationOptions["hooks"][number]["flag"], commandLine: string | undefined): ApplicationOptions["hooks"] {
   if (commandLine?.trim() === "") throw new CliError("TE0002", `${flag} is empty, and would always pass`, { fix: `${flag} ./works.sh` });
   return commandLine === undefined ? [] : [{ flag, commandLine }];
 }
@@ -111,8 +135,26 @@ export function parseApplicationFlags(flags: ChaosFlags): ApplicationSettings | 
   const replicas = parseIntegerFlag(flags.replicas, "--replicas", [1, REPLICAS_MAX]);
   const endsWhenCovered = flags.untilCovered === true;
   const always = parseHook("--always", flags.always)[0]?.commandLine;
-  if (hooks.length === 0 && always === undefined && replicas === undefined && !endsWhenCovered) return undefined;
-  return { hooks, always, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
+  const setup = parseHook("--setup", flags.setup)[0]?.commandLine;
+  if (flags.service !== undefined && replicas !== undefined)
+    throw new CliError("TE0001", "--replicas cannot be used with --service", { fix: "repeat --service with the same name" });
+  if (endsWhenCovered && flags.faults?.trim() === "none")
+    throw new CliError("TE0001", "--until-covered has nothing to wait for with --faults none", { fix: "leave one of them out" });
+  if (hooks.length === 0 && (always ?? replicas ?? setup ?? flags.service) === undefined && !endsWhenCovered) return undefined;
+  return { setup, hooks, always, replicas, endsWhenCovered, patienceMs: parseDurationFlag(flags.patience, "--patience") ?? PATIENCE_MS };
+}
+
+/** Deals the faults out to the jobs. Each long fault and each fault of a service is one share, and all others together are one more. */
+export function splitIntoJobs({ names }: ChosenFaults, { jobs, untilCovered }: ChaosFlags): readonly (readonly string[])[] {
+  const count = parseIntegerFlag(jobs, "--jobs", [1, JOBS_MAX]) ?? 1;
+  if (count === 1) return [names];
+  if (!untilCovered) throw new CliError("TE0001", "--jobs requires --until-covered", { fix: "add --until-covered" });
+  const unique = [...new Set(names)];
+  const slow = [...LONG_FAULT_NAMES.filter((name) => unique.includes(name)), ...unique.filter((name) => name.includes("@"))];
+  const shares = [unique.filter((name) => !slow.includes(name)), ...slow.map((name) => [name])].filter((share) => share.length > 0);
+  // The slowest faults come first, so the jobs take turns in alternating directions.
+  const jobOf = (share: number): number => Math.min(share % (2 * count), 2 * count - 1 - (share % (2 * count)));
+  return Array.from({ length: Math.min(count, shares.length) }, (_, job) => shares.filter((_, share) => jobOf(share) === job).flat());
 }
 
 /** Returns the value of `--faults` that plays this fault alone, on the same victims. */

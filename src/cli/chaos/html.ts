@@ -1,6 +1,6 @@
 import { toHtml } from "hast-util-to-html";
 import { type Child, h } from "hastscript";
-import { toFlagName } from "../../faults/chaos/index.js";
+import { formatVictims, toFlagName } from "../../faults/chaos/index.js";
 import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
 import { shellQuote } from "../hints.js";
 import type { ChaosResult } from "./result.js";
@@ -45,7 +45,7 @@ svg { display: block; width: 100%; margin-top: 8px; font-size: 12px; } text { fi
 const LEGEND = [
   ["answered", "answered"],
   ["slow", "answered slowly"],
-  ["failed", "failed, or a master under a fault"],
+  ["failed", "failed, or under a fault"],
   ["cancelled", "given up or still waiting"],
   ["unconnected", "no connection"],
   ["leader", "leader"],
@@ -105,6 +105,22 @@ function formatTable(result: ChaosResult): readonly Markup[] {
   return rows.length === 0 ? [] : [element("table", [head, ...rows]), ...listOpenCells(result).map((text) => element("p", text, "dim"))];
 }
 
+/** Returns the result as far as it concerns one job's cluster. The other findings keep their numbers, but have no place on its timeline. */
+function narrowTo(job: ChaosResult["report"], result: ChaosResult): ChaosResult {
+  const isOwn = (index: number): boolean => job.faults.some((fault) => fault === result.report.faults[index]);
+  const hide = ({ atMs: _atMs, ...finding }: JudgedFinding): JudgedFinding => finding;
+  const findings = result.verdict.findings.map((finding) =>
+    result.jobs.length === 1 || finding.faults.some(isOwn) ? finding : hide(finding),
+  );
+  return { ...result, report: job, verdict: { ...result.verdict, findings } };
+}
+
+const drawTimelines = (result: ChaosResult) =>
+  result.jobs.flatMap((job, i) => [
+    element("h2", result.jobs.length === 1 ? "Timeline" : `Timeline of job ${i + 1}`),
+    drawTimeline(narrowTo(job, result), { fromMs: job.startMs, toMs: job.endMs }),
+  ]);
+
 function listDetails(result: ChaosResult): readonly Markup[] {
   const { faults, relay, startMs, endMs } = result.report;
   const hasFinding = (index: number): boolean => result.verdict.findings.some((finding) => finding.faults.includes(index));
@@ -114,8 +130,9 @@ function listDetails(result: ChaosResult): readonly Markup[] {
     const servedMs = fault.startMs + (relay.byFault[i]?.servedAgainMs ?? 0);
     const lastMs = Math.max(fault.healedMs, Number.isFinite(servedMs) ? servedMs : 0);
     const period = { fromMs: Math.max(startMs, fault.startMs - DETAIL_MARGIN_MS), toMs: Math.min(endMs, lastMs + DETAIL_MARGIN_MS) };
-    const title = element("summary", [`${i + 1}.`, toFlagName(fault.name), fault.victims.join(",")].join(" "));
-    return h("details", {}, title, drawTimeline(result, period), element("pre", result.replayCommand(i)));
+    const title = element("summary", [`${i + 1}.`, toFlagName(fault.name), formatVictims(fault)].join(" "));
+    const job = result.jobs.find((each) => each.faults.includes(fault)) ?? result.report;
+    return h("details", {}, title, drawTimeline(narrowTo(job, result), period), element("pre", result.replayCommand(i)));
   });
 }
 
@@ -135,8 +152,7 @@ export function toChaosHtml(result: ChaosResult): string {
     ...section("Failures", [...listFindings(result, true), ...listReplayCommands(result).map((command) => element("pre", command))]),
     ...section("Not judged", result.verdict.gaps.map(formatGap)),
     ...section("Warnings", [...listFindings(result, false), ...listNotes(report).map((text) => element("p", text))]),
-    element("h2", "Timeline"),
-    drawTimeline(result, { fromMs: report.startMs, toMs: report.endMs }),
+    ...drawTimelines(result),
     element("p", [...legend, h("br"), howToRead], "legend dim"),
     ...section("Faults", formatTable(result)),
     ...section("Each fault", listDetails(result)),

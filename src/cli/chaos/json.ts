@@ -1,6 +1,7 @@
 import { waitOf } from "../../faults/calls/index.js";
 import { toFlagName } from "../../faults/chaos/index.js";
 import { type FaultExperience, lengthOf, type Outage } from "../../faults/experience/index.js";
+import { toProcessName } from "../../faults/table/index.js";
 import type { JudgedFinding } from "../../faults/verdict/index.js";
 import type { ChaosResult } from "./result.js";
 import { listNotes } from "./wording.js";
@@ -34,6 +35,7 @@ function listFaults({ report: { faults, relay }, verdict, replayCommand }: Chaos
     return {
       name: toFlagName(fault.name),
       masters: fault.victims,
+      services: (fault.services ?? []).map(toProcessName),
       startedAt: new Date(fault.startMs).toISOString(),
       durationMs: fault.endMs - fault.startMs,
       recoveryMs: fault.healedMs - fault.endMs,

@@ -4,6 +4,8 @@ import type { ChaosReport } from "../../testing/chaos/index.js";
 /** Every form of the report is made from this. */
 export interface ChaosResult {
   readonly report: ChaosReport;
+  /** `report` joins these, of which each is the record of one cluster. */
+  readonly jobs: readonly ChaosReport[];
   readonly verdict: Verdict;
   readonly command: readonly string[];
   readonly exitCode: number;

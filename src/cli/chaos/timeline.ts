@@ -1,8 +1,8 @@
 import { type Result, s as svg } from "hastscript";
 import { type Party, toPartyKey } from "../../faults/calls/index.js";
-import { effectOf, toFlagName } from "../../faults/chaos/index.js";
+import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.js";
 import { type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
+import { formatShortDuration, toProcessName } from "../../faults/table/index.js";
 import type { ChaosResult } from "./result.js";
 
 // Draws a period of a chaos run as SVG: faults as bands, a lane for each replica with its calls, and the masters' roles below.
@@ -53,7 +53,7 @@ function bar(scale: Scale, { kind, startMs, endMs, y, height, title }: Bar): Sha
   return svg("rect", { class: kind, x, y, width: Math.max(3, scale.x(endMs) - x), height }, tip(title));
 }
 
-const toLaneName = ({ side, instance }: Party): string => `${instance || "command"}, ${side === "api" ? "API" : "store"}`;
+const toLaneName = ({ side, instance }: Party): string => `${toProcessName(instance) || "command"}, ${side === "api" ? "API" : "store"}`;
 
 function describeMark({ count, outcome, method, master, waitMs }: Mark): string {
   const longest = `${formatShortDuration(waitMs)} for ${method}${master && ` at ${master}`}`;
@@ -102,6 +102,9 @@ function drawLane({ report }: ChaosResult, party: Party, scale: Scale, top: numb
         title: `no connection for ${formatShortDuration(gap.endMs - gap.startMs)}`,
       }),
     ),
+    ...report.faults
+      .filter(({ services }) => services?.includes(party.instance))
+      .map((fault) => bar(scale, { ...fault, kind: "harmed", y: top + 3, height: 4, title: toFlagName(fault.name) })),
     ...calls,
   ];
 }
@@ -123,13 +126,21 @@ function drawRoles({ report }: ChaosResult, master: string, scale: Scale, top: n
 
 function drawFaults({ report }: ChaosResult, scale: Scale, bottom: number): Shape[] {
   const labelEnds = [0, 0];
-  return report.faults.flatMap(({ name, victims, startMs, healedMs }) => {
+  return report.faults.flatMap((fault) => {
+    const { name, startMs, healedMs } = fault;
     if (!overlaps(scale, startMs, healedMs)) return [];
     const label = toFlagName(name);
     const x = Math.min(scale.x(startMs), WIDTH - label.length * LABEL_CHAR_PIXELS);
     const row = labelEnds.findIndex((end) => end <= x);
     if (row >= 0) labelEnds[row] = x + (label.length + 1) * LABEL_CHAR_PIXELS;
-    const band = bar(scale, { kind: "band", startMs, endMs: healedMs, y: 32, height: bottom - 32, title: [label, ...victims].join(" ") });
+    const band = bar(scale, {
+      kind: "band",
+      startMs,
+      endMs: healedMs,
+      y: 32,
+      height: bottom - 32,
+      title: `${label} ${formatVictims(fault)}`.trimEnd(),
+    });
     return row < 0 ? [band] : [band, text("fault", x, 26 - 13 * row, label)];
   });
 }

@@ -1,10 +1,10 @@
-import { toFlagName } from "../../faults/chaos/index.js";
+import { formatVictims, toFlagName } from "../../faults/chaos/index.js";
 import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.js";
 import { formatClient, toKindFlag } from "../../faults/findings/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 import { type Cell, type JudgedFinding, QUESTIONS } from "../../faults/verdict/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
-import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
+import { type ApplicationSummary, type ChaosReport, nameOfReplica } from "../../testing/chaos/index.js";
 import type { ChaosResult } from "./result.js";
 
 // Words the parts of a chaos report that the text, the page and the JUnit file share.
@@ -53,7 +53,7 @@ function formatOutage(outage: Outage | undefined): string {
   return `${length} ${call.method}${keys && ` of ${keys}`}${call.master && ` at ${call.master}`}${failures > 1 ? `, ${failures} failed` : ""}`;
 }
 
-export const FAULT_COLUMNS = ["fault", "masters", "at", "for", ...QUESTIONS, "calls", "failed", "longest outage"] as const;
+export const FAULT_COLUMNS = ["fault", "victims", "at", "for", ...QUESTIONS, "calls", "failed", "longest outage"] as const;
 
 /** Returns one row for each fault. A call that its client gave up counts as failed. */
 export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdict }: ChaosResult): readonly (readonly string[])[] {
@@ -61,7 +61,7 @@ export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdi
     const { calls = 0, failed = 0, cancelled = 0, longestOutage } = relay.byFault[i] ?? {};
     return [
       `${i + 1} ${toFlagName(fault.name)}`,
-      fault.victims.join(",") || EMPTY_CELL,
+      formatVictims(fault) || EMPTY_CELL,
       `+${formatShortDuration(fault.startMs - startMs)}`,
       formatShortDuration(Math.min(fault.endMs, endMs) - fault.startMs),
       ...QUESTIONS.map((question) => CELL_WORDS[verdict.account[i]?.[question].state ?? "not judged"]),
@@ -82,10 +82,10 @@ export function listOpenCells({ verdict: { account } }: ChaosResult): readonly s
 }
 
 function listRestarts({ restarts }: ApplicationSummary): readonly string[] {
-  return [...new Set(restarts.map(({ replica }) => replica))].sort().map((replica) => {
-    const own = restarts.filter((restart) => restart.replica === replica);
+  return [...new Set(restarts.map(nameOfReplica))].sort().map((replica) => {
+    const own = restarts.filter((restart) => nameOfReplica(restart) === replica);
     const causes = new Set(own.map(({ code, fault }) => `${code} ${fault === undefined ? "before the first fault" : `after ${fault}`}`));
-    return `replica ${replica} needed ${pluralize(own.length, "restart")}: it exited with ${[...causes].join(", ")}`;
+    return `${replica} needed ${pluralize(own.length, "restart")}: it exited with ${[...causes].join(", ")}`;
   });
 }
 

@@ -4,6 +4,7 @@ import type { Out } from "../out.js";
 import { addClusterSelectionFlags } from "../which-cluster.js";
 
 type SetExitCode = (code: ExitCode) => void;
+const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
 const outputFormatOption = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
 
 /**
@@ -19,11 +20,23 @@ export function addTestingCommands(
 ): void {
   addClusterFlags(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--keep-ports", "use the configured ports instead of free ones")
+    .option("--listen <address>", "address of this machine on which the API listens; 0.0.0.0 for all (default: 127.0.0.1)")
+    .option("--open-store <address>", "open the store's client ports on this address, or 0.0.0.0; whoever reaches them has every right")
     .option(
       "--chaos [seed]",
       "kill, pause, partition and slow a minority of the masters during the run; exit code 1 for a failure, 3 without a verdict",
     )
-    .option("--faults <list>", "with --chaos: short (default), long (they outlast a client's timers), all, or names separated by commas")
+    .option(
+      "--faults <list>",
+      "with --chaos: short (default), long (they outlast a client's timers), all, none, or names separated by commas, such as kill@leader,cut@worker",
+    )
+    .option("--setup <command>", "with --chaos: this shell command runs once before everything else, and is not judged")
+    .option(
+      "--service <name=command>",
+      "with --chaos: a service to run and judge; repeat a name for replicas; COMMAND is then their test or load",
+      collect,
+    )
+    .option("--jobs <n>", "with --until-covered: play the long faults side by side on n clusters, each with its own services (default: 1)")
     .option("--strict", "with --chaos: exit with 1 if a failure is proven, such as a skipped event or an outage (the default)")
     .option("--no-strict", "with --chaos: report such failures, but do not fail the run for them")
     .option("--fail-on <kinds>", "with --chaos: exit with 1 if one of these kinds of finding occurs, such as two-holders,no-deadline")
@@ -66,7 +79,6 @@ export function addTestingCommands(
 
 /** `trimast try` runs the user's test steps once for each fault scenario (a plan), and reports the failures that it detects. */
 function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): void {
-  const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
   program
     .command("try <program...>")
     .usage("[options] -- PROGRAM [ARGS...]")

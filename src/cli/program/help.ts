@@ -120,8 +120,16 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     pause: ["SIGSTOP masters", "pause m2"],
     resume: ["SIGCONT paused masters", "resume m2"],
     partition: ["isolate masters from the others, as dropped packets do", "partition m1 --for 10s"],
-    cut: ["cut the link between two masters only", "cut m1 m2 --one-way"],
-    slow: ["delay traffic between a master and the others", "slow m2 200ms"],
+    cut: [
+      "cut the links of one master, the link between two, or the connections of a service under run --chaos",
+      "cut m1 m2 --one-way",
+      "cut m3",
+    ],
+    slow: [
+      "delay the links of one master, the link between two, or the connections of a service under run --chaos",
+      "slow m2 200ms",
+      "slow m1 m2 1s --one-way",
+    ],
     disk: ["make a master's disk slow or hang", "disk m2 --slow 300ms"],
     clock: ["shift a master's wall clock", "clock m2 +5m", "clock m2 -5m"],
     heal: ["end all injected faults and pauses, of masters and of clients", "heal"],

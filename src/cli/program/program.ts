@@ -287,14 +287,17 @@ function addFaults(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("partition <names...>"))
     .option("--for <duration>", "heal after this time, such as 10s")
     .action(async (names, flags) => done(await (await faults()).partition(names, flags, out)));
-  addClusterSelectionFlags(program.command("slow <name> <delay>"))
-    .option("--for <duration>", "heal after this time, such as 10s")
-    .action(async (name, delay, flags) => done(await (await faults()).slow([name], delay, flags, out)));
   const timed = (usage: string): Command =>
     addClusterSelectionFlags(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
-  timed("cut <from> <to>")
-    .option("--one-way", "drop only what the first master sends to the second")
-    .action(async (from, to, flags) => done(await (await faults()).cut([from, to], flags, out)));
+  timed("slow <name> <other|delay> [delay]")
+    .usage("[options] NAME [OTHER] DELAY")
+    .option("--one-way", "delay only what the first master sends")
+    .action(async (name, second, third, flags) =>
+      done(await (await faults()).slow(third === undefined ? [name] : [name, second], third ?? second, flags, out)),
+    );
+  timed("cut <name> [other]")
+    .option("--one-way", "drop only what the first master sends")
+    .action(async (name, other, flags) => done(await (await faults()).cut(other === undefined ? [name] : [name, other], flags, out)));
   timed("disk <name>")
     .option("--slow <delay>", "each sync of its log and state is delayed by this time, such as 300ms")
     .option("--hang", "writes and syncs wait until the disk is healed")

@@ -1,19 +1,22 @@
 import { isatty } from "node:tty";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
-import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath } from "../../cluster/settings/index.js";
+import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath, toOpenStoreUrl } from "../../cluster/settings/index.js";
+import { assertDefined } from "../../lib/base/index.js";
 import { requireClusterFile } from "../../operations/observe/index.js";
+import type { RunningCluster } from "../../testing/chaos/index.js";
 import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.js";
 import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
-import type { RunResult } from "../chaos/chaos.js";
+import type { ChaosRun, RunResult } from "../chaos/chaos.js";
 import type { ChaosFlags } from "../chaos/flags.js";
+import type { ChaosJob } from "../chaos/job.js";
 import { CliError, type ExitCode, toCliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
 import type { Out } from "../out.js";
 import { recordExistingHistory, recordingName } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags } from "../up/flags.js";
-import { startCleanup, type TemporaryClusterFlags } from "./cleanup.js";
+import { type Cleanup, startCleanup, type TemporaryClusterFlags } from "./cleanup.js";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
 // the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for `trimast replay`.
@@ -26,6 +29,9 @@ export interface RunFlags extends TemporaryClusterFlags, ChaosFlags {
 }
 
 const CHAOS_FLAGS: Readonly<Record<keyof ChaosFlags, string>> = {
+  setup: "--setup",
+  service: "--service",
+  jobs: "--jobs",
   strict: "--strict",
   faults: "--faults",
   requireVerdict: "--require-verdict",
@@ -54,34 +60,67 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
       });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
   const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.js")).ChaosRun(seed, allFlags, command, out);
+  if ((chaos?.jobs.length ?? 1) > 1 && flags.keepPorts)
+    throw new CliError("TE0001", "--keep-ports cannot be used with --jobs, whose clusters need different ports", {
+      fix: "leave one of them out",
+    });
 
-  const cleanup = await startCleanup(out);
+  const cleanups: Cleanup[] = [];
   try {
-    const dataDir = await cleanup.up(flags, await chaos?.prepareMasters(cleanup.directory));
-    const { spec } = requireClusterFile(dataDir);
-    // Messages go to standard error, which leaves standard output to the user's command.
-    out.complain(ok(out.errorStyle, readyText(spec)));
-    const config = readFlagOrEnv(flags.config, "config", process.env);
-    if (config !== undefined && !flags.keepPorts && (await listsMasters(config.value)))
-      out.complain(warn(out.errorStyle, `free ports replace those in ${config.value}; to use the file's, add --keep-ports`));
-
-    const env = buildCommandEnv(spec, dataDir, cleanup.directory);
-    // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
-    const options: Parameters<typeof startCommand>[0] = { command, env, cleanup, signals: process, hasTerminal: isatty(0) };
-    const running: Promise<RunResult> =
-      chaos?.run({ spec, dataDir, tempDir: cleanup.directory, env }, options) ?? startCommand(options).then(({ ended }) => ended);
-    const {
-      code,
-      wasInterrupted,
-      lacksVerdict,
-      failureReason = `the command exited with code ${code}`,
-    } = await running.catch(throwStartError);
+    const clusters: StartedCluster[] = [];
+    // Clusters that chose their free ports at the same time might choose the same ones.
+    for (const job of chaos?.jobs ?? [undefined]) {
+      const cleanup = await startCleanup(out);
+      cleanups.push(cleanup);
+      clusters.push(await startCluster(cleanup, flags, job));
+    }
+    const first = assertDefined(clusters[0], "a cluster");
+    await printCluster(first.spec, flags, out);
+    chaos?.checkCluster(first.spec);
+    const result = await runCommand(command, clusters, chaos).catch(throwStartError);
+    const { code, wasInterrupted, lacksVerdict, failedJob = 0, failureReason = `the command exited with code ${code}` } = result;
+    const { dataDir } = clusters[failedJob] ?? first;
     if (code !== 0 && !lacksVerdict && !wasInterrupted && recording !== false)
       await saveRecording({ dataDir, file: recording ?? recordingName(new Date()), failureReason }, out);
     return code as ExitCode;
   } finally {
-    await cleanup.end();
+    await Promise.all(cleanups.map((cleanup) => cleanup.end()));
   }
+}
+
+interface StartedCluster extends RunningCluster {
+  readonly cleanup: Cleanup;
+  readonly job: ChaosJob | undefined;
+}
+
+async function startCluster(cleanup: Cleanup, flags: TemporaryClusterFlags, job: ChaosJob | undefined): Promise<StartedCluster> {
+  const tempDir = cleanup.directory;
+  const dataDir = await cleanup.up(flags, await job?.prepareMasters(tempDir));
+  const { spec } = requireClusterFile(dataDir);
+  return { cleanup, job, spec, dataDir, tempDir, env: buildCommandEnv(spec, dataDir, tempDir) };
+}
+
+/** Messages go to standard error, which leaves standard output to the user's command. */
+async function printCluster(spec: ClusterSpec, flags: TemporaryClusterFlags, out: Out): Promise<void> {
+  out.complain(ok(out.errorStyle, readyText(spec)));
+  const config = readFlagOrEnv(flags.config, "config", process.env);
+  if (config !== undefined && !flags.keepPorts && (await listsMasters(config.value)))
+    out.complain(warn(out.errorStyle, `free ports replace those in ${config.value}; to use the file's, add --keep-ports`));
+}
+
+async function runCommand(
+  command: readonly string[],
+  clusters: readonly StartedCluster[],
+  chaos: ChaosRun | undefined,
+): Promise<RunResult> {
+  // Even after a signal such as SIGINT, the cluster keeps running until the command has exited, so that the command can clean up.
+  const toOptions = ({ env, cleanup }: StartedCluster) => ({ command, env, cleanup, signals: process, hasTerminal: isatty(0) });
+  if (chaos === undefined) return (await startCommand(toOptions(assertDefined(clusters[0], "a cluster")))).ended;
+  const running = clusters.flatMap((cluster) => cluster.job?.run(cluster, toOptions(cluster)) ?? []);
+  // No cluster is removed under a job that still uses it.
+  await Promise.allSettled(running);
+  const [first, ...others] = await Promise.all(running);
+  return chaos.report([assertDefined(first, "a job"), ...others]);
 }
 
 const listsMasters = async (file: string): Promise<boolean> => (await readClusterConfig(resolveConfigPath(file), [])).masters.length > 0;
@@ -98,7 +137,9 @@ function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
 }
 
 function buildCommandEnv(spec: ClusterSpec, dataDir: string, tempDir: string): NodeJS.ProcessEnv {
-  const endpoints = spec.masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
+  const endpoints = spec.masters
+    .flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1))
+    .map((url) => toOpenStoreUrl(spec, url));
   return {
     ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir }),
     ...writeStoreCertificates(spec, { dataDir, tempDir }),

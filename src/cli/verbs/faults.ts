@@ -1,5 +1,13 @@
-import type { DiskFault } from "../../cluster/control/index.js";
-import { type ClusterView, hasQuorum, healMasters, type InjectedFault, injectFault, pollUntil } from "../../cluster/members/index.js";
+import type { BeginRequest, DiskFault } from "../../cluster/control/index.js";
+import {
+  type ClusterView,
+  checkFault,
+  hasQuorum,
+  healMasters,
+  type InjectedFault,
+  injectFault,
+  pollUntil,
+} from "../../cluster/members/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { FAULT_MS_MAX } from "../../faults/table/index.js";
 import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.js";
@@ -8,6 +16,7 @@ import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { warn } from "../style.js";
+import { disturbServices, endFaults, recordFault, resolveVictims } from "./chaos-run.js";
 import { chosen, reportFault, resolveName } from "./kill.js";
 
 export interface FaultFlags {
@@ -15,42 +24,74 @@ export interface FaultFlags {
   readonly for?: string;
 }
 
+export interface LinkFlags extends FaultFlags {
+  readonly oneWay?: boolean;
+}
+
+/** Returns the masters among the names, or the exit code if they are services of a chaos run, which has then disturbed their links. */
+async function chooseMasters(
+  names: readonly string[],
+  fault: Pick<BeginRequest, "verb" | "delayMs">,
+  flags: LinkFlags,
+  out: Out,
+): Promise<readonly string[] | ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const { masters, services } = await resolveVictims(dataDir, names);
+  if (services.length === 0) return masters;
+  if (flags.oneWay || names.length > 1 || (fault.verb !== "cut" && fault.verb !== "slow"))
+    throw new CliError("TE0002", "that fault is for masters; a service has only its connections to the cluster", {
+      fix: `trimast cut ${names[0]}, or trimast slow ${names[0]} 200ms`,
+    });
+  return disturbServices(dataDir, { ...fault, services, forMs: timerOf(flags.for, "--for") }, out);
+}
+
 /** A black hole between the named masters and the others, as with a firewall that drops packets. */
-export async function partition(names: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
+export async function partition(typed: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const names = await chooseMasters(typed, { verb: "cut" }, flags, out);
+  if (typeof names === "number") return names;
   const { view, dataDir } = await observeRunningCluster(flags);
   const cut = namesOrLeader(view, names);
-  const rest = view.members.filter(({ name, state }) => state !== "removed" && !cut.includes(name)).map(({ name }) => name);
-  await inject(view, { kind: "partition", names: cut }, flags);
-  const until = untilText(flags);
-  return reportFault(
-    `cut ${cut.join(",")} off from ${rest.join(",")}${until}: nothing passes`,
-    "trimast heal",
-    await observeLocalCluster(dataDir),
-    out,
-  );
+  await inject(view, [{ kind: "partition", names: cut }], flags);
+  const what = `cut ${cut.join(",")} off from ${listOthers(view, cut).join(",")}${untilText(flags)}: nothing passes`;
+  return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
-/** Everything to and from these masters' peers comes late. */
-export async function slow(names: readonly string[], delay: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
-  const { view, dataDir } = await observeRunningCluster(flags);
-  const slowed = namesOrLeader(view, names);
+const listOthers = ({ members }: ClusterView, names: readonly string[]): readonly string[] =>
+  members.filter(({ name, state }) => state !== "removed" && !names.includes(name)).map(({ name }) => name);
+
+function resolveEnds(view: ClusterView, ends: readonly string[]): readonly [from: string, to: string | undefined] {
+  const from = resolveName(view, ends[0] ?? "", ends);
+  return [from, ends[1] === undefined ? undefined : resolveName(view, ends[1], [from])];
+}
+
+/** Delays the traffic of one master with all others, or on its link to a second one. */
+export async function slow(typed: readonly string[], delay: string, flags: LinkFlags, out: Out): Promise<ExitCode> {
   const delayMs = timerOf(delay, "the delay") ?? 0;
-  await inject(view, { kind: "slow", names: slowed, delayMs }, flags);
-  return reportFault(
-    `${slowed.join(",")} hears and says everything ${delayMs} ms late`,
-    "trimast heal",
-    await observeLocalCluster(dataDir),
-    out,
-  );
+  const ends = await chooseMasters(typed, { verb: "slow", delayMs }, flags, out);
+  if (typeof ends === "number") return ends;
+  const { view, dataDir } = await observeRunningCluster(flags);
+  const [from, to] = resolveEnds(view, ends);
+  await inject(view, [{ kind: "slow", names: [from], delayMs, isOneWay: flags.oneWay === true, ...(to !== undefined && { to }) }], flags);
+  const bothWays = to === undefined ? `${from} hears and says everything` : `everything between ${from} and ${to} is`;
+  const what = flags.oneWay ? `what ${from} sends to ${to ?? "the others"} is` : bothWays;
+  return reportFault(`${what} ${delayMs} ms late${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
-/** Cuts the link between two masters. Both still reach all others. */
-export async function cut(ends: readonly [string, string], flags: FaultFlags & { readonly oneWay?: boolean }, out: Out): Promise<ExitCode> {
+/** Cuts all links of one master, or only its link to a second one. */
+export async function cut(typed: readonly string[], flags: LinkFlags, out: Out): Promise<ExitCode> {
+  if (typed.length === 1 && !flags.oneWay) return partition(typed, flags, out);
+  const ends = await chooseMasters(typed, { verb: "cut" }, flags, out);
+  if (typeof ends === "number") return ends;
   const { view, dataDir } = await observeRunningCluster(flags);
-  const from = resolveName(view, ends[0], ends);
-  const to = resolveName(view, ends[1], [from]);
-  await inject(view, { kind: "cut", from, to, isOneWay: flags.oneWay === true }, flags);
-  const what = flags.oneWay ? `what ${from} sends to ${to} is lost` : `nothing passes between ${from} and ${to}`;
+  const [from, to] = resolveEnds(view, ends);
+  const peers = to === undefined ? listOthers(view, [from]) : [to];
+  if (peers.length === 0) throw new CliError("TE0002", "a single master has no links", { fix: "trimast resize 3" });
+  await inject(
+    view,
+    peers.map((peer) => ({ kind: "cut", from, to: peer, isOneWay: flags.oneWay === true })),
+    flags,
+  );
+  const what = flags.oneWay ? `what ${from} sends to ${peers.join(",")} is lost` : `nothing passes between ${from} and ${to}`;
   return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
 
@@ -64,10 +105,12 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   const delayMs = timerOf(flags.slow, "--slow");
   if ((delayMs !== undefined) === (flags.hang === true))
     throw new CliError("TE0002", "a disk is either slow or hangs", { fix: `trimast disk ${who} --slow 300ms, or --hang` });
+  const names = await chooseMasters([who], { verb: "disk" }, flags, out);
+  if (typeof names === "number") return names;
   const { view, dataDir } = await observeRunningCluster(flags);
-  const member = chosen(view, who);
+  const member = chosen(view, names[0] ?? who);
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
-  await inject(view, { kind: "disk", name: member.name, disk: fault }, flags);
+  await inject(view, [{ kind: "disk", name: member.name, disk: fault }], flags);
   const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
   return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observeLocalCluster(dataDir), out);
 }
@@ -79,9 +122,11 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   if (ms === undefined || ms > Date.now())
     throw new CliError("TE0002", `${offset} is not a jump such as +5m or -90s`, { fix: `trimast clock ${who} +5m` });
   const isBack = offset.startsWith("-");
+  const names = await chooseMasters([who], { verb: "clock" }, flags, out);
+  if (typeof names === "number") return names;
   const { view, dataDir } = await observeRunningCluster(flags);
-  const member = chosen(view, who);
-  await inject(view, { kind: "clock", name: member.name, offsetMs: Math.round(isBack ? -ms : ms) }, flags);
+  const member = chosen(view, names[0] ?? who);
+  await inject(view, [{ kind: "clock", name: member.name, offsetMs: Math.round(isBack ? -ms : ms) }], flags);
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
   return reportFault(what, "trimast heal", await observeLocalCluster(dataDir), out);
 }
@@ -94,12 +139,24 @@ function timerOf(text: string | undefined, what: string): number | undefined {
   return ms;
 }
 
-const inject = (view: ClusterView, fault: InjectedFault, flags: FaultFlags): Promise<void> =>
-  injectFault(view, fault, timerOf(flags.for, "--for"));
+function toRecord(fault: InjectedFault): Pick<BeginRequest, "verb" | "masters" | "isPartial"> {
+  if (fault.kind === "partition") return { verb: "cut", masters: fault.names };
+  if (fault.kind === "cut") return { verb: "cut", masters: [fault.from], isPartial: true };
+  return { verb: fault.kind, masters: fault.kind === "slow" ? fault.names : [fault.name] };
+}
+
+/** The parts are all of one kind, and have the same victim. */
+async function inject(view: ClusterView, parts: readonly InjectedFault[], flags: FaultFlags): Promise<void> {
+  const forMs = timerOf(flags.for, "--for");
+  for (const part of parts) checkFault(view, part);
+  if (parts[0] !== undefined) await recordFault(dataDirOf(flags.dataDir, process.env), { ...toRecord(parts[0]), forMs });
+  for (const part of parts) await injectFault(view, part, forMs);
+}
 
 /** Ends every injected fault, including pauses. Dead masters are started by `start`. */
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
+  await endFaults(dataDir, { verbs: ["pause", "cut", "slow", "disk", "clock"] });
   const unhealed = await healMasters(() => observeLocalCluster(dataDir));
   await observeRunningCluster(flags);
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {

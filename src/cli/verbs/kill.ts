@@ -18,6 +18,7 @@ import type { Out } from "../out.js";
 import { type KillFacts, killText, quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
+import { disturbServices, endFaults, recordFault, reportRestored, resolveVictims } from "./chaos-run.js";
 
 export interface KillFlags {
   readonly dataDir?: string;
@@ -25,8 +26,12 @@ export interface KillFlags {
 }
 
 /** SIGKILL, and then the story of what the others do about it. */
-export async function kill(names: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
+export async function kill(typed: readonly string[], flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
+  const { masters: names, services } = await resolveVictims(dataDir, typed);
+  if (services.length > 0 && flags.output === "json")
+    throw new CliError("TE0002", "-o json describes the failover of masters, and not of a service", { fix: "leave out -o json" });
+  if (services.length > 0) return disturbServices(dataDir, { verb: "kill", services }, out);
   const [node] = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), names).nodes;
   if (node !== undefined && names.length > 1)
     throw new CliError("TE0002", `${node.name} is a node, which is killed by itself`, { fix: `trimast kill ${node.name}` });
@@ -34,6 +39,7 @@ export async function kill(names: readonly string[], flags: KillFlags, out: Out)
   const before = await observeLocalCluster(dataDir);
   const victims = chooseAll(before, names);
   const processes = victims.map((victim) => ({ ...requireLocalProcess(victim), name: victim.name }));
+  await recordFault(dataDir, { verb: "kill", masters: victims.map(({ name }) => name) });
   const killedMs = performance.now();
   const killed = processes.filter((each) => signal(each, "SIGKILL")).map(({ name, pid }) => ({ name, pid }));
   const [first] = killed;
@@ -103,9 +109,15 @@ interface Move {
 
 async function signalMaster(names: readonly string[], flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
+  const isPause = move.to === "paused";
+  const victims = await resolveVictims(dataDir, names);
+  if (victims.services.length > 0 && isPause) return disturbServices(dataDir, { verb: "pause", services: victims.services }, out);
+  if (victims.services.length > 0) return endFaults(dataDir, { verbs: ["pause"], victims }).then(() => reportRestored(victims, out));
   const view = await observeLocalCluster(dataDir);
-  const masters = chooseAll(view, names);
-  for (const { name } of masters) checkPauseOrResume(view, name, move.to === "paused" ? "pause" : "resume");
+  const masters = chooseAll(view, victims.masters);
+  for (const { name } of masters) checkPauseOrResume(view, name, isPause ? "pause" : "resume");
+  const resolved = { masters: masters.map(({ name }) => name), services: [] };
+  await (isPause ? recordFault(dataDir, { verb: "pause", ...resolved }) : endFaults(dataDir, { verbs: ["pause"], victims: resolved }));
   const now = await signalAndWait(dataDir, masters, move);
   const what = `${masters.map(({ name }) => name).join(", ")} ${masters.length === 1 ? "is" : "are"} ${move.to} (${move.signal})`;
   return reportFault(what, `trimast ${move.undo} ${namesOf(masters)}`, now, out);

@@ -10,6 +10,7 @@ import type { Out } from "../out.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
 import { printStartEvents } from "../start-events.js";
 import { ok, warn } from "../style.js";
+import { endFaults, reportRestored, resolveVictims } from "./chaos-run.js";
 
 export interface LifecycleFlags {
   readonly dataDir?: string;
@@ -22,7 +23,12 @@ const dataDirIn = (flags: LifecycleFlags): string => resolveNonServiceDataDir(fl
 
 export async function start(names: readonly string[], flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
-  await startCluster({ dataDir, names, all: flags.all === true, report: printStartEvents(dataDir, out) });
+  const all = flags.all === true;
+  const victims = await resolveVictims(dataDir, names);
+  // `startCluster` refuses both names and `--all`, and neither of them.
+  if (all !== names.length > 0) await endFaults(dataDir, { verbs: ["kill"], ...(!all && { victims }) });
+  if (victims.services.length > 0 && !all) return reportRestored(victims, out);
+  await startCluster({ dataDir, names, all, report: printStartEvents(dataDir, out) });
   return EXIT.done;
 }
 

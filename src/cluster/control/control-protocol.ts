@@ -131,6 +131,8 @@ export interface PeerFaultView {
   readonly delayMs: number;
   /** With `drop`, only messages to the peer are lost. */
   readonly isOneWay?: boolean;
+  /** Only messages to the peer are delayed. */
+  readonly isDelayOneWay?: boolean;
 }
 
 export type DiskFault = { readonly kind: "hang" } | { readonly kind: "slow"; readonly delayMs: number };
@@ -150,7 +152,13 @@ export interface FaultRequests {
 /** POST /faults. `forMs`: the master ends the fault by itself, even if the client that requested it is gone. Peers by name. */
 export type FaultRequest =
   | { readonly clear: true }
-  | { readonly peers: readonly string[] | "all"; readonly drop?: boolean; readonly delayMs?: number; readonly forMs?: number };
+  | {
+      readonly peers: readonly string[] | "all";
+      readonly drop?: boolean;
+      readonly delayMs?: number;
+      readonly isDelayOneWay?: boolean;
+      readonly forMs?: number;
+    };
 
 /**
  * POST /stop. With `transfer`, the master hands over its leadership and finishes its calls first, which is pointless when all stop.

@@ -84,6 +84,7 @@ export {
 } from "./owned.js";
 export {
   argumentsPath,
+  chaosSocketPath,
   clusterCertificate,
   clusterFilePath,
   controlSocketPath,

@@ -49,5 +49,7 @@ export function controlSocketPath(dataDir: string, name: string, platform: strin
 }
 /** The supervisor's own channel. */
 export const supervisorSocketPath = (dataDir: string): string => controlSocketPath(dataDir, "run");
+/** `trimast run --chaos` listens here for the commands that inject faults. */
+export const chaosSocketPath = (dataDir: string): string => controlSocketPath(dataDir, join("run", "chaos"));
 
 export const DEFAULT_DATA_DIR = ".trimast";

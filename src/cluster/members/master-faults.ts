@@ -11,7 +11,14 @@ import type { ClusterView, MemberView } from "./view.js";
 /** The master applies these faults to itself, and can end them after a time. */
 export type InjectedFault =
   | { readonly kind: "partition"; readonly names: readonly string[] }
-  | { readonly kind: "slow"; readonly names: readonly string[]; readonly delayMs: number }
+  /** With `to`, only the link to that master is slow. */
+  | {
+      readonly kind: "slow";
+      readonly names: readonly string[];
+      readonly delayMs: number;
+      readonly to?: string;
+      readonly isOneWay?: boolean;
+    }
   | { readonly kind: "cut"; readonly from: string; readonly to: string; readonly isOneWay: boolean }
   | { readonly kind: "disk"; readonly name: string; readonly disk: DiskFault }
   | { readonly kind: "clock"; readonly name: string; readonly offsetMs: number };
@@ -54,6 +61,8 @@ export function checkFault(view: ClusterView, fault: InjectedFault): void {
     case "slow":
       if (listOthers(view, []).length < 2)
         throw new FaultRefused("a single master has no peers, so there is no traffic to delay", "trimast disk m1 --slow 200ms", true);
+      if (fault.to !== undefined && fault.names.includes(fault.to))
+        throw new FaultRefused(`a link joins two masters, and both are ${fault.to}`, "trimast slow m1 m2 200ms", true);
       for (const name of fault.names) requireState(view, name);
       return;
     case "cut": {
@@ -93,7 +102,13 @@ function listRequests(view: ClusterView, fault: InjectedFault): readonly Control
     case "partition":
       return between(fault.names, listOthers(view, fault.names));
     case "slow":
-      return [onLinks(fault.names, { peers: "all", delayMs: fault.delayMs })];
+      return [
+        onLinks(fault.names, {
+          peers: fault.to === undefined ? "all" : [fault.to],
+          delayMs: fault.delayMs,
+          isDelayOneWay: fault.isOneWay === true,
+        }),
+      ];
     case "cut":
       return fault.isOneWay
         ? [{ to: [fault.from], path: "/faults/one-way", request: { peer: fault.to } }]

@@ -88,6 +88,8 @@ export interface Fault {
   readonly delayMs: number;
   /** If set, only the messages that this master sends are lost. */
   readonly onlyFrom?: string;
+  /** If set, only the messages that this master sends are delayed. */
+  readonly lateFrom?: string;
 }
 
 /** Injected faults, each pair once. */
@@ -100,14 +102,18 @@ export function faultsIn(view: ClusterView): readonly Fault[] {
       const drop = f.drop || before?.drop === true;
       const onlyFrom = f.drop ? (f.isOneWay && !before?.drop ? m.name : undefined) : before?.onlyFrom;
       const delayMs = Math.max(f.delayMs, before?.delayMs ?? 0);
-      faults.set(pair.join(), { members: pair, drop, delayMs, ...(onlyFrom === undefined ? {} : { onlyFrom }) });
+      const lateFrom = f.delayMs > 0 ? (f.isDelayOneWay && !before?.delayMs ? m.name : undefined) : before?.lateFrom;
+      const directions = { ...(onlyFrom !== undefined && { onlyFrom }), ...(lateFrom !== undefined && { lateFrom }) };
+      faults.set(pair.join(), { members: pair, drop, delayMs, ...directions });
     }
   }
   return [...faults.values()];
 }
 
-function describeFault({ members, drop, delayMs, onlyFrom }: Fault): string {
+function describeFault({ members, drop, delayMs, onlyFrom, lateFrom }: Fault): string {
   if (onlyFrom !== undefined) return `what ${onlyFrom} sends to ${members.find((name) => name !== onlyFrom)} is lost`;
+  if (!drop && lateFrom !== undefined)
+    return `what ${lateFrom} sends to ${members.find((name) => name !== lateFrom)} is ${delayMs} ms late`;
   return `${members.join(" and ")} are ${drop ? "cut off from each other" : `slowed by ${delayMs} ms`}`;
 }
 

@@ -32,6 +32,14 @@ export function toClientBindUrls({ storeBindHost }: Pick<ClusterSpec, "storeBind
   return [...new Set([...kept, ...added])];
 }
 
+/** Returns the URL that is bound for a further client port, of which there is only one listener. */
+export const toStoreBindUrl = ({ storeBindHost: host }: Pick<ClusterSpec, "storeBindHost">, url: string): string =>
+  host !== undefined && (!isEverywhere(host) || includesHostOf(host, url)) ? withHost(url, host) : url;
+
+/** Returns the URL under which both this machine and a container reach an opened client port. A wildcard names no such address. */
+export const toOpenStoreUrl = ({ storeBindHost: host }: Pick<ClusterSpec, "storeBindHost">, url: string): string =>
+  host === undefined || isEverywhere(host) ? url : withHost(url, host);
+
 /** The user opened these listeners for one data directory. Backups and the masters of other machines do not get them. */
 export const withoutBindHosts = ({ apiBindHost: _api, storeBindHost: _store, ...spec }: ClusterSpec): ClusterSpec => spec;
 

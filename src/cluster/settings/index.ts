@@ -4,7 +4,16 @@ export type { Fix } from "./advice.js";
 export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
-export { isEverywhere, toApiBindUrl, toClientBindUrls, withBindUrls, withHost, withoutBindHosts } from "./bind.js";
+export {
+  isEverywhere,
+  toApiBindUrl,
+  toClientBindUrls,
+  toOpenStoreUrl,
+  toStoreBindUrl,
+  withBindUrls,
+  withHost,
+  withoutBindHosts,
+} from "./bind.js";
 export { nameClusterInHint, rewriteOwnWords } from "./command-hints.js";
 export { AUTO_COMPACTION } from "./compaction.js";
 export {

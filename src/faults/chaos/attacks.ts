@@ -25,7 +25,7 @@ export interface AttackContext {
   readonly durationMs: number;
   readonly wait: (ms: number) => Promise<void>;
   /** Records the victims before the fault is injected. */
-  readonly aimAt: (victims: readonly string[]) => void;
+  readonly aimAt: (victims: readonly string[], services?: readonly string[]) => void;
   /** The attack is played again because it has had no effect so far. */
   readonly isRetry?: boolean;
 }
@@ -57,6 +57,8 @@ export interface FaultOutcome {
   readonly targets: readonly { readonly client: ClientId; readonly hadEffect: boolean }[];
   /** If the seed chose the victims, this names them for another run (`victims.ts`). */
   readonly victimsAgain?: string;
+  /** The fault turned out to show what these faults show. */
+  readonly standsFor?: readonly string[];
 }
 
 export const toOutcome = (targets: FaultOutcome["targets"], whyNot: string): FaultOutcome => ({
@@ -119,6 +121,9 @@ export const partitionAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ mas
 export const slowAttack = defineAttack(SILENT_FAULT_DURATION_FACTOR, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );
+
+export const silentAttack = (inject: (name: string) => Promise<void>) =>
+  defineAttack(SILENT_FAULT_DURATION_FACTOR, (_, victims) => Promise.all(victims.map(inject)));
 
 /** A cluster of three or more masters keeps its quorum during each of these attacks. */
 export const MINORITY_ATTACKS: readonly Attack[] = [

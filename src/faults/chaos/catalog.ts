@@ -1,16 +1,14 @@
 import type { FaultPeriod, MasterState } from "../findings/index.js";
-import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, slowAttack } from "./attacks.js";
+import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, silentAttack, slowAttack } from "./attacks.js";
 import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
 import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
-import type { FaultRecord } from "./nemesis.js";
+import type { Effect, FaultRecord } from "./nemesis.js";
 import { createRollingRestart, createStopAttack } from "./planned-attacks.js";
-import type { Stage } from "./stage.js";
+import { createServiceAttack } from "./service-attacks.js";
+import { SERVICE_VERBS, type Stage } from "./stage.js";
 import { chooseNamedVictims, describeVictims } from "./victims.js";
 
 // Lists the faults that `trimast run --chaos --faults` can choose from.
-
-/** Says what a fault does to its masters or, for the last three, which of a client's traffic it disturbs. */
-type Effect = "kill" | "pause" | "cut" | "slow" | "stop" | "outage" | "watches" | "renewals" | "calls";
 
 const LONG_FAULTS: Readonly<Record<string, { readonly effect: Effect; create(stage: Stage): LongAttack }>> = {
   "long-kill": { effect: "kill", create: (stage) => createFailoverAttack(stage, "down") },
@@ -34,6 +32,10 @@ const PLANNED_FAULT_NAMES: readonly string[] = ["stop", "rolling-restart"];
 export const LONG_FAULT_NAMES: readonly string[] = Object.keys(LONG_FAULTS);
 export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...LONG_FAULT_NAMES, ...PLANNED_FAULT_NAMES];
 
+/** These are played only if they are named, so that the seeds of `all` keep their faults. */
+const PART_FAULT_NAMES = ["disk", "clock"] as const;
+export const NAMEABLE_FAULT_NAMES: readonly string[] = [...FAULT_NAMES, ...PART_FAULT_NAMES];
+
 const AIMED_SHORT_ATTACKS = new Map([
   ["kill", killAttack],
   ["pause", pauseAttack],
@@ -41,19 +43,22 @@ const AIMED_SHORT_ATTACKS = new Map([
   ["slow", slowAttack],
 ]);
 /** The victims of these faults can be named. */
-export const AIMED_FAULT_NAMES: readonly string[] = [...AIMED_SHORT_ATTACKS.keys(), "stop"];
+export const AIMED_FAULT_NAMES: readonly string[] = [...AIMED_SHORT_ATTACKS.keys(), "stop", ...PART_FAULT_NAMES];
 
 /** Returns the faults that a name or a group stands for, which are none if it is unknown. */
 export function expandFaultName(name: string): readonly string[] {
   if (name === "all") return FAULT_NAMES;
   if (name === "short") return SHORT_FAULT_NAMES;
   if (name === "long") return LONG_FAULT_NAMES;
-  return FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
+  return NAMEABLE_FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
 }
 
 /** A short fault's name begins with its effect. */
-export const effectOf = ({ name }: { readonly name: string }): Effect =>
-  PLANNED_FAULT_NAMES.includes(name) ? "stop" : (LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect));
+export function effectOf({ name, ownEffect }: Pick<FaultRecord, "name" | "ownEffect">): Effect {
+  if (ownEffect !== undefined) return ownEffect;
+  if (name.includes("@")) return "service";
+  return PLANNED_FAULT_NAMES.includes(name) ? "stop" : (LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect));
+}
 
 const VICTIM_STATES: Partial<Record<Effect, MasterState>> = { kill: "down", stop: "down", pause: "paused", cut: "cut off" };
 const WITHHELD: Partial<Record<Effect, FaultPeriod["withholds"]>> = {
@@ -107,7 +112,14 @@ export function createAttacks(names: readonly string[], stage: Stage, victims: R
   const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
   const planned = [createStopAttack(stage, chooseNamedVictims(victims.get("stop") ?? "used", stage)), createRollingRestart(stage)];
   const observe = (attack: Attack): Attack => withOutcome(attack, stage, victims.get(attack.name));
-  return [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...planned.map(observe)].filter(({ name }) =>
-    names.includes(toFlagName(name)),
+  const parts = PART_FAULT_NAMES.map((part) =>
+    silentAttack((name) => stage.disturbMaster(name, part))(part, 1, chooseNamedVictims(victims.get(part) ?? "used", stage)),
   );
+  const ofMasters = [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...[...planned, ...parts].map(observe)];
+  const ofServices = [...new Set(names)].sort().flatMap((name) => {
+    const [verb, victim] = name.split("@");
+    const known = SERVICE_VERBS.find((each) => each === verb);
+    return known === undefined || victim === undefined ? [] : createServiceAttack(stage, known, victim);
+  });
+  return [...ofMasters.filter(({ name }) => names.includes(toFlagName(name))), ...ofServices];
 }

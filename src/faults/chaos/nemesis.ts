@@ -4,11 +4,30 @@ import { type Attack, type FaultOutcome, type Masters, shuffle } from "./attacks
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.
 
+/** Says what a fault does to its masters, which of all clients' traffic it disturbs, or that it hits only some services. */
+export type Effect =
+  | "kill"
+  | "pause"
+  | "cut"
+  | "slow"
+  | "stop"
+  | "disk"
+  | "clock"
+  | "outage"
+  | "watches"
+  | "renewals"
+  | "calls"
+  | "service";
+
 /** Records one fault. `endMs` and `healedMs` are Infinity until the fault reaches that stage. */
 export interface FaultRecord {
   readonly name: string;
   /** The names of the affected masters (control-plane processes). */
   victims: readonly string[];
+  /** The fault is aimed at these instances of the application. */
+  services?: readonly string[] | undefined;
+  /** This is set if the user's command injected the fault, whose name then does not tell its effect. */
+  readonly ownEffect?: Effect;
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */
   endMs: number;
@@ -138,8 +157,9 @@ export class Nemesis {
     };
     const isRetry = this.faults.some(({ name }) => name === attack.name) && this.#needsAnotherAttempt(attack);
     this.faults.push(record);
-    const aimAt = (victims: readonly string[]): void => {
+    const aimAt = (victims: readonly string[], services?: readonly string[]): void => {
       record.victims = victims;
+      if (services !== undefined) record.services = services;
     };
     const minDurationMs = (baseFaultMs * attack.durationFactor) / 2;
     try {

@@ -1,6 +1,23 @@
 import type { ClientObserver } from "../findings/index.js";
 import type { ClientFault } from "../table/index.js";
 
+export const SERVICE_VERBS = ["kill", "stop", "pause", "cut", "slow"] as const;
+export type ServiceVerb = (typeof SERVICE_VERBS)[number];
+
+/** One process of the application, with an identity of its own. */
+export interface ServiceProcess {
+  readonly instance: string;
+  /** The replicas of one service share this name. */
+  readonly service: string;
+}
+
+/** Injects faults into the processes of the application, which are identified by their instance. */
+export interface Services {
+  readonly processes: readonly ServiceProcess[];
+  disturb(instance: string, verb: ServiceVerb, delayMs?: number): Promise<void>;
+  restore(instance: string, verb: ServiceVerb): Promise<void>;
+}
+
 /** Gives the long faults access to the clients under test. */
 export interface Stage {
   readonly observer: ClientObserver;
@@ -14,6 +31,9 @@ export interface Stage {
   waitUntil(condition: () => boolean, limitMs: number, describe?: () => string): Promise<void>;
   /** Stops a master with SIGTERM. Healing starts it again. */
   stopMaster(name: string): Promise<void>;
+  /** Lets a master's disk hang, or its clock jump. Healing ends that. */
+  disturbMaster(name: string, part: "disk" | "clock"): Promise<void>;
+  readonly services: Services;
   readRevision(): Promise<number>;
   /** These two act on the injectors of all masters. */
   setFault(id: string, fault: ClientFault): Promise<void>;

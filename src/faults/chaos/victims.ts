@@ -1,5 +1,7 @@
 import { assertDefined } from "../../lib/base/index.js";
-import type { ChooseVictims } from "./attacks.js";
+import { toProcessName } from "../table/index.js";
+import type { AttackContext } from "./attacks.js";
+import type { FaultRecord } from "./nemesis.js";
 import type { Stage } from "./stage.js";
 
 // A fault can name its victims, as in "kill@leader" or "pause@m1+m3", so that a printed command plays the same fault again.
@@ -10,8 +12,8 @@ export const VICTIM_SEPARATOR = "+";
 
 /** Returns the masters that a role or a list of names stands for. */
 export const chooseNamedVictims =
-  (victims: string, { observer: { activity }, nowMs }: Stage): ChooseVictims =>
-  async ({ masters }) => {
+  (victims: string, { observer: { activity }, nowMs }: Stage) =>
+  async ({ masters }: Pick<AttackContext, "masters">): Promise<readonly string[]> => {
     if (!VICTIM_ROLES.some((role) => role === victims)) return victims.split(VICTIM_SEPARATOR);
     const leader = await masters.leader();
     const uses = activity.uses(nowMs());
@@ -35,3 +37,5 @@ export function describeVictims(victims: readonly string[], { names, leader, use
   if (used.includes(victim)) return used.length === 1 ? "used" : byName;
   return victim === leader ? "leader" : "unused";
 }
+
+export const formatVictims = ({ victims, services = [] }: FaultRecord): string => [...victims, ...services.map(toProcessName)].join(",");

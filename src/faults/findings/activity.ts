@@ -65,7 +65,7 @@ export class ClientActivity {
     const key = toClientKey(client);
     return [...this.#watches.values()].filter((watch) => toClientKey(watch) === key);
   }
-  findOpening(entry: EntryOf<"watch ended" | "sent">): EntryOf<"watch opened"> | undefined {
+  findOpening(entry: Parameters<typeof toWatchKey>[0]): EntryOf<"watch opened"> | undefined {
     return this.#watches.get(toWatchKey(entry));
   }
   /** Returns whether the client has a watch of that resource again, or was served such a call after `sinceMs`. */

@@ -7,5 +7,6 @@ export type { StoreState } from "./leases.js";
 export { RETURN_MS, WAKE_MS } from "./limits.js";
 export { ClientObserver, toFaultId } from "./observer.js";
 export { type FaultPeriod, judgeAgainstLimit, type MasterState } from "./outages.js";
+export type { LockHolder } from "./takeovers.js";
 export type { ClientOutage, WaitCheck } from "./waits.js";
 export { formatWatch, type SimilarResumptions, toWatchFinding, toWatchGap } from "./watches.js";

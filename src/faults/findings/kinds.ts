@@ -21,7 +21,7 @@ export type KindRow = Row & { readonly question: "served" | "data" | "checks" };
 const RESUME = "resume after the last event received; after a compaction or a 410, read again and watch from that read's revision";
 const FAILOVERS = ["long-kill", "long-pause", "long-cut"];
 
-/** Was the client served? All kinds but the last name the cause of an outage. */
+/** Was the client served? Most kinds name the cause of an outage. */
 const SERVED = {
   "one endpoint": {
     advice: { store: "list all endpoints", api: "use the address in KUBECONFIG, which leads to any master" },
@@ -52,6 +52,7 @@ const SERVED = {
   },
   "no failover": { advice: "move to the next endpoint after an error or a timeout", needs: FAILOVERS },
   "gave up": { advice: "keep retrying, with a capped backoff", needs: [...FAILOVERS, "majority-down", "all-down", "overload"] },
+  "no takeover": { advice: "let each standby wait for the lock, and ask for it again after an error", needs: ["kill@holder"] },
   outage: { advice: "look up the errors of these calls in the client's log, and repeat a failed call at another endpoint" },
 } as const satisfies Record<string, Row>;
 

@@ -1,3 +1,4 @@
+import { toInstance } from "../table/index.js";
 import type { Entry, EntryOf, Report } from "./entries.js";
 import { type ClientId, toClientId, toClientKey } from "./finding.js";
 import { RETURN_MS } from "./limits.js";
@@ -15,6 +16,8 @@ export interface LeaseFault {
   readonly preventsRenewal: boolean;
   /** These masters keep their connections, but cannot renew a lease. */
   readonly stalledMasters: readonly string[];
+  /** The fault was aimed at these instances, which are not blamed for what it cost them. */
+  readonly services?: readonly string[] | undefined;
 }
 
 export interface HeldLease {
@@ -93,7 +96,8 @@ export class LeaseCheck {
       const faults = findFaults(Math.min(lastChanceMs, goneMs - ttlSeconds * 1_000), goneMs);
       const key = toClientKey(client);
       const isReplaced = (this.#lastGrantMs.get(key) ?? 0) > renewal.atMs;
-      if (faults[0] === undefined || abandoned.has(lease)) continue;
+      if (faults[0] === undefined || abandoned.has(lease) || faults.some(({ services }) => services?.includes(toInstance(client.user))))
+        continue;
 
       const couldRenew = !faults.some(({ preventsRenewal }) => preventsRenewal);
       const text = `lost its lease ${id} with a TTL of ${ttlSeconds} s after "${faults[0].name}"`;

@@ -1,4 +1,4 @@
-import { type FaultKind, formatShortDuration } from "../table/index.js";
+import { type FaultKind, formatShortDuration, toInstance } from "../table/index.js";
 import { ClientActivity, toUseKey, type Use } from "./activity.js";
 import type { Entry, EntryOf, Report } from "./entries.js";
 import { FailoverCheck, type FailoverOptions } from "./failover.js";
@@ -8,7 +8,7 @@ import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./
 import { RETURN_MS, STALE_MS } from "./limits.js";
 import { PlanChanges } from "./plans.js";
 import { RetryChecks } from "./retries.js";
-import { TakeoverCheck } from "./takeovers.js";
+import { type LockHolder, TakeoverCheck } from "./takeovers.js";
 import { type RelayUpdate, WaitCheck, type WaitOptions } from "./waits.js";
 
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
@@ -26,6 +26,7 @@ export class ClientObserver {
   readonly #fencing = new FencingCheck(this.#report);
   readonly #takeovers = new TakeoverCheck(this.#report);
   readonly #retries = new RetryChecks(this.#report);
+  readonly #lastRequestMs = new Map<string, number>();
   readonly #lastHitMs = new Map<string, number>();
   readonly #expectedCallers = new Map<string, { readonly use: Use; readonly sinceMs: number }>();
   readonly #estimateCommitMs: (revision: number) => number;
@@ -46,8 +47,15 @@ export class ClientObserver {
     const inStore = this.#leases.held.toSorted((a, b) => Number(holdingLeases.has(b.id)) - Number(holdingLeases.has(a.id)));
     return [...inStore, ...this.#fencing.heldLeases(nowMs)];
   }
+  holders(nowMs: number): readonly LockHolder[] {
+    return [...this.#takeovers.holders, ...this.#fencing.heldLeases(nowMs).map(({ id, client }) => ({ lock: id, user: client.user }))];
+  }
   mayStillWorkUnderLostLock(client: ClientId): boolean {
     return this.#takeovers.mayStillWork(client);
+  }
+  /** Returns when a master last recorded a request of this instance, or 0. */
+  lastRequestMsOf(instance: string): number {
+    return this.#lastRequestMs.get(instance) ?? 0;
   }
   wasHit(kind: FaultKind, client: ClientId, sinceMs: number): boolean {
     return (this.#lastHitMs.get(toFaultId(kind, client)) ?? 0) >= sinceMs;
@@ -64,6 +72,7 @@ export class ClientObserver {
     this.#takeovers.add(entry);
     this.plans.add(entry);
     this.activity.add(entry);
+    if (entry.kind === "call" || entry.kind === "watch opened") this.#lastRequestMs.set(toInstance(entry.user), entry.atMs);
   }
   addRelayUpdate(update: RelayUpdate): void {
     this.#fault?.waits.update(update);
@@ -86,6 +95,10 @@ export class ClientObserver {
   beginFailover(options: Omit<FailoverOptions, "activity"> & WaitOptions): { readonly failover: FailoverCheck; readonly waits: WaitCheck } {
     this.#fault = { failover: new FailoverCheck({ ...options, activity: this.activity }), waits: new WaitCheck(options) };
     return this.#fault;
+  }
+  /** Forgets a fault that turned out to be too short to show anything. */
+  abandonFailover(): void {
+    this.#fault = undefined;
   }
   /** Returns whether the evidence has shown for any client how it coped with the fault. */
   concludeFailover(options: { readonly isCutShort: boolean }): boolean {

@@ -18,6 +18,8 @@ export interface FaultPeriod {
   readonly healedMs: number;
   /** No master serves this part of a client's traffic. */
   readonly withholds?: "calls" | "renewals" | "events" | undefined;
+  /** The fault is aimed at these instances. */
+  readonly services?: readonly string[] | undefined;
 }
 
 function findCause({ call, failures, endMs, wasServedElsewhere }: Outage, fault: Omit<FaultPeriod, "healedMs"> | undefined): FindingKind {
@@ -46,9 +48,10 @@ export function describeOutage(outage: Outage, client: ClientId, fault: Omit<Fau
 
 const isRenewal = ({ expects, method }: Call): boolean => expects === "renewal" || /lease\/keepalive| leases$/.test(method);
 
-/** No client can be blamed for the time in which there was no quorum, or in which all masters withheld what it waited for. */
-function countUnavoidableMs({ withholds, startMs, healedMs }: FaultPeriod, outage: Outage, heldUntilMs: number): number {
+/** No client can be blamed for the time in which there was no quorum, all masters withheld what it waited for, or a fault was aimed at it. */
+function countUnavoidableMs({ withholds, services, startMs, healedMs }: FaultPeriod, outage: Outage, heldUntilMs: number): number {
   const overlapUntil = (endMs: number): number => Math.max(0, Math.min(endMs, healedMs) - Math.max(outage.startMs, startMs));
+  if (services?.includes(outage.call.instance)) return overlapUntil(outage.endMs);
   if (withholds === "events") return overlapUntil(heldUntilMs);
   return withholds === "calls" || (withholds === "renewals" && isRenewal(outage.call)) ? overlapUntil(outage.endMs) : 0;
 }

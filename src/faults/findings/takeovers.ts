@@ -8,6 +8,12 @@ import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
 
 type Claim = EntryOf<"stored">;
 
+/** A lock is also an election, or a Lease of Kubernetes. */
+export interface LockHolder {
+  readonly lock: string;
+  readonly user: string;
+}
+
 interface LostLock {
   readonly claim: Claim;
   takeover: { readonly user: string; readonly atMs: number } | undefined;
@@ -38,6 +44,10 @@ export class TakeoverCheck {
   /** Lists the leases of the clients that hold a lock, rather than wait for one. */
   get holdingLeases(): ReadonlySet<string | undefined> {
     return new Set([...this.#queues.values()].map(([holder]) => holder?.lease));
+  }
+
+  get holders(): readonly LockHolder[] {
+    return [...this.#queues].flatMap(([lock, [holder]]) => (holder === undefined ? [] : { lock, user: holder.user }));
   }
 
   /** A replica's work ends with its process. */

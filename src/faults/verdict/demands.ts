@@ -58,8 +58,9 @@ function listFaultGaps({ namedFaults, groupedFaults }: Policy, run: Run): readon
 
 function findKindGap(kind: FindingKind, { evidence, plays }: Run): Gap | undefined {
   const { needs, question } = rowOf(kind);
-  const canShowIt = ({ name, watches, row }: Play): boolean =>
-    isJudged(row[question]) && (needs === "a resumed watch" ? watches.judged > 0 : (needs?.includes(name) ?? true));
+  const canShowIt = ({ name, standsFor = [], watches, row }: Play): boolean =>
+    isJudged(row[question]) &&
+    (needs === "a resumed watch" ? watches.judged > 0 : (needs?.some((need) => [name, ...standsFor].includes(need)) ?? true));
   if (plays.some(canShowIt) || evidence.findings.some((finding) => finding.kind === kind)) return undefined;
   const fix =
     needs === undefined ? RUN_LONGER : `add ${needs === "a resumed watch" ? "watch-drop" : needs[0]} to --faults, with --until-covered`;

@@ -18,6 +18,8 @@ export type CheckFlag = "--check" | "--always";
 
 export interface FaultEvidence {
   readonly name: string;
+  /** It can also show what these faults show. */
+  readonly standsFor?: readonly string[] | undefined;
   /** The fault is played in order to answer this question. */
   readonly question: "served" | "data";
   /** It ends watches, and answers its question only through them. */

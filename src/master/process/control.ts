@@ -186,16 +186,18 @@ function setLinks({ member, faults, links }: ControlOptions, request: FaultReque
     links.forget();
     return faults.heal(member.peers);
   }
-  const { peers, drop, delayMs, forMs } = request;
+  const { peers, drop, delayMs, isDelayOneWay = false, forMs } = request;
   for (const { id, fault } of member.peers.views()) {
     if (peers !== "all" && !peers.includes(nameOf(member, id))) continue;
     const dropped = drop === undefined ? { drop: false, ...fault } : { drop };
-    faults.setLink(member.peers, id, { ...dropped, delayMs: delayMs ?? fault?.delayMs ?? 0 }, forMs);
+    const { isDelayOneWay: wasDelayOneWay, ...rest } = { ...dropped, isDelayOneWay: fault?.isDelayOneWay };
+    const direction = (delayMs === undefined ? wasDelayOneWay : isDelayOneWay) ? { isDelayOneWay: true } : {};
+    faults.setLink(member.peers, id, { ...rest, ...direction, delayMs: delayMs ?? fault?.delayMs ?? 0 }, forMs);
   }
 }
 
 function cutOneWay({ member, faults }: ControlOptions, { peer, forMs }: FaultRequests["/faults/one-way"]): void {
   const view = member.peers.views().find(({ id }) => nameOf(member, id) === peer);
   if (view === undefined) throw new Error(`${peer} is no member of the cluster`);
-  faults.setLink(member.peers, view.id, { drop: true, isOneWay: true, delayMs: view.fault?.delayMs ?? 0 }, forMs);
+  faults.setLink(member.peers, view.id, { delayMs: 0, ...view.fault, drop: true, isOneWay: true }, forMs);
 }

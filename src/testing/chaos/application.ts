@@ -1,18 +1,17 @@
 import { once, setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Child, waitForEnd } from "../../lib/host/programs/index.js";
-import { exitCodeOf, spawnCommand } from "../keeper/index.js";
 import { type Hook, type HookFailure, runOnce, runUntilPassed } from "./hook.js";
-import { type Cleanup, stopProcessTree } from "./process-tree.js";
+import type { Cleanup } from "./process-tree.js";
+import { type ProcessOptions, SupervisedProcess } from "./supervised.js";
 
-// Runs the user's command as a service manager would: it starts the replicas, restarts them, checks them and stops them.
+// Runs the user's command and services as a service manager would: it starts the replicas, restarts them, checks them and stops them.
 
 const RESTART_DELAY_MS = 2_000;
 /** This many restarts of one replica outlast the longest fault. */
 const RESTARTS_PER_FAULT_MAX = 60;
 const RESTARTS_BEFORE_FAULTS_MAX = 3;
-const STOP_GRACE_MS = 10_000;
+const SETUP_MS_MAX = 600_000;
 /** `--always` can fail before any fault, and this then takes the place of its name. */
 const NO_FAULT = "the start";
 const ALWAYS_INTERVAL_MS = 1_000;
@@ -23,9 +22,11 @@ const EXIT_RULE_BROKEN = 1;
 export const PATIENCE_MS = 90_000;
 
 export interface ApplicationOptions {
-  readonly command: readonly string[];
-  /** Each replica has its own environment. */
-  readonly replicaEnvs: readonly NodeJS.ProcessEnv[];
+  /** These are the services, or else the replicas of the command. */
+  readonly processes: readonly ProcessOptions[];
+  /** Beside services, the command is their test or their load. It is not judged, and its end ends the run. */
+  readonly load: ProcessOptions | undefined;
+  readonly setup: string | undefined;
   readonly hooks: readonly Hook[];
   /** This shell command checks a rule that must hold at all times, also during faults. */
   readonly always: string | undefined;
@@ -47,6 +48,7 @@ export type ApplicationEnd =
   | { readonly kind: "no verdict"; readonly text: string; readonly output: string };
 
 export interface Restart {
+  readonly service?: string;
   readonly replica: number;
   readonly code: number;
   /** This is the latest fault that had begun. */
@@ -56,6 +58,8 @@ export interface Restart {
 export interface ApplicationSummary {
   readonly end: ApplicationEnd;
   readonly replicas: number;
+  /** These are the instances of all replicas. */
+  readonly instances: readonly string[];
   readonly hooks: readonly Hook["flag"][];
   /** The hooks passed after this many faults. */
   readonly checkedFaults: number;
@@ -78,9 +82,12 @@ export class Application {
   readonly endsWhenCovered: boolean;
   /** While a hook runs, this says so. */
   awaitedHook: string | undefined;
-  onRestart: ((restart: Restart) => void) | undefined;
-  /** This is called when a replica has ended by itself, and its child processes are gone. */
-  onExit: ((replica: number) => void) | undefined;
+  onRestart: ((instance: string) => void) | undefined;
+  /** This is called when a replica has ended before the run, and its child processes are gone. */
+  onExit: ((instance: string) => void) | undefined;
+  /** This is awaited when the load has ended with 0, while the services still run. */
+  afterLoad: (() => Promise<void>) | undefined;
+  readonly processes: readonly SupervisedProcess[];
   readonly #options: ApplicationOptions;
   readonly #ending = new AbortController();
   readonly #restarts: Restart[] = [];
@@ -89,6 +96,7 @@ export class Application {
   readonly #always: { passed: number; notJudged: number; lastNotJudged?: HookFailure } = { passed: 0, notJudged: 0 };
   readonly #alwaysPassedFaults = new Set<number>();
   #alwaysRun: Promise<void> | undefined;
+  #lastCheck: Promise<void> = Promise.resolve();
   #restartsBeforeFault = 0;
   /** This is undefined until the hooks have passed for the first time. */
   #checkedFaults: number | undefined;
@@ -99,13 +107,52 @@ export class Application {
     const { signal } = this.#ending;
     setMaxListeners(0, signal);
     this.#options = options;
+    this.processes = options.processes.map((each) => new SupervisedProcess(each, options));
     this.endsWhenCovered = options.endsWhenCovered;
     this.ended = once(signal, "abort").then(() => signal.reason as ApplicationEnd);
   }
 
+  get hasLoad(): boolean {
+    return this.#options.load !== undefined;
+  }
+  get hasHooks(): boolean {
+    return this.#options.hooks.length > 0;
+  }
+
   async start(): Promise<void> {
-    for (const [i, env] of this.#options.replicaEnvs.entries()) this.#supervisors.push(this.#supervise(i + 1, env, await this.#spawn(env)));
+    await this.#runSetup();
+    for (const process of this.processes) {
+      if (this.#ending.signal.aborted) return;
+      await process.spawn();
+      this.#supervisors.push(this.#supervise(process));
+    }
     void Promise.all(this.#supervisors).then(() => this.end(this.#judgeCleanExit()));
+  }
+
+  /** Call this once the services have begun to use the cluster. The load also waits for `--ready`. */
+  async startLoad(): Promise<void> {
+    const { load, hooks } = this.#options;
+    if (load === undefined) return;
+    await this.#runHooks(hooks.filter(({ flag }) => flag === "--ready"));
+    if (this.#ending.signal.aborted) return;
+    const process = new SupervisedProcess(load, this.#options);
+    const run = async (): Promise<number> => {
+      const code = (await this.#trySpawn(process)) ? await this.#supervise(process) : 0;
+      if (!this.#ending.signal.aborted) await this.afterLoad?.();
+      this.end(this.#judgeCleanExit());
+      return code;
+    };
+    this.#supervisors.push(run());
+  }
+
+  async #runSetup(): Promise<void> {
+    const { setup: commandLine, hookEnv: env, cleanup } = this.#options;
+    if (commandLine === undefined) return;
+    const failure = await runOnce(
+      { flag: "--setup", commandLine },
+      { env, cleanup, patienceMs: SETUP_MS_MAX, signal: this.#ending.signal },
+    );
+    if (failure !== undefined) this.end({ kind: "no verdict", text: failure.text, output: failure.output });
   }
 
   /** Only the first call decides the outcome. */
@@ -119,21 +166,38 @@ export class Application {
   }
 
   /** Runs the hooks until they pass, and ends the run if one never does. */
-  async check(): Promise<void> {
-    const { hooks, hookEnv, patienceMs, cleanup } = this.#options;
+  check(): Promise<void> {
+    // Two runs at a time would stop each other's processes.
+    this.#lastCheck = this.#lastCheck.then(async () => {
+      const faultCount = this.#faults.length;
+      if (await this.#runHooks(this.#options.hooks)) this.#checkedFaults = faultCount;
+    });
+    return this.#lastCheck;
+  }
+
+  /** Resolves when no check is running. */
+  get checked(): Promise<void> {
+    return this.#lastCheck;
+  }
+
+  /** Returns whether all of them have passed. */
+  async #runHooks(hooks: readonly Hook[]): Promise<boolean> {
+    const { hookEnv, patienceMs, cleanup } = this.#options;
     const { signal } = this.#ending;
     const env = { ...hookEnv, TRIMAST_FAULT: this.#faults.at(-1) ?? "" };
     const onAttempt = (failure: HookFailure | undefined): void => {
       this.#hookFailure = failure;
     };
     for (const hook of hooks) {
-      if (signal.aborted) return;
+      if (signal.aborted) return false;
       this.awaitedHook = `${hook.flag} to pass`;
       const failure = await runUntilPassed(hook, { env, patienceMs, cleanup, signal, onAttempt });
       this.awaitedHook = undefined;
-      if (failure !== undefined) return this.#fail(failure.text, failure.output);
+      if (failure === undefined) continue;
+      this.#fail(failure.text, failure.output);
+      return false;
     }
-    this.#checkedFaults = this.#faults.length;
+    return true;
   }
 
   /** Call this once the application is ready. */
@@ -170,14 +234,15 @@ export class Application {
 
   /** Resolves when the run has ended and all replicas have stopped. */
   async summarize(): Promise<ApplicationSummary> {
-    const { replicaEnvs, hooks } = this.#options;
-    const [end] = await Promise.all([this.ended, ...this.#supervisors]);
-    await this.#alwaysRun;
+    const { processes, hooks } = this.#options;
+    const end = await this.ended;
+    await Promise.all([...this.#supervisors, this.#alwaysRun]);
     const always = this.#options.always === undefined ? {} : { always: { ...this.#always, passedFaults: [...this.#alwaysPassedFaults] } };
     const flags = hooks.map(({ flag }) => flag);
     return {
       end,
-      replicas: replicaEnvs.length,
+      replicas: processes.length,
+      instances: processes.map(({ instance }) => instance),
       hooks: flags,
       checkedFaults: this.#checkedFaults ?? 0,
       restarts: this.#restarts,
@@ -203,34 +268,46 @@ export class Application {
     );
   }
 
-  async #spawn(env: NodeJS.ProcessEnv): Promise<Child> {
-    const { command, stdout, cleanup } = this.#options;
-    const child = await spawnCommand(command, { env, stdio: ["ignore", stdout, "inherit"], detached: true });
-    cleanup.killOnExit(child, true);
-    return child;
+  async #trySpawn(process: SupervisedProcess): Promise<boolean> {
+    try {
+      await process.spawn();
+      return true;
+    } catch (error) {
+      this.end({ kind: "no verdict", text: (error as Error).message, output: "" });
+      return false;
+    }
   }
 
   /** Resolves to the replica's last exit code. */
-  async #supervise(replica: number, env: NodeJS.ProcessEnv, child: Child): Promise<number> {
+  async #supervise(process: SupervisedProcess): Promise<number> {
     const { signal } = this.#ending;
-    await Promise.race([waitForEnd(child), this.ended]);
-    const shouldRestart = this.endsWhenCovered && !signal.aborted;
-    const fault = this.#faults.at(-1);
-    await stopProcessTree(child, env, STOP_GRACE_MS);
-    if (!signal.aborted) this.onExit?.(replica);
-    const code = exitCodeOf(child);
-    // The other replicas may be servers, which would hide this failure by never ending.
-    if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
-    if (!shouldRestart) return code;
+    const { instance, service } = process.options;
+    const isJudged = this.processes.includes(process);
+    for (;;) {
+      await Promise.race([process.waitForExit(), this.ended]);
+      const [fault, wasTakenDown] = [this.#faults.at(-1), process.released !== undefined];
+      const shouldRestart = (this.endsWhenCovered || service !== undefined || wasTakenDown) && !signal.aborted;
+      const code = await process.stop();
+      if (!signal.aborted && isJudged) this.onExit?.(instance);
+      // The other replicas may be servers, which would hide this failure by never ending.
+      if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
+      if (!shouldRestart) return code;
+      if (!wasTakenDown) await this.#countRestart(process.options, { code, fault });
+      await Promise.race([process.released, this.ended]);
+      if (signal.aborted) return code;
+      if (isJudged) this.onRestart?.(instance);
+      if (!(await this.#trySpawn(process))) return code;
+    }
+  }
 
-    const count = this.#restarts.slice(this.#restartsBeforeFault).filter((other) => other.replica === replica).length;
-    const restart = { replica, code, fault };
+  async #countRestart({ service, replica }: ProcessOptions, { code, fault }: Pick<Restart, "code" | "fault">): Promise<void> {
+    const restart = { ...(service !== undefined && { service }), replica, code, fault };
+    const count = this.#restarts.slice(this.#restartsBeforeFault).filter((other) => nameOfReplica(other) === nameOfReplica(restart)).length;
     if (count < (fault === undefined ? RESTARTS_BEFORE_FAULTS_MAX : RESTARTS_PER_FAULT_MAX)) this.#restarts.push(restart);
-    else this.#fail(`replica ${replica} kept exiting with ${code}`);
-    await sleep(RESTART_DELAY_MS, undefined, { signal }).catch(() => {});
-    if (signal.aborted) return code;
-    this.onRestart?.(restart);
-    const next = await this.#spawn(env).catch(({ message }: Error) => this.end({ kind: "no verdict", text: message, output: "" }));
-    return next ? this.#supervise(replica, env, next) : code;
+    else this.#fail(`${nameOfReplica(restart)} kept exiting with ${code}`);
+    await sleep(RESTART_DELAY_MS, undefined, { signal: this.#ending.signal }).catch(() => {});
   }
 }
+
+export const nameOfReplica = ({ service, replica }: Restart): string =>
+  `replica ${replica}${service === undefined ? "" : ` of ${service}`}`;

@@ -10,7 +10,6 @@ import {
   WriteAudit,
 } from "../../faults/chaos/index.js";
 import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
-import { toReplicaName } from "../../faults/table/index.js";
 import { seededRandom } from "../../lib/base/index.js";
 import type { RelayProcess } from "../relay/index.js";
 import type { Application, ApplicationSummary } from "./application.js";
@@ -19,7 +18,9 @@ import { followLeader, type LeaderChange } from "./leaders.js";
 import { ClusterMasters } from "./masters.js";
 import { announceWaits, formatRemaining } from "./progress.js";
 import { RelayedCalls, type RelaySummary } from "./relayed.js";
+import { Scenario } from "./scenario.js";
 import { MEAN_INTERVAL_MS, Schedule } from "./schedule.js";
+import { ApplicationFaults } from "./services.js";
 import { createStage, pollLeases, type StageOptions } from "./stage.js";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
@@ -39,7 +40,7 @@ export interface ChaosOptions {
   /** The directory into which the masters write their journals. */
   readonly journalDir: string;
   readonly seed: number;
-  /** The faults to play, by their names on the command line. */
+  /** The faults to play, by their names on the command line. With none, only the command injects faults. */
   readonly faultNames: readonly string[];
   /** This maps the name of a fault to the victims that the user has named for it. */
   readonly victims: ReadonlyMap<string, string>;
@@ -50,8 +51,14 @@ export interface ChaosOptions {
   readonly followsLeader: boolean;
   /** If set, this gets the name of each fault as it begins, and a message when the command has run long enough. */
   readonly announce: ((text: string) => void) | undefined;
-  /** This is set if the command runs with replicas, with checks, or until each fault was tried. */
+  /** This gets each reason why a client's connections are refused, as soon as it is known. */
+  readonly onRefusal: (reason: string) => void;
+  /** This is set if the command runs with services, with replicas, with checks, or until each fault was tried. */
   readonly application: Application | undefined;
+  /** Each process of the application has addresses of its own, so a fault can aim at it. */
+  readonly hasOwnIdentities: boolean;
+  /** This is called once the run can record the faults that the command injects. */
+  readonly startCommand: () => Promise<void>;
   /** Resolves when the command under test has exited. */
   readonly commandExited: Promise<unknown>;
   /** Resolves if the user interrupts the final check. */
@@ -88,9 +95,15 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
   const clientStats = new ClientStats(faults, masters.matchingEvents.bind(masters), masters.findWriter.bind(masters));
   const relayed = new RelayedCalls(faults, clientStats.observer, maxWaitMs);
   clientStats.onCall = (client) => relayed.addJournalClient(client);
-  relay.onBatch = (batch) => relayed.addBatch(batch);
-  if (application) application.onRestart = ({ replica }) => clientStats.addRestart(replica);
-  if (application) application.onExit = (replica) => clientStats.observer.addExit(toReplicaName(replica), Date.now());
+  const refusals = new Set<string>();
+  relay.onBatch = (batch) => {
+    for (const reason of batch.refusals) if (!refusals.has(reason) && refusals.add(reason)) options.onRefusal(reason);
+    relayed.addBatch(batch);
+  };
+  if (application) application.onRestart = (instance) => clientStats.addRestart(instance);
+  if (application) application.onExit = (instance) => clientStats.observer.addExit(instance, Date.now());
+  const services = new ApplicationFaults(options.hasOwnIdentities ? (application?.processes ?? []) : [], relay);
+  clientStats.cuts = services.cuts;
 
   /** Returns whether the journals have been read up to that time. */
   const readJournals = (beforeMs: number): boolean => {
@@ -100,6 +113,7 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
   const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal }).catch(() => {});
   const stage: StageOptions = {
     masters,
+    services,
     observer: clientStats.observer,
     signal,
     wait,
@@ -116,6 +130,7 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
   const lastServedMs = (): number => Math.max(relayed.lastAnsweredMs, clientStats.counts.lastEventMs);
   const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault, lastServedMs });
   const attacks = createAttacks(faultNames, createStage(stage), victims);
+  const scenario = createScenario(options, { masters, faults, stage }, schedule);
   const nemesis: Nemesis = new Nemesis({
     masters,
     faults,
@@ -129,7 +144,7 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
     beforeFault: async () => {
       await schedule.waitForStart();
       // Restore all masters first: the user's command may have killed one, and the cluster would lose its quorum if another failed.
-      await masters.heal();
+      await settleScenario(scenario, masters);
       await audit.check();
       // Watches can be paired only once the journals have been read beyond the last fault.
       const hasReadLastFault = stage.readUntilMs() >= (faults.at(-1)?.healedMs ?? 0);
@@ -139,7 +154,37 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
   const describeWait = (): string | undefined =>
     [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
   if (announce) void announceWaits({ faults, countRemaining: () => nemesis.remaining, describeWait }, announce, stage.signal);
-  return { nemesis, attacks };
+  return { nemesis, attacks, scenario, schedule };
+}
+
+async function settleScenario(scenario: Scenario, masters: ClusterMasters): Promise<void> {
+  await scenario.endAll();
+  await masters.heal();
+  await scenario.concluded;
+}
+
+function createScenario(
+  { faultNames, application, announce }: ChaosOptions,
+  { masters, faults, stage }: Pick<ReturnType<typeof createObservers>, "masters" | "faults" | "stage">,
+  schedule: Schedule,
+): Scenario {
+  const isAlone = faultNames.length === 0;
+  const scenario = new Scenario({
+    stage: createStage(stage),
+    masters,
+    faults,
+    application,
+    isAlone,
+    // A command without checks decides by itself when its faults begin.
+    waitForStart: async () => (application?.hasHooks || application?.hasLoad ? schedule.waitForStart() : undefined),
+    onFault: (name) => {
+      announce?.(toFlagName(name));
+      application?.beginFault(toFlagName(name));
+    },
+  });
+  // The services still run, so a fault that the command has left in force can be repaired and judged. The final check reports a failed repair.
+  if (application && isAlone) application.afterLoad = () => settleScenario(scenario, masters).catch(() => {});
+  return scenario;
 }
 
 async function followJournals(read: (beforeMs: number) => boolean, { signal, wait }: StageOptions): Promise<void> {
@@ -152,38 +197,57 @@ function describeDefaultWait(fault: FaultRecord | undefined): string | undefined
   return Number.isFinite(fault.endMs) ? "the masters to recover" : "its planned end";
 }
 
-/** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
+/** Resolves when the command has exited. `nemesisRun` may still be healing its last fault then. */
+async function playFaults(options: ChaosOptions, observers: ReturnType<typeof createObservers>, stopping: AbortController) {
+  const { application } = options;
+  const { stage, readJournals } = observers;
+  const { nemesis, attacks, scenario, schedule } = createNemesis(options, observers);
+  const masterProblems: string[] = [];
+  const leaders: LeaderChange[] = [];
+  const commands = await scenario.listen(options.dataDir);
+  let nemesisRun: Promise<unknown> = Promise.resolve();
+  try {
+    void followJournals(readJournals, stage);
+    await options.startCommand();
+    const startMs = Date.now();
+    if (attacks.length > 0)
+      nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
+    if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
+    if (application?.hasLoad || (application && attacks.length === 0)) void schedule.waitForStart();
+    void pollLeases(stage);
+    if (options.followsLeader) void followLeader(stage, leaders);
+    await options.commandExited;
+    return { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs: Date.now() };
+  } finally {
+    nemesis.stop();
+    stopping.abort();
+    await scenario.endAll();
+    await commands.close();
+  }
+}
+
+/** Injects faults until the command has exited, then heals the masters and checks the last writes. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { seed, commandExited, interrupted, application, relay } = options;
-  const startMs = Date.now();
+  const { seed, interrupted, application, relay } = options;
   const stopping = new AbortController();
   // Each client under attack has a wait of its own.
   setMaxListeners(0, stopping.signal);
   const observers = createObservers(options, stopping.signal);
-  const { masters, audit, reader, faults, clientStats, relayed, stage, readJournals } = observers;
-  const { nemesis, attacks } = createNemesis(options, observers);
+  const { masters, audit, reader, faults, clientStats, relayed, readJournals } = observers;
+  readJournals(Date.now());
+  const { nemesis, attacks, scenario, nemesisRun, masterProblems, leaders, startMs, endMs } = await playFaults(
+    options,
+    observers,
+    stopping,
+  );
 
-  readJournals(startMs);
-  void followJournals(readJournals, stage);
-
-  const masterProblems: string[] = [];
-  const leaders: LeaderChange[] = [];
-  const nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
-  if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
-  void pollLeases(stage);
-  if (options.followsLeader) void followLeader(stage, leaders);
-  await commandExited;
-
-  const endMs = Date.now();
-  nemesis.stop();
-  stopping.abort();
   while (!readJournals(Number.POSITIVE_INFINITY));
   await relay.sync();
   if (relay.hasFailed) relayed.addProblem("the relay's process ended, which also cut the command's connections");
   relayed.finish(endMs);
 
   const runFinalCheck = async (): Promise<void> => {
-    await nemesisRun;
+    await Promise.all([nemesisRun, scenario.concluded]);
     if (masterProblems.length === 0) await masters.heal().catch((error: Error) => masterProblems.push(error.message));
     await audit.check();
     await clientStats.evaluateRemainingWatches(endMs);

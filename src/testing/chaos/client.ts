@@ -3,11 +3,17 @@ import { MisconductDetector } from "../../faults/conduct/index.js";
 import { ClientObserver, type Finding, type Gap, KIND_OF_RULE, toWatchFinding, toWatchGap } from "../../faults/findings/index.js";
 import { isNote } from "../../faults/injector/index.js";
 import type { JournalEntry } from "../../faults/journal/index.js";
-import { type ClientEvent, isCheckUser, isReplicaUser, toInstance, toReplicaName } from "../../faults/table/index.js";
+import { type ClientEvent, isCheckUser, isReplicaUser, toInstance } from "../../faults/table/index.js";
 import type { JournalCall } from "./relayed.js";
+import type { Cut } from "./services.js";
 import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.js";
 
 // Passes the masters' journals to the judges, and sums up the command's part of them.
+
+/** A master notices within this time that the relay has reset a connection. */
+const RESET_MS_MAX = 1_000;
+
+type ClientEntry = Exclude<JournalEntry, { readonly kind: "response" | "journal ended" }>;
 
 export interface ClientSummary {
   readonly requests: number;
@@ -32,6 +38,8 @@ export class ClientStats {
   readonly observer: ClientObserver;
   /** This is called for each call that a master has recorded. */
   onCall: (entry: JournalCall) => void = () => {};
+  /** The caller appends each cut of a service's connections. */
+  cuts: readonly Cut[] = [];
   readonly #findMaster: FindMaster;
   readonly #faults: readonly FaultRecord[];
   readonly #misconductDetector = new MisconductDetector();
@@ -82,7 +90,7 @@ export class ClientStats {
     else {
       // The tracker needs the commit time of every write, including the cluster's own, to measure how late watch events arrive.
       if (entry.kind === "write") tracker.recordCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
-      if (!entry.isOwn && !isCheckUser(entry.user)) this.#addOfCommand(entry);
+      if (!entry.isOwn && !isCheckUser(entry.user)) this.#addAsExperienced(entry);
     }
   }
 
@@ -95,12 +103,11 @@ export class ClientStats {
   }
 
   /** A new process must not be blamed for what its predecessor had seen. */
-  addRestart(replica: number): void {
+  addRestart(instance: string): void {
     const attributes = { side: "api", verb: "", resource: "", subresource: "", name: "", atMs: Date.now() } as const;
     // Without --replicas, the command has no identity of its own, so each user may belong to it.
     for (const user of this.#users)
-      if (!isReplicaUser(user) || toInstance(user) === toReplicaName(replica))
-        this.#misconductDetector.check({ ...attributes, user, kind: "restarted" });
+      if (!isReplicaUser(user) || toInstance(user) === instance) this.#misconductDetector.check({ ...attributes, user, kind: "restarted" });
   }
 
   isAwaitingResumption(nowMs: number): boolean {
@@ -119,7 +126,8 @@ export class ClientStats {
       faultsDuring(this.#faults, { startMs: fromMs, endMs: toMs }).map((fault) => ({
         name: fault.name,
         preventsRenewal: ["outage", "renewals"].includes(effectOf(fault)),
-        stalledMasters: ["pause", "cut"].includes(effectOf(fault)) ? fault.victims : [],
+        stalledMasters: ["pause", "cut", "disk"].includes(effectOf(fault)) ? fault.victims : [],
+        services: fault.services,
       })),
     );
   }
@@ -129,7 +137,19 @@ export class ClientStats {
     return this.#watches.finish(endMs);
   }
 
-  #addOfCommand(entry: Exclude<JournalEntry, { readonly kind: "response" | "journal ended" }>): void {
+  /** A master does not know that the relay has cut a client off. It goes on sending, and takes the final reset for the client's own. */
+  #addAsExperienced(entry: ClientEntry): void {
+    const cut = this.cuts.findLast(({ instance, fromMs }) => instance === toInstance(entry.user) && fromMs <= entry.atMs);
+    if (cut === undefined) return this.#addOfCommand(entry);
+    if (entry.kind === "keep-alive ended" && entry.atMs <= cut.toMs + RESET_MS_MAX)
+      return this.#addOfCommand({ ...entry, isByClient: false });
+    if (entry.kind !== "sent" && entry.kind !== "progress" && entry.kind !== "watch ended") return this.#addOfCommand(entry);
+    const wasOpenedLater = (this.observer.activity.findOpening(entry)?.atMs ?? Number.POSITIVE_INFINITY) >= cut.toMs;
+    if (wasOpenedLater) this.#addOfCommand(entry);
+    else if (entry.kind === "watch ended") this.#addOfCommand({ ...entry, how: "reset", atMs: cut.fromMs });
+  }
+
+  #addOfCommand(entry: ClientEntry): void {
     // A caller whose login has failed has no name.
     if (entry.user !== "") this.#users.add(entry.user);
     if (entry.kind === "call" || entry.kind === "watch opened") this.onCall(entry);

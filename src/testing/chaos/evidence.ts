@@ -1,6 +1,6 @@
 import { effectOf, type FaultRecord, LONG_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.js";
 import { type ClientId, type Finding, formatClient, type Gap } from "../../faults/findings/index.js";
-import { isReplicaUser, toInstance, toReplicaName } from "../../faults/table/index.js";
+import { isReplicaUser, toInstance } from "../../faults/table/index.js";
 import type { CheckFlag, Evidence, FaultEvidence } from "../../faults/verdict/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import type { ChaosReport } from "./chaos.js";
@@ -22,6 +22,7 @@ function toFaultEvidence(fault: FaultRecord, index: number, { relay, client, app
   const passedAlways = application?.always?.passedFaults.includes(index);
   return {
     name: toFlagName(fault.name),
+    standsFor: outcome?.standsFor,
     question: effect === "watches" || effect === "renewals" || fault.name === "lost-response" ? "data" : "served",
     aimsAtWatches: effect === "watches",
     course: isCutShort ? "cut short" : outcome.hadEffect ? "had effect" : "no effect",
@@ -44,10 +45,9 @@ const isPod = ({ user }: ClientId): boolean => user.startsWith("system:serviceac
 /** Lists the replicas that were not seen, and the users whose requests belong to no single replica. */
 function findIdentityGaps({ application, client: { users } }: ChaosReport): Record<"unseen" | "mixed", readonly Gap[]> {
   if (application === undefined || application.replicas < 2) return { unseen: [], mixed: [] };
-  const replicas = Array.from({ length: application.replicas }, (_, i) => toReplicaName(i + 1));
   const toGap = (text: string): Gap => ({ text, fix: OWN_ADDRESSES });
   return {
-    unseen: replicas
+    unseen: application.instances
       .filter((name) => !users.some((user) => toInstance(user) === name))
       .map((name) => toGap(`no request of ${name} was seen`)),
     mixed: users.filter((user) => !isReplicaUser(user)).map((user) => toGap(`${user} may be any replica`)),

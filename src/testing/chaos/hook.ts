@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { type Cleanup, stopProcessTree } from "./process-tree.js";
 
-// Runs the user's `--ready`, `--check` and `--always` shell commands.
+// Runs the user's `--setup`, `--ready`, `--check` and `--always` shell commands.
 
 const RETRY_MS = 1_000;
 const OUTPUT_CHARS_MAX = 4_000;
@@ -11,7 +11,7 @@ const OUTPUT_CHARS_MAX = 4_000;
 const OUTPUT_WAIT_MS = 1_000;
 
 export interface Hook {
-  readonly flag: "--ready" | "--check" | "--always";
+  readonly flag: "--setup" | "--ready" | "--check" | "--always";
   readonly commandLine: string;
 }
 

@@ -3,15 +3,21 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
 import { freePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, MASTERS_MAX, type MasterSpec } from "../../cluster/settings/index.js";
-import { COMMAND_INSTANCE, INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.js";
-import { CHECK_INSTANCE, toReplicaName } from "../../faults/table/index.js";
+import {
+  type ClusterSpec,
+  MASTERS_MAX,
+  type MasterSpec,
+  toApiBindUrl,
+  toOpenStoreUrl,
+  toStoreBindUrl,
+} from "../../cluster/settings/index.js";
+import { INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.js";
+import { CHECK_INSTANCE } from "../../faults/table/index.js";
 import { endpointOf, isSecure } from "../../lib/host/index.js";
 import { type Address, RelayProcess, type Route, type StoreTls } from "../relay/index.js";
-import type { ApplicationOptions } from "./application.js";
 import { COMMAND_USER, writeCommandKubeconfig } from "./files.js";
 
-// Gives the command or each of its replicas, and the user's check, an identity that needs nothing of the program: its own ports and its own
+// Gives the command, or each replica of it or of a service, and the user's check, an identity that needs nothing of the program: its own ports and its own
 // kubeconfig. Except for the check, these addresses lead through the relay.
 
 export interface RunningCluster {
@@ -22,7 +28,11 @@ export interface RunningCluster {
   readonly env: NodeJS.ProcessEnv;
 }
 
-export interface ConnectedInstances extends Pick<ApplicationOptions, "replicaEnvs" | "hookEnv"> {
+export interface ConnectedInstances {
+  /** These are in the order of the instances' names. */
+  readonly envs: readonly NodeJS.ProcessEnv[];
+  /** The requests that are made with this environment are not judged. */
+  readonly hookEnv: NodeJS.ProcessEnv;
   readonly relay: RelayProcess;
 }
 
@@ -55,17 +65,18 @@ function findStoreTls({ name, tls }: MasterSpec, dataDir: string, secret = ""): 
   return { files: client.kind === "cluster" ? clusterCertificate(dataDir) : client, versions: tls, secret };
 }
 
-function prepareStore(instance: Instance, { spec: { masters }, dataDir }: RunningCluster): Prepared {
+function prepareStore(instance: Instance, { spec, dataDir }: RunningCluster): Prepared {
+  const { masters } = spec;
   const addresses = toInstanceAddresses(instance, masters);
   const routes = masters.flatMap((master): readonly Route[] => {
     const { name, serving } = master;
     const { url = "", clientUrl = "" } = addresses.get(name) ?? {};
     const party = { side: "store", instance: instance.name, master: name, allowedUsers: serving?.allowedUsers ?? [] } as const;
     const tls = isSecure(url) ? findStoreTls(master, dataDir, instance.relaySecret) : undefined;
-    return url === clientUrl ? [] : [{ ...party, tls, listen: toAddress(clientUrl), target: toAddress(url) }];
+    return url === clientUrl ? [] : [{ ...party, tls, listen: toAddress(toStoreBindUrl(spec, clientUrl)), target: toAddress(url) }];
   });
   if (addresses.size === 0) return { env: {}, routes };
-  const endpoints = [...addresses.values()].map(({ clientUrl }) => clientUrl).join();
+  const endpoints = [...addresses.values()].map(({ clientUrl }) => toOpenStoreUrl(spec, clientUrl)).join();
   // `trimast kv` would otherwise take the shared ports from the data directory.
   return { env: { ETCD_ENDPOINTS: endpoints, TRIMAST_ENDPOINTS: endpoints }, routes };
 }
@@ -76,11 +87,18 @@ function prepareApi({ name, apiRelayPort }: Instance, { spec, dataDir }: Running
   const target = toAddress(written.server);
   const route = { side: "api", instance: name, target, identity: written.identity } as const;
   const env = { KUBECONFIG: written.path };
-  return { env, routes: apiRelayPort === undefined ? [] : [{ ...route, listen: { host: target.host, port: apiRelayPort } }] };
+  return {
+    env,
+    routes:
+      apiRelayPort === undefined
+        ? []
+        : [{ ...route, listen: { host: toAddress(toApiBindUrl(spec, written.server)).host, port: apiRelayPort } }],
+  };
 }
 
 function prepareInstance(instance: Instance, cluster: RunningCluster): Prepared {
-  const directory = join(cluster.tempDir, instance.name);
+  // A container engine takes a colon in a path for the end of that path.
+  const directory = join(cluster.tempDir, instance.name.replace(":", "-"));
   mkdirSync(directory, { recursive: true });
   const [store, api] = [prepareStore(instance, cluster), prepareApi(instance, cluster, directory)];
   // This variable also tells the processes of one instance from those of another, when they are stopped.
@@ -94,9 +112,7 @@ async function reserveRelayed(name: string): Promise<Instance> {
   return { name, ports: ports.slice(0, MASTERS_MAX), relayPorts: ports.slice(MASTERS_MAX), apiRelayPort, relaySecret: randomUUID() };
 }
 
-/** Without `replicaCount`, the command may consist of several processes, so its calls get no name of a replica. */
-export async function reserveInstances(replicaCount: number | undefined, hasHooks: boolean): Promise<Instances> {
-  const names = replicaCount === undefined ? [COMMAND_INSTANCE] : Array.from({ length: replicaCount }, (_, i) => toReplicaName(i + 1));
+export async function reserveInstances(names: readonly string[], hasHooks: boolean): Promise<Instances> {
   const replicas: Instance[] = [];
   for (const name of names) replicas.push(await reserveRelayed(name));
   const checks = hasHooks ? [{ name: CHECK_INSTANCE, ports: await freePorts(MASTERS_MAX) }] : [];
@@ -106,7 +122,7 @@ export async function reserveInstances(replicaCount: number | undefined, hasHook
       const prepared = replicas.map((replica) => prepareInstance(replica, cluster));
       const [hookEnv = cluster.env] = checks.map((check) => prepareInstance(check, cluster).env);
       const relay = await RelayProcess.start({ dataDir: cluster.dataDir, routes: prepared.flatMap(({ routes }) => routes) });
-      return { relay, replicaEnvs: prepared.map(({ env }) => env), hookEnv };
+      return { relay, envs: prepared.map(({ env }) => env), hookEnv };
     },
   };
 }

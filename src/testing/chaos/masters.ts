@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { controlPost, type FaultRequest } from "../../cluster/control/index.js";
 import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
+import { type ClusterView, EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
 import { adminAccess } from "../../cluster/pki/index.js";
 import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
 import type { StoreState } from "../../faults/findings/index.js";
@@ -18,6 +18,10 @@ const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
 /** Clears only the network faults between masters. Clearing all faults would also remove those that the user's command injected. */
 const CLEAR_NETWORK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
+const PART_FAULTS = {
+  disk: { begin: { fault: { kind: "hang" } }, end: {} },
+  clock: { begin: { offsetMs: 300_000 }, end: { offsetMs: 0 } },
+} as const;
 
 /**
  * Kills, pauses and partitions the master processes of a local cluster for `trimast run --chaos`. A master is a
@@ -33,6 +37,7 @@ export class ClusterMasters implements Masters {
   readonly #killed = new Set<string>();
   readonly #namesByPid = new Map<number, string>();
   readonly #paused = new Set<string>();
+  #disturbed: { readonly name: string; readonly part: keyof typeof PART_FAULTS }[] = [];
   #isHealingStopped = false;
 
   /** `onChange` is awaited before a master is stopped, and after one has exited or started. It gets those that are held down. */
@@ -43,7 +48,27 @@ export class ClusterMasters implements Masters {
   }
 
   async leader(): Promise<string | undefined> {
-    return (await observeMembers(this.#dataDir, this.#readClusterFile())).quorum.leader ?? undefined;
+    return (await this.observe()).quorum.leader ?? undefined;
+  }
+
+  async observe(): Promise<ClusterView> {
+    return observeMembers(this.#dataDir, this.#readClusterFile());
+  }
+
+  /** Returns whether each master can commit a write. */
+  async areAllServing(): Promise<boolean> {
+    const results = await Promise.allSettled(this.names.map((name) => this.#post(name, "/probe", {}, STATE_MS_MAX)));
+    return results.every(({ status }) => status === "fulfilled");
+  }
+
+  /** The user's command is about to kill these masters. */
+  expectDown(names: readonly string[]): void {
+    for (const name of names) this.#killed.add(name);
+  }
+
+  async disturb(name: string, part: "disk" | "clock"): Promise<void> {
+    this.#disturbed.push({ name, part });
+    await this.#post(name, `/faults/${part}`, PART_FAULTS[part].begin);
   }
 
   async kill(name: string, how: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
@@ -166,6 +191,9 @@ export class ClusterMasters implements Masters {
     for (const master of running) signal(master, "SIGCONT");
     this.#paused.clear();
     await Promise.all(running.map(({ name }) => this.#setNetworkFaults(name, CLEAR_NETWORK_FAULTS)));
+    const disturbed = this.#disturbed.filter(({ name }) => running.some((master) => master.name === name));
+    await Promise.all(disturbed.map(({ name, part }) => this.#post(name, `/faults/${part}`, PART_FAULTS[part].end)));
+    this.#disturbed = [];
 
     const down = this.names.filter((name) => !running.some((master) => master.name === name));
     for (const name of down) if (!this.#killed.has(name)) this.exitedUnexpectedly.add(name);

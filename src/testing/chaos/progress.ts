@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type FaultRecord, toFlagName } from "../../faults/chaos/index.js";
+import { type FaultRecord, formatVictims, toFlagName } from "../../faults/chaos/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
 
 // A long fault stalls the command for minutes, so the user needs to see what the run is waiting for.
@@ -36,6 +36,6 @@ export async function announceWaits(source: ProgressSource, announce: (text: str
 
 function describeFault(fault: FaultRecord | undefined): string {
   if (fault === undefined) return "before the first fault";
-  const subject = fault.victims.length === 0 ? toFlagName(fault.name) : `${toFlagName(fault.name)} of ${fault.victims.join(",")}`;
+  const subject = [toFlagName(fault.name), formatVictims(fault)].filter(Boolean).join(" of ");
   return Number.isFinite(fault.endMs) ? `after ${subject}` : `${subject}, for ${formatShortDuration(Date.now() - fault.startMs)} now`;
 }

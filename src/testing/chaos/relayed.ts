@@ -177,8 +177,9 @@ export class RelayedCalls {
   /** A client that hangs up on a healthy master has ended, or is done with it. */
   #addConnectionEvent(event: ConnectionEvent): void {
     this.#experience.addConnectionEvent(event);
-    const { kind, atMs } = event;
-    if (kind !== "closed" || faultsDuring(this.#faults, { startMs: atMs, endMs: atMs }).some(({ victims }) => victims.length > 0)) return;
+    const { kind, atMs, instance } = event;
+    const mayExplain = ({ victims, services }: FaultRecord): boolean => victims.length > 0 || services?.includes(instance) === true;
+    if (kind !== "closed" || faultsDuring(this.#faults, { startMs: atMs, endMs: atMs }).some(mayExplain)) return;
     this.#observer.plans.addHangUp(this.#identify(event), atMs);
   }
 

@@ -30,6 +30,7 @@ interface ScheduleOptions {
 
 export class Schedule {
   readonly #options: ScheduleOptions;
+  #start: Promise<void> | undefined;
   #startedMs: number | undefined;
 
   constructor(options: ScheduleOptions) {
@@ -51,21 +52,31 @@ export class Schedule {
   }
 
   /** A fault that comes before the command has connected tests nothing, and is not repeated until all others have been played. */
-  async waitForStart(): Promise<void> {
-    if (this.#startedMs !== undefined) return;
-    const { stage, application } = this.#options;
+  waitForStart(): Promise<void> {
+    this.#start ??= this.#awaitApplication();
+    return this.#start;
+  }
+
+  async #awaitApplication(): Promise<void> {
+    const { application } = this.#options;
+    if (application?.hasLoad) await this.#awaitFirstRequest();
+    await application?.startLoad();
     await application?.check();
     application?.startAlwaysHook();
-    if (!this.#hasClient) {
-      await createStage(stage).waitUntil(
-        () => this.#hasClient,
-        FIRST_REQUEST_WAIT_MS,
-        () => "the command's first request",
-      );
-      // Most clients read first, and open their watches afterwards.
-      await stage.wait(MEAN_INTERVAL_MS);
-    }
+    await this.#awaitFirstRequest();
     this.#startedMs = Date.now();
+  }
+
+  async #awaitFirstRequest(): Promise<void> {
+    const { stage } = this.#options;
+    if (this.#hasClient) return;
+    await createStage(stage).waitUntil(
+      () => this.#hasClient,
+      FIRST_REQUEST_WAIT_MS,
+      () => "the first request",
+    );
+    // Most clients read first, and open their watches afterwards.
+    await stage.wait(MEAN_INTERVAL_MS);
   }
 
   get #hasClient(): boolean {

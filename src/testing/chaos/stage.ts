@@ -1,4 +1,4 @@
-import type { Stage } from "../../faults/chaos/index.js";
+import type { Services, Stage } from "../../faults/chaos/index.js";
 import type { ClientObserver } from "../../faults/findings/index.js";
 import type { ClusterMasters } from "./masters.js";
 
@@ -7,6 +7,7 @@ const LEASE_POLL_MS = 500;
 
 export interface StageOptions {
   readonly masters: ClusterMasters;
+  readonly services: Services;
   readonly observer: ClientObserver;
   /** This is aborted when the command has exited, which also ends each `wait`. */
   readonly signal: AbortSignal;
@@ -18,7 +19,8 @@ export interface StageOptions {
 }
 
 /** Connects the long faults to real masters and their journals. */
-export const createStage = ({ masters, observer, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
+export const createStage = ({ masters, services, observer, signal, wait, readUntilMs, waits }: StageOptions): Stage => ({
+  services,
   observer,
   nowMs: Date.now,
   isOver: () => signal.aborted,
@@ -30,6 +32,7 @@ export const createStage = ({ masters, observer, signal, wait, readUntilMs, wait
     if (describe !== undefined) waits.delete(describe);
   },
   stopMaster: (name) => masters.kill(name, "SIGTERM"),
+  disturbMaster: (name, part) => masters.disturb(name, part),
   readRevision: () => masters.readRevision(),
   setFault: (id, fault) => masters.setClientFault(id, fault),
   endFault: (id) => masters.endClientFault(id),

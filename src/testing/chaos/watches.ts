@@ -65,10 +65,13 @@ const toFaultSpan = (fault: FaultRecord, findMaster: FindMaster): FaultSpan => (
   startMs: fault.startMs,
   // A pause fault stops a master's process with SIGSTOP.
   isPause: effectOf(fault) === "pause",
-  isOutage: effectOf(fault) === "outage",
+  // A service cannot reopen a watch while a fault is aimed at it.
+  get isOutage() {
+    return effectOf(fault) === "outage" || fault.services !== undefined;
+  },
   stalls: (journal) => {
     const effect = effectOf(fault);
-    if (effect === "pause" || effect === "cut") return fault.victims.includes(findMaster(journal));
+    if (effect === "pause" || effect === "cut" || effect === "disk") return fault.victims.includes(findMaster(journal));
     return effect === "outage" || effect === "watches";
   },
   get endMs() {

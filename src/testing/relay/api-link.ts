@@ -5,6 +5,7 @@ import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.
 import { type Pki, readPki } from "../../cluster/pki/index.js";
 import { findAcceptor } from "../../cluster/processes/index.js";
 import { type Issued, issue, makeCa } from "../../lib/pki/index.js";
+import type { Disturbance } from "./disturbance.js";
 import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.js";
 import { type End, link, reset } from "./link.js";
 import type { ApiRoute } from "./messages.js";
@@ -19,6 +20,13 @@ interface Terms {
   readonly protocol: string | false;
 }
 
+interface Parts {
+  readonly dataDir: string;
+  readonly port: RelayPort;
+  readonly recorder: Recorder;
+  readonly disturbance: Disturbance;
+}
+
 const toList = (value: string | readonly string[] | undefined): readonly string[] => [value ?? []].flat();
 
 /** Ends the TLS of one instance's connections to the API, and opens a connection with the same identity for each. */
@@ -27,6 +35,7 @@ export class ApiLinks {
   readonly #dataDir: string;
   readonly #port: RelayPort;
   readonly #recorder: Recorder;
+  readonly #disturbance: Disturbance;
   readonly #pki: Pki;
   readonly #tls: Server;
   /** The key is the client's address and port. */
@@ -35,7 +44,8 @@ export class ApiLinks {
   readonly #imitations = new Map<string, Issued>();
   #expected: Terms;
 
-  constructor(route: ApiRoute, { dataDir, port, recorder }: { dataDir: string; port: RelayPort; recorder: Recorder }) {
+  constructor(route: ApiRoute, { dataDir, port, recorder, disturbance }: Parts) {
+    this.#disturbance = disturbance;
     this.#route = route;
     this.#dataDir = dataDir;
     this.#port = port;
@@ -71,7 +81,7 @@ export class ApiLinks {
       }
       if (server.stream.destroyed) throw new Error("the master has closed the connection");
       const master = this.#findMaster(server.tcp);
-      link({ ...this.#route, client, server, master: () => master, recorder: this.#recorder });
+      link({ ...this.#route, client, server, master: () => master, recorder: this.#recorder, disturbance: this.#disturbance });
     } catch {
       this.#recorder.connecting.end(attempt, closed.signal.aborted ? "cancelled" : "failed", Date.now());
       reset(server);

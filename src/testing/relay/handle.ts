@@ -1,6 +1,7 @@
 import { bundledScriptPath } from "../../cluster/processes/index.js";
 import type { RelayBatch } from "../../faults/calls/index.js";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
+import type { LinkFault } from "./disturbance.js";
 import type { RelayCommand, RelayConfig, RelayEvent } from "./messages.js";
 
 /** Controls the relay's process, which also ends when this one does. */
@@ -46,10 +47,18 @@ export class RelayProcess {
    * `leaving` masters refuse connections until the next call.
    */
   sync(leaving: readonly string[] = []): Promise<void> {
-    const serial = ++this.#lastSerial;
-    const synced = new Promise<void>((resolve) => this.#syncs.set(serial, resolve));
-    this.#send({ kind: "sync", serial, leaving });
-    return Promise.race([synced, this.#ended]);
+    return this.#request({ kind: "sync", serial: ++this.#lastSerial, leaving });
+  }
+
+  /** Resolves when all connections of the instance have this fault, or none. */
+  disturb(instance: string, fault: LinkFault | undefined): Promise<void> {
+    return this.#request({ kind: "disturb", serial: ++this.#lastSerial, instance, fault });
+  }
+
+  #request(command: Extract<RelayCommand, { readonly serial: number }>): Promise<void> {
+    const done = new Promise<void>((resolve) => this.#syncs.set(command.serial, resolve));
+    this.#send(command);
+    return Promise.race([done, this.#ended]);
   }
 
   async stop(): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { ConnectionFollower, type Party } from "../../faults/calls/index.js";
-import { joinSockets } from "../../lib/host/node/index.js";
+import { type Disturbance, forward } from "./disturbance.js";
 import type { Recorder } from "./recorder.js";
 
 /** `stream` carries the plain bytes. With TLS, only `tcp` can be reset. */
@@ -14,6 +14,7 @@ export interface LinkOptions extends Party {
   readonly server: End;
   readonly master: () => string;
   readonly recorder: Recorder;
+  readonly disturbance: Disturbance;
 }
 
 /** A socket that is connecting or shutting down cannot be reset. */
@@ -23,7 +24,7 @@ export function reset({ stream, tcp }: End): void {
 }
 
 /** Passes the bytes of one connection on in both directions, and records its calls. */
-export function link({ side, instance, client, server, master, recorder }: LinkOptions): void {
+export function link({ side, instance, client, server, master, recorder, disturbance }: LinkOptions): void {
   const onLostTrack = (): void =>
     void recorder.notSeen.add(`a connection to the ${side === "api" ? "API" : "store"} could not be followed`);
   const follower = new ConnectionFollower({ side, instance, master, onCall: recorder.addCall, onLostTrack });
@@ -46,15 +47,22 @@ export function link({ side, instance, client, server, master, recorder }: LinkO
     if (follower.isShakingHands) recorder.connecting.begin(attempt, Date.now());
     else recorder.connecting.end(attempt, "answered", Date.now());
   });
-  server.stream.on("data", (bytes: Buffer) => {
+  for (const event of ["end", "close"]) client.stream.on(event, () => close("client"));
+  const onResponse = (bytes: Buffer): void => {
     if (!isOpen && recorder.followers.has(follower)) report("opened");
     if (!isOpen) recorder.connecting.end(attempt, "answered", Date.now());
     isOpen = true;
     follower.fromServer(bytes, Date.now());
+  };
+  const untrack = disturbance.track(() => {
+    close("server");
+    reset(server);
+    reset(client);
   });
-  for (const event of ["end", "close"]) {
-    client.stream.on(event, () => close("client"));
-    server.stream.on(event, () => close("server"));
-  }
-  joinSockets(client.stream, server.stream, (stream) => reset(stream === client.stream ? client : server));
+  // During a cut, one side may outlive the other.
+  for (const { stream } of [client, server]) stream.once("close", () => client.stream.destroyed && server.stream.destroyed && untrack());
+  // The record shows what the client experiences: its requests when it sends them, and the responses when it gets them.
+  const toClient = { from: server.stream, to: client.stream, reset: () => reset(client) };
+  forward({ from: client.stream, to: server.stream, reset: () => reset(server) }, disturbance);
+  forward({ ...toClient, onBytes: onResponse, onEnd: () => close("server") }, disturbance);
 }

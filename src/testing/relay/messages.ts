@@ -2,6 +2,7 @@ import type { Party, RelayBatch } from "../../faults/calls/index.js";
 import type { TlsFiles, TlsSettings } from "../../lib/host/index.js";
 import type { AllowedUsers } from "../../lib/host/node/index.js";
 import type { Issued } from "../../lib/pki/index.js";
+import type { LinkFault } from "./disturbance.js";
 
 export interface Address {
   readonly host: string;
@@ -41,7 +42,9 @@ export interface RelayConfig {
 export type RelayCommand =
   | ({ readonly kind: "start" } & RelayConfig)
   /** A master has been stopped or started. The relay responds when its ports refuse or accept accordingly, with a batch up to the present. */
-  | { readonly kind: "sync"; readonly serial: number; readonly leaving: readonly string[] };
+  | { readonly kind: "sync"; readonly serial: number; readonly leaving: readonly string[] }
+  /** The relay responds with a batch when the fault is in force. */
+  | { readonly kind: "disturb"; readonly serial: number; readonly instance: string; readonly fault: LinkFault | undefined };
 
 export type RelayEvent =
   | { readonly kind: "ready" }

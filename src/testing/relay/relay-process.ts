@@ -6,7 +6,7 @@ import { type OpenRelay, openRelay } from "./relay.js";
 const BATCH_INTERVAL_MS = 100;
 
 const recorder = new Recorder();
-let syncPorts: OpenRelay["sync"] = async () => {};
+let relay: OpenRelay | undefined;
 let unsentCount = 0;
 
 function send(event: RelayEvent): void {
@@ -16,8 +16,10 @@ function send(event: RelayEvent): void {
 const sendBatch = (serial?: number): void => send({ kind: "batch", batch: recorder.takeBatch(Date.now()), serial });
 
 async function handle(command: RelayCommand): Promise<void> {
-  if (command.kind === "sync") return syncPorts(command.leaving).then(() => sendBatch(command.serial));
-  syncPorts = (await openRelay(command, recorder)).sync;
+  if (command.kind === "sync") await relay?.sync(command.leaving);
+  if (command.kind === "disturb") relay?.disturb(command.instance, command.fault);
+  if (command.kind !== "start") return sendBatch(command.serial);
+  relay = await openRelay(command, recorder);
   // While the parent does not read, the records stay in the recorder, which limits them.
   setInterval(() => unsentCount === 0 && sendBatch(), BATCH_INTERVAL_MS);
   send({ kind: "ready" });

@@ -6,6 +6,7 @@ import { SILENT } from "../../lib/host/index.js";
 import { createLocalUserFilter } from "../../lib/host/node/index.js";
 import { Credentials, secureAcceptor } from "../../lib/host/node/tls/index.js";
 import { revokedSerials } from "../../lib/pki/codec/index.js";
+import type { Disturbance } from "./disturbance.js";
 import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.js";
 import { link, reset } from "./link.js";
 import type { StoreRoute, StoreTls } from "./messages.js";
@@ -17,6 +18,7 @@ import type { Recorder } from "./recorder.js";
 interface Parts {
   readonly port: RelayPort;
   readonly recorder: Recorder;
+  readonly disturbance: Disturbance;
 }
 type Accept = (tcp: Socket) => Promise<void>;
 
@@ -35,7 +37,7 @@ function acceptPlain(route: StoreRoute, parts: Parts): Accept {
     const client = { tcp, stream: tcp };
     if ((await findRefusal?.(tcp)) !== undefined || tcp.destroyed) return reset(client);
     const server = connectToMaster(parts);
-    link({ ...route, client, server: { tcp: server, stream: server }, master: () => route.master, recorder });
+    link({ ...route, client, server: { tcp: server, stream: server }, master: () => route.master, ...parts });
     await once(server, "connect").catch(() => {});
   };
 }
@@ -65,7 +67,7 @@ function acceptSecure(route: StoreRoute, { files, versions, secret }: StoreTls, 
         acceptor.take(tcp);
       });
       server.write(`${JSON.stringify(preface)}\n`);
-      link({ ...route, client: { tcp, stream }, server: { tcp: server, stream: server }, master: attempt.master, recorder });
+      link({ ...route, client: { tcp, stream }, server: { tcp: server, stream: server }, master: attempt.master, ...parts });
     } catch {
       recorder.connecting.end(attempt, ended.signal.reason === "cancelled" ? "cancelled" : "failed", Date.now());
       server.destroy();

@@ -1,4 +1,4 @@
-import type { ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
+import { type ClusterSpec, type MasterSpec, toOpenStoreUrl, toStoreBindUrl } from "../../../cluster/settings/index.js";
 import { readInstancePorts, toInstanceAddresses } from "../../../faults/journal/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 import type { Secure } from "../../../store/etcd/rpc/index.js";
@@ -17,17 +17,18 @@ export interface Instance {
 }
 
 /** The list is empty outside a chaos run. */
-export function listInstances({ masters }: ClusterSpec, master: MasterSpec): readonly Instance[] {
+export function listInstances(cluster: ClusterSpec, master: MasterSpec): readonly Instance[] {
   return readInstancePorts().flatMap((instance) => {
-    const addresses = toInstanceAddresses(instance, masters);
-    const urls = new Map([...addresses].map(([name, { clientUrl }]) => [name, clientUrl]));
+    const addresses = toInstanceAddresses(instance, cluster.masters);
+    const urls = new Map([...addresses].map(([name, { clientUrl }]) => [name, toOpenStoreUrl(cluster, clientUrl)]));
     const { url, clientUrl } = addresses.get(master.name) ?? {};
     if (url === undefined) return [];
     const security = url === clientUrl || instance.relaySecret === undefined ? undefined : { client: acceptRelay(instance.relaySecret) };
     return {
       name: instance.name,
       urls,
-      spec: { ...master, clientUrls: [url], httpUrls: [], metricsUrls: [] },
+      // Behind the relay, the port stays on loopback, and only the relay's is opened.
+      spec: { ...master, clientUrls: [url === clientUrl ? toStoreBindUrl(cluster, url) : url], httpUrls: [], metricsUrls: [] },
       ...(security && { security }),
     };
   });

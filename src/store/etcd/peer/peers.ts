@@ -87,6 +87,8 @@ export interface PeerFault {
   readonly delayMs: number;
   /** Restricts `drop` to the frames that this member sends. */
   readonly isOneWay?: boolean;
+  /** Restricts `delayMs` to the frames that this member sends. */
+  readonly isDelayOneWay?: boolean;
 }
 
 export type CallOutcome = Answer | "unreachable";
@@ -595,7 +597,7 @@ export class Peers {
       peer.dropped++;
       return;
     }
-    if (fault.isOneWay && fault.delayMs === 0) return run();
+    if ((fault.isOneWay && fault.delayMs === 0) || (fault.isDelayOneWay && way === "in")) return run();
     peer.delayed++;
     this.#options.clock.after(fault.delayMs, () => {
       peer.delayed--;

@@ -1,0 +1,26 @@
+// `trimast run --chaos` serves these requests on a socket in its cluster's directory. Through them, a command such as `trimast kill`
+// reaches the run's services, and has its fault recorded in the report.
+
+export type FaultVerb = "kill" | "stop" | "pause" | "cut" | "slow" | "disk" | "clock";
+
+/** POST /resolve responds with this. It replaces the names that only the run knows, and keeps all others in their order. */
+export interface ResolvedVictims {
+  readonly masters: readonly string[];
+  /** These are the names of single processes of the run's services. */
+  readonly services: readonly string[];
+}
+
+/** POST /begin. The run injects a fault of its services itself. For masters, it only records what the command is about to do. */
+export interface BeginRequest extends ResolvedVictims {
+  readonly verb: FaultVerb;
+  /** The fault leaves these masters connected to some of the others. */
+  readonly isPartial?: boolean;
+  readonly delayMs?: number | undefined;
+  readonly forMs?: number | undefined;
+}
+
+/** POST /end. The command is about to end the faults with these verbs. Without `victims`, it ends them for all. */
+export interface EndRequest {
+  readonly verbs: readonly FaultVerb[];
+  readonly victims?: ResolvedVictims;
+}

@@ -1,0 +1,180 @@
+import { type LockHolder, RETURN_MS, type Use, WAKE_MS } from "../findings/index.js";
+import { formatShortDuration, toInstance, toProcessName } from "../table/index.js";
+import type { Attack, FaultOutcome } from "./attacks.js";
+import { type ServiceProcess, type ServiceVerb, type Stage, Targets, waitFor } from "./stage.js";
+
+// Defines the faults that hit one process of the application while all masters serve, such as "pause@worker" or "kill@holder".
+
+/** This victim is the process that holds a lock, an election or a Lease. */
+export const HOLDER = "holder";
+/** This is added in each direction. */
+const SLOW_SERVICE_MS = 500;
+/** Longer leases are not waited for. */
+const LEASE_SECONDS_MAX = 60;
+const LEASE_END_MS_MAX = 90_000;
+/** A request that was on its way may still reach a master this long after its sender was hit. */
+const IN_FLIGHT_MS = 2_000;
+
+/** Returns the processes that a service's name, a replica's name or `holder` stands for now. */
+export function findProcesses({ services: { processes }, observer, nowMs }: Stage, victim: string): readonly ServiceProcess[] {
+  if (victim !== HOLDER) return processes.filter(({ instance, service }) => service === victim || toProcessName(instance) === victim);
+  const holders = processes.filter(({ instance }) => observer.holders(nowMs()).some(({ user }) => toInstance(user) === instance));
+  // A single process may hold a key only to announce itself. One with a standby is more likely the leader that the user means.
+  const contested = holders.filter((holder) => processes.some((other) => other !== holder && other.service === holder.service));
+  return contested.length > 0 ? contested : holders;
+}
+
+/** Follows one process and its standbys through a fault and its aftermath. Create it just before the fault. */
+export class ServiceCheck {
+  readonly #stage: Stage;
+  readonly #instance: string;
+  readonly #verb: ServiceVerb;
+  readonly #uses: readonly Use[];
+  readonly #leaseIds: ReadonlySet<string>;
+  /** The process holds these locks, and has a standby. */
+  readonly #locks: readonly LockHolder[];
+  readonly #standbys: readonly string[];
+  #effectMs = Number.POSITIVE_INFINITY;
+  #leaseLostMs: number | undefined;
+  #hasGoneOn = false;
+  #wasTakeoverJudged = false;
+
+  constructor(stage: Stage, { instance, service }: ServiceProcess, verb: ServiceVerb) {
+    const isOwn = (user: string): boolean => toInstance(user) === instance;
+    const { observer } = stage;
+    this.#stage = stage;
+    this.#instance = instance;
+    this.#verb = verb;
+    this.#uses = observer.activity.uses(stage.nowMs()).filter(({ client }) => isOwn(client.user));
+    const leases = verb === "slow" ? [] : observer.heldLeases(stage.nowMs());
+    this.#leaseIds = new Set(
+      leases.filter(({ client, ttlSeconds }) => isOwn(client.user) && ttlSeconds <= LEASE_SECONDS_MAX).map(({ id }) => id),
+    );
+    this.#standbys = stage.services.processes.flatMap((other) =>
+      other.service === service && other.instance !== instance ? other.instance : [],
+    );
+    const mayLoseLocks = this.#leaseIds.size > 0 && this.#standbys.length > 0;
+    this.#locks = mayLoseLocks ? observer.holders(stage.nowMs()).filter(({ user }) => isOwn(user)) : [];
+  }
+
+  /** Call this when the fault is in force. */
+  begin(): void {
+    this.#effectMs = this.#stage.nowMs();
+  }
+
+  /** Call this regularly during the fault. It returns whether the process has had leases, and has lost them all. */
+  hasLostLeases(): boolean {
+    const { observer, nowMs } = this.#stage;
+    const isOwn = (user: string): boolean => toInstance(user) === this.#instance;
+    const holdsLease = observer.heldLeases(nowMs()).some(({ id, client }) => this.#leaseIds.has(id) && isOwn(client.user));
+    if (this.#leaseIds.size > 0 && !holdsLease) this.#leaseLostMs ??= nowMs();
+    return this.#leaseLostMs !== undefined;
+  }
+
+  /** Keeps the fault until the process's leases have expired and a standby has had its time to take over. */
+  async outlastLeases(): Promise<void> {
+    const name = toProcessName(this.#instance);
+    if (this.#leaseIds.size === 0) return;
+    await this.#stage.waitUntil(
+      () => this.hasLostLeases() || this.#isStillCalling,
+      LEASE_END_MS_MAX,
+      () => `the leases of ${name} to expire`,
+    );
+    if (!this.hasLostLeases()) return;
+    await this.#stage.waitUntil(
+      () => this.#orphanedLocks.length === 0,
+      RETURN_MS,
+      () => `a standby to take over from ${name}`,
+    );
+    await waitFor(this.#stage, WAKE_MS);
+  }
+
+  /** Call this just before the fault ends. */
+  end(): void {
+    this.#hasGoneOn = this.#isStillCalling;
+    if (!this.hasLostLeases() || this.#locks.length === 0) return;
+    const vacantMs = this.#stage.nowMs() - (this.#leaseLostMs ?? 0);
+    const [orphaned] = this.#orphanedLocks;
+    this.#wasTakeoverJudged = orphaned === undefined || vacantMs >= RETURN_MS;
+    if (orphaned === undefined || !this.#wasTakeoverJudged) return;
+    const text = `did not take ${orphaned.lock} in the ${formatShortDuration(vacantMs)} after ${toProcessName(this.#instance)} had lost it`;
+    // The cluster cannot know that these replicas were meant to be standbys, so this is no proof.
+    for (const user of this.#standbys)
+      this.#stage.observer.findings.add({
+        kind: "no takeover",
+        level: "warning",
+        client: { side: "store", user },
+        text,
+        atMs: this.#effectMs,
+      });
+  }
+
+  /** Call this after the repair. It waits for the process to use the cluster again. */
+  async conclude(): Promise<FaultOutcome> {
+    const { observer, nowMs } = this.#stage;
+    const name = toProcessName(this.#instance);
+    if (this.#hasGoneOn)
+      return { hadEffect: false, whyNot: `the requests of ${name} went on, so the fault missed its processes`, targets: [] };
+    const healedMs = nowMs();
+    const hasCalled = (): boolean => observer.lastRequestMsOf(this.#instance) >= (this.#verb === "slow" ? this.#effectMs : healedMs);
+    const wasBusy = this.#uses.length > 0 || this.#leaseIds.size > 0;
+    observer.expectReturn(this.#uses, healedMs);
+    // A watch outlasts a pause or a delay, so its client may have no reason to send anything.
+    const hasKeptWatch = (): boolean =>
+      ["pause", "slow"].includes(this.#verb) &&
+      this.#leaseIds.size === 0 &&
+      this.#uses.every((use) => use.kind === "watch" && observer.activity.hasReturned(use, healedMs));
+    const hasReturned = (): boolean => hasCalled() || (wasBusy && hasKeptWatch());
+    await this.#stage.waitUntil(hasReturned, wasBusy ? RETURN_MS : WAKE_MS, () => `${name} to use the cluster again`);
+    // A former holder may write a moment after it wakes.
+    if (this.#leaseLostMs !== undefined) await waitFor(this.#stage, WAKE_MS);
+    return {
+      hadEffect: wasBusy || hasReturned(),
+      whyNot: `${name} did not use the cluster`,
+      targets: [],
+      isInconclusive: !hasReturned(),
+      standsFor: [...(this.#leaseLostMs === undefined ? [] : ["lease-loss"]), ...(this.#wasTakeoverJudged ? ["kill@holder"] : [])],
+    };
+  }
+
+  /** A signal does not reach a container that an engine has started, and a cut does not reach a client that avoids the relay. */
+  get #isStillCalling(): boolean {
+    return this.#verb !== "slow" && this.#stage.observer.lastRequestMsOf(this.#instance) > this.#effectMs + IN_FLIGHT_MS;
+  }
+
+  get #orphanedLocks(): readonly LockHolder[] {
+    const holders = this.#stage.observer.holders(this.#stage.nowMs());
+    return this.#locks.filter(({ lock }) => !holders.some((other) => other.lock === lock && toInstance(other.user) !== this.#instance));
+  }
+}
+
+/** A service's replicas are hit one at a time. The holder is hit once for each service, because another replica holds the lock afterwards. */
+export function createServiceAttack(stage: Stage, verb: ServiceVerb, victim: string): Attack {
+  const toKey = (process: ServiceProcess): string => (victim === HOLDER ? process.service : process.instance);
+  const targets = new Targets(() => findProcesses(stage, victim), toKey);
+  let check: ServiceCheck | undefined;
+  return {
+    name: `${verb}@${victim}`,
+    weight: 1,
+    durationFactor: 4,
+    findTargets: () => targets.state,
+    countRounds: () => new Set(targets.unmet.map(toKey)).size,
+    perform: async ({ aimAt, durationMs }) => {
+      const [process] = targets.take((candidates) => candidates.slice(0, 1));
+      check = process && new ServiceCheck(stage, process, verb);
+      if (process === undefined || check === undefined) return [];
+      aimAt([], [process.instance]);
+      try {
+        await stage.services.disturb(process.instance, verb, SLOW_SERVICE_MS);
+        check.begin();
+        await waitFor(stage, durationMs);
+        await check.outlastLeases();
+        check.end();
+      } finally {
+        await stage.services.restore(process.instance, verb);
+      }
+      return [];
+    },
+    conclude: async () => (await check?.conclude()) ?? { hadEffect: false, whyNot: "no process held a lock", targets: [] },
+  };
+}
