@@ -108,3 +108,32 @@ test.each([
   client.destroy();
   expect(admitted).toEqual(expected);
 });
+
+test("a cut drops bytes and new connections, and its end resets both sides", async () => {
+  const received: string[] = [];
+  const sockets: Socket[] = [];
+  const { open, relay } = await start((socket) => void sockets.push(socket.on("data", (bytes) => received.push(`${bytes}`))));
+  const client = open().resume();
+  client.write("before");
+  await expect.poll(() => received).toEqual(["before"]);
+  const served = sockets.at(-1);
+  relay.disturb("", { kind: "cut" });
+  const late = open().resume();
+  await once(late, "connect");
+  await Promise.all([client, late].map((socket) => new Promise((resolve) => socket.write("during", resolve))));
+  await relay.sync();
+  const errors = Promise.all([client, late].map((socket) => once(socket, "error")));
+  relay.disturb("", undefined);
+  expect((await errors).flat()).toMatchObject([{ code: "ECONNRESET" }, { code: "ECONNRESET" }]);
+  await expect.poll(() => served?.destroyed).toBe(true);
+  expect(received).toEqual(["before"]);
+});
+
+test("a slow link delays both directions, and keeps the bytes and the end in order", async () => {
+  const { open, relay } = await start((socket) => void socket.pipe(socket));
+  relay.disturb("", { kind: "slow", delayMs: 100 });
+  const sent = Buffer.alloc(3 * 1_024 * 1_024, "0123456");
+  const startMs = performance.now();
+  expect((await buffer(open().end(sent))).equals(sent)).toBe(true);
+  expect(performance.now() - startMs).toBeGreaterThanOrEqual(200);
+});

@@ -104,7 +104,12 @@ export function listNotes({ masterProblems, application, relay }: ChaosReport): 
 }
 
 /** Sums up how much was looked at. */
-export function formatTotals({ client: { requests, serverErrors, writes, watches }, audit, application, journalProblem }: ChaosReport): string {
+export function formatTotals({
+  client: { requests, serverErrors, writes, watches },
+  audit,
+  application,
+  journalProblem,
+}: ChaosReport): string {
   const ended = Object.values(watches.verdicts).reduce((sum, count) => sum + count, 0);
   const isComplete = journalProblem === undefined && audit.uncheckedReasons.length === 0;
   return [

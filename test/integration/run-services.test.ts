@@ -1,0 +1,87 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import type { ChaosJson } from "../../src/cli/chaos/json.js";
+import { PROGRAM } from "../kit/api.js";
+import { Workshop } from "../kit/command-line.js";
+import { longCases } from "../kit/long.js";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+
+const at = new Workshop();
+afterAll(() => at.close());
+
+const TRIMAST = `"${process.execPath}" "${PROGRAM}"`;
+const queue = (program: string): string => `"${process.execPath}" "${join(import.meta.dirname, "../../examples/queue.mjs")}" ${program}`;
+const SYSTEM = ["dispatcher", "dispatcher", "worker"].flatMap((name) => ["--service", `${name}=${queue(name)}`]);
+
+async function run(flags: readonly string[], script: string, env = {}) {
+  const args = ["run", "--roles", "store", "--no-recording", "--chaos", "1", "-o", "json", ...flags, "--", "sh", "-ec", script];
+  const ended = await at.run(args, { env: { TMPDIR: at.directory, ...env } });
+  expect(ended.stdout, ended.stderr).not.toBe("");
+  const report = JSON.parse(ended.stdout) as ChaosJson;
+  return { ...ended, report, failures: report.findings.filter(({ fails }) => fails).map(({ kind }) => kind) };
+}
+
+describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
+  test("passes the correct example under faults of single services, on two clusters", { timeout: 300_000 }, async () => {
+    const page = join(at.directory, "jobs.html");
+    const flags = ["--faults", "pause@holder,cut@worker", "--until-covered", "--jobs", "2", "--max-wait", "20s", "--report", page];
+    const { code, stderr, report } = await run([...SYSTEM, ...flags, "--check", queue("check")], queue("load"));
+    expect([code, report.findings.filter(({ level }) => level === "failure")], stderr).toEqual([0, []]);
+    expect(report.faults, stderr).toMatchObject([
+      { name: "pause@holder", services: [expect.stringMatching(/^dispatcher-[12]$/)], account: { served: { state: "passed" } } },
+      { name: "cut@worker", services: ["worker"], account: { data: { state: "passed" }, checks: { state: "passed" } } },
+    ]);
+    expect(readFileSync(page, "utf8")).toMatch(/Timeline of job 1.*worker, store.*Timeline of job 2/s);
+  });
+
+  test.each([
+    ["deaf", "cut@worker", ["--check", queue("check"), "--patience", "15s"], "check"],
+    ...longCases([
+      ["unfenced", "pause@holder", ["--check", queue("rule"), "--patience", "5s"], "check"],
+      ["idle-standby", "kill@holder", ["--fail-on", "no-takeover"], "no takeover"],
+    ] as const),
+  ] as const)("fails the example with the bug %s under %s", { timeout: 300_000 }, async (FAULTY, fault, flags, kind) => {
+    const { code, stderr, failures } = await run([...SYSTEM, "--faults", fault, "--until-covered", ...flags], queue("load"), { FAULTY });
+    expect([code, failures], stderr).toEqual([1, expect.arrayContaining([kind])]);
+  });
+
+  test("records the faults that the command injects, and repairs the last one", { timeout: 300_000 }, async () => {
+    const steps = ["kv get greeting", "kill used", "start --all", "wait --for ready --timeout 60s", "cut worker"];
+    const flags = ["--faults", "none", "--setup", `${TRIMAST} kv put greeting hello`, "--check", queue("check")];
+    const { code, stderr, report } = await run([...SYSTEM, ...flags], steps.map((step) => `${TRIMAST} ${step}`).join("; "));
+    expect([code, report.notes, stderr]).toEqual([
+      0,
+      expect.not.arrayContaining([expect.stringMatching(/did not cause/)]),
+      expect.stringContaining("greeting\nhello"),
+    ]);
+    expect(report.faults, stderr).toMatchObject([
+      { name: "own-kill", masters: [expect.any(String)], hadEffect: true },
+      { name: "own-cut@worker", services: ["worker"], account: { checks: { state: "passed" } } },
+    ]);
+  });
+
+  test("starts nothing and gives no verdict if the setup fails", async () => {
+    const { code, stderr } = await run(["--setup", "echo no schema; exit 4", "--service", "a=echo started"], "echo started");
+    expect([code, stderr.includes("started\n"), stderr]).toEqual([
+      3,
+      false,
+      expect.stringMatching(/--setup exited with 4\n +\| no schema/),
+    ]);
+  });
+
+  test.each([
+    [["--service", "a=b"], /--service requires --chaos/],
+    [["--chaos", "--service", "a"], /--service takes a name/],
+    [["--chaos", "--service", "leader=x"], /another victim/],
+    [["--chaos", "--service", "a=x", "--service", "a=x", "--service", "a-1=x"], /another service's replica/],
+    [["--chaos", "--service", "a=x", "--replicas", "2"], /cannot be used with --service/],
+    [["--chaos", "--faults", "kill@holder"], /requires --service or --replicas/],
+    [["--chaos", "--service", "a=x", "--faults", "disk@a"], /no fault of a service/],
+    [["--chaos", "--faults", "none,kill"], /unknown fault "none"/],
+    [["--chaos", "--jobs", "2"], /--jobs requires --until-covered/],
+  ])("refuses %j", async (flags, words) => {
+    expect(await at.run(["run", ...flags, "--", "echo", "ran"])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });
+  });
+});
