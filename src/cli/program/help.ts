@@ -25,6 +25,44 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     ls: ["list your clusters with their state, version, directory and kubectl context", "ls"],
     wait: ["wait until the cluster is ready, or has a quorum or leader", "wait --for ready --timeout 60s"],
   },
+  "Fault injection": {
+    kill: ["SIGKILL masters (and report the failover) or a container node and its pods", "kill leader"],
+    pause: ["SIGSTOP masters", "pause m2"],
+    resume: ["SIGCONT paused masters", "resume m2"],
+    partition: ["isolate masters from the others, as dropped packets do", "partition m1 --for 10s"],
+    cut: [
+      "cut the links of one master, the link between two, or the connections of a service under run --chaos",
+      "cut m1 m2 --one-way",
+      "cut m3",
+    ],
+    slow: [
+      "delay the links of one master, the link between two, or the connections of a service under run --chaos",
+      "slow m2 200ms",
+      "slow m1 m2 1s --one-way",
+    ],
+    disk: ["make a master's disk slow or hang", "disk m2 --slow 300ms"],
+    clock: ["shift a master's wall clock", "clock m2 +5m", "clock m2 -5m"],
+    heal: ["end all injected faults and pauses, of masters and of clients", "heal"],
+  },
+  Testing: {
+    try: [
+      "test a client program under injected faults, and report those that break it",
+      "try --setup crds.sh --steps steps.sh -- ./operator",
+      "try --plan try/9.json -- ./operator",
+    ],
+    run: [
+      "run a command with a temporary cluster in KUBECONFIG and ETCD_ENDPOINTS",
+      "run -- ./e2e.sh",
+      "run --chaos --faults all -- ./e2e.sh",
+      "run --masters 1 -- helm install shop ./chart",
+    ],
+    fault: [
+      "inject a fault into one client's requests; without arguments, list the faults",
+      "fault --user my-operator watch-late secrets 3s",
+      "fault --user system:anonymous --store write-timeout jobs/ --times 1",
+    ],
+    clients: ["show the clients with their watches, lag, faults and API misuse", "clients"],
+  },
   Inspection: {
     status: ["show the masters, the leader and how many failures the cluster can tolerate", "status -o wide"],
     health: ["the image's health check: exit with 0 if a master of this container serves with a quorum", "health"],
@@ -114,44 +152,6 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     certs: ["create certificates, one folder per machine", "certs --config cluster.yaml --out certs"],
     master: ["run one master in the foreground", "master --name m1 --config cluster.yaml"],
     apiserver: ["run only an API server, on a remote Trimast or etcd", "apiserver --etcd-endpoints http://127.0.0.1:2379"],
-  },
-  "Fault injection": {
-    kill: ["SIGKILL masters (and report the failover) or a container node and its pods", "kill leader"],
-    pause: ["SIGSTOP masters", "pause m2"],
-    resume: ["SIGCONT paused masters", "resume m2"],
-    partition: ["isolate masters from the others, as dropped packets do", "partition m1 --for 10s"],
-    cut: [
-      "cut the links of one master, the link between two, or the connections of a service under run --chaos",
-      "cut m1 m2 --one-way",
-      "cut m3",
-    ],
-    slow: [
-      "delay the links of one master, the link between two, or the connections of a service under run --chaos",
-      "slow m2 200ms",
-      "slow m1 m2 1s --one-way",
-    ],
-    disk: ["make a master's disk slow or hang", "disk m2 --slow 300ms"],
-    clock: ["shift a master's wall clock", "clock m2 +5m", "clock m2 -5m"],
-    heal: ["end all injected faults and pauses, of masters and of clients", "heal"],
-  },
-  Testing: {
-    try: [
-      "test a client program under injected faults, and report those that break it",
-      "try --setup crds.sh --steps steps.sh -- ./operator",
-      "try --plan try/9.json -- ./operator",
-    ],
-    run: [
-      "run a command with a temporary cluster in KUBECONFIG and ETCD_ENDPOINTS",
-      "run -- ./e2e.sh",
-      "run --chaos --faults all -- ./e2e.sh",
-      "run --masters 1 -- helm install shop ./chart",
-    ],
-    fault: [
-      "inject a fault into one client's requests; without arguments, list the faults",
-      "fault --user my-operator watch-late secrets 3s",
-      "fault --user system:anonymous --store write-timeout jobs/ --times 1",
-    ],
-    clients: ["show the clients with their watches, lag, faults and API misuse", "clients"],
   },
 };
 
