@@ -57,12 +57,14 @@ test.each<[Env, readonly string[], boolean, string]>([
 test("a password file wins over the variable, however it was saved, and must not be empty", () => {
   const file = join(folderFor("trimast-bitnami-"), "password");
   const env = { ETCD_ROOT_PASSWORD: "other", ETCD_ROOT_PASSWORD_FILE: file };
-  for (const text of ["pass word", "pass word\n", "\uFEFFpass word\r\n"]) {
+  for (const text of ["pass word", "pass word\n", "\uFEFFpass word\r\n", Buffer.from("\uFEFFpass word\r\n", "utf16le")]) {
     writeFileSync(file, text);
     expect(readRootPassword(env)).toBe("pass word");
   }
   writeFileSync(file, "\n");
   expect(() => readRootPassword(env)).toThrow("empty file");
+  writeFileSync(file, "pässword", "latin1");
+  expect(() => readRootPassword(env)).toThrow(/no text in UTF-8 or UTF-16$/);
 });
 
 test("the log gets no password and no value of an unknown variable", () => {

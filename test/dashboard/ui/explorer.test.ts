@@ -425,6 +425,16 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     await page.keyboard.press("Escape");
     await pane(`ConfigMap ${names.at(-1)}`).waitFor({ state: "detached" });
   });
+  test("with text of twice the size, no name is cut, and a jump shows its rows", async () => {
+    await page.evaluate('document.documentElement.style.fontSize = "175%"');
+    const cell = `document.querySelector(".grid td")`;
+    await expect.poll(() => page.evaluate(`${cell}.offsetHeight`)).toBe(64);
+    expect(await page.evaluate(`${cell}.scrollWidth - ${cell}.clientWidth`)).toBe(0);
+    await page.evaluate('document.querySelector(".grid").scrollTop = 500 * 64');
+    const offset = `(document.querySelector('.grid [aria-rowindex="502"]')?.getBoundingClientRect().top ?? 0) - document.querySelector(".grid th").getBoundingClientRect().bottom`;
+    await expect.poll(() => page.evaluate(`Math.round(${offset})`)).toBe(0);
+    await page.evaluate('document.documentElement.style.fontSize = ""');
+  });
   const focused = () => page.evaluate("document.activeElement?.textContent");
 
   test("the page had nothing to complain of, and ran nobody's text", async () => {

@@ -1,6 +1,7 @@
 import { useRef } from "preact/hooks";
 import { Reading } from "../parts/reading.jsx";
 import { formatNumber } from "../parts/text.js";
+import { scaledPx, textScale } from "../parts/text-scale.js";
 import { useWidth } from "../parts/windowed.js";
 import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.js";
 import { CHART_SPAN_MS, type LatencySample, probeState, samples } from "./pulse.js";
@@ -25,7 +26,7 @@ const latencyToY = (ms: number): number =>
  */
 export function Latency() {
   const container = useRef<HTMLDivElement>(null);
-  const width = useWidth(container);
+  const width = useWidth(container) / textScale.value;
   const nowMs = Date.now();
   // Both data sources are Preact signals, sorted oldest first. `samples` (from pulse.ts, which sends the periodic test writes) holds the
   // result of each write. `marks` (from story.ts, which tracks changes in the cluster) holds one `Mark` for each event to draw.
@@ -47,8 +48,9 @@ export function Latency() {
       </header>
       <div ref={container} class="latency">
         <svg
-          width={width}
-          height={HEIGHT}
+          viewBox={`0 0 ${width} ${HEIGHT}`}
+          width={scaledPx(width)}
+          height={scaledPx(HEIGHT)}
           role="img"
           aria-label={["Chart of the last writes", ...visibleMarks.map((mark) => mark.text)].join("; ")}
         >

@@ -64,7 +64,7 @@ function targetOf(object: Fields, fallback: string): { readonly path: string; re
   const kind = kindNamed(groupOf(apiVersion), kindName);
   if (kind === undefined) return `The cluster knows no ${kindName} of ${apiVersion}.`;
   const namespace = isFields(metadata) ? metadata["namespace"] : undefined;
-  const inside = typeof namespace === "string" ? namespace : fallback;
+  const inside = typeof namespace === "string" && namespace !== "" ? namespace : fallback;
   const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
   return { path: pathOf({ ...kind, version }, inside), kind };
 }

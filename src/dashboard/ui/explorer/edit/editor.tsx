@@ -1,8 +1,10 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { scaledPx } from "../../parts/text-scale.js";
 import { useWindow } from "../../parts/windowed.js";
 import { tokensIn } from "./tokens.js";
 
-export const LINE_PX = 20;
+const LINE_PX = 20;
+export const lineHeightPx = (): number => scaledPx(LINE_PX);
 
 export interface EditorProps {
   readonly text: string;
@@ -18,7 +20,7 @@ export interface EditorProps {
 /** An ordinary field for text, with the same text in colours behind it. */
 export function Editor({ text, isFixed, wrong, change, moved, field }: EditorProps) {
   const lines = text.split("\n");
-  const { first, end } = useWindow(field, lines.length, LINE_PX);
+  const { first, end } = useWindow(field, lines.length, lineHeightPx());
   const behind = useRef<HTMLDivElement>(null);
   const follow = (): void => {
     const { scrollTop = 0, scrollLeft = 0 } = field.current ?? {};
@@ -38,10 +40,10 @@ export function Editor({ text, isFixed, wrong, change, moved, field }: EditorPro
     insert(field.current, `\n${/^ */.exec(line)?.[0] ?? ""}${/^ *- /.test(line) ? "  " : ""}`);
   };
   return (
-    <div class="editor mono">
+    <div class="editor mono" style={{ "--line-height": `${lineHeightPx()}px` }}>
       <div class="behind" aria-hidden="true">
         <div ref={behind}>
-          <div style={{ height: `${first * LINE_PX}px` }} />
+          <div style={{ height: `${first * lineHeightPx()}px` }} />
           {lines.slice(first, end).map((line, i) => (
             <div key={first + i} class={wrong.has(first + i + 1) ? "line wrong" : "line"}>
               <i>{first + i + 1}</i>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Kind } from "../../parts/kinds.js";
 import type { Problem } from "./change.js";
-import { Editor, insert, LINE_PX } from "./editor.jsx";
+import { Editor, insert, lineHeightPx } from "./editor.jsx";
 import { Helper } from "./helper.jsx";
 import { pathAt } from "./place.js";
 import { type Explain, explainer } from "./schema.js";
@@ -33,7 +33,7 @@ export function Writing({ kind, text, isFixed, problems, change, children }: Wri
     const start = lines.slice(0, to - 1).join("\n").length + (to > 1 ? 1 : 0);
     element.focus();
     element.setSelectionRange(start, start + (lines[to - 1]?.length ?? 0));
-    element.scrollTop = Math.max(0, (to - 5) * LINE_PX);
+    element.scrollTop = Math.max(0, (to - 5) * lineHeightPx());
   };
   return (
     <div class="tall">

@@ -1,5 +1,6 @@
 import { Component } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { scaledPx, textScale } from "../../parts/text-scale.js";
 import { useWidth, useWindow } from "../../parts/windowed.js";
 import { query, setQuery } from "../../route.js";
 import { linkToObject, objectShown } from "../address.js";
@@ -8,6 +9,7 @@ import { Age, startOf } from "./ages.jsx";
 import { type Sort, sortIn } from "./choose.js";
 import type { Column, Row } from "./rows.js";
 
+// These lengths, and the widths of columns, hold for the usual size of text.
 const ROW_PX = 32;
 /** Of a cell with its padding. */
 const CELL_PX = { least: 56, most: 340, name: 460, nameLeast: 225, padding: 30 } as const;
@@ -33,25 +35,26 @@ export interface GridProps {
 /** A table of any length: rows out of sight are not made. Arrows move in it, Enter opens. */
 export function Grid({ kind, label, columns, rows, hasNamespaces }: GridProps) {
   const box = useRef<HTMLDivElement>(null);
-  const width = useWidth(box);
+  const width = useWidth(box) / textScale.value;
+  const rowPx = scaledPx(ROW_PX);
   const shown = useMemo(() => columnsFor(columns, rows, hasNamespaces, width), [columns, rows, hasNamespaces, width]);
-  const { first, end } = useWindow(box, rows.length, ROW_PX);
-  const { current, press } = useArrows(box, rows);
+  const { first, end } = useWindow(box, rows.length, rowPx);
+  const { current, press } = useArrows(box, rows, rowPx);
   const open = objectShown.value;
   const sort = sortIn(query.value.get("sort") ?? "");
   // One link is made, and its middle replaced for each row.
   const [before = "", after = ""] = linkToObject({ kind, namespace: "*", name: "*" }).split("*/*");
   return (
-    <div class="grid" ref={box}>
-      <div style={{ height: `${(rows.length + 1) * ROW_PX}px` }}>
+    <div class="grid" ref={box} style={{ "--row-height": `${rowPx}px` }}>
+      <div style={{ height: `${(rows.length + 1) * rowPx}px` }}>
         <table
           aria-label={label}
           aria-rowcount={rows.length + 1}
-          style={{ marginTop: `${first * ROW_PX}px`, minWidth: `${shown.reduce((sum, c) => sum + c.px, 0)}px` }}
+          style={{ marginTop: `${first * rowPx}px`, minWidth: `${scaledPx(shown.reduce((sum, c) => sum + c.px, 0))}px` }}
         >
           <colgroup>
             {shown.map((c) => (
-              <col key={c.name} style={{ width: `${c.px}px` }} />
+              <col key={c.name} style={{ width: `${scaledPx(c.px)}px` }} />
             ))}
           </colgroup>
           <thead>
@@ -196,7 +199,7 @@ function widthOf(texts: readonly string[], mostPx: number): number {
 }
 
 /** One row takes the focus; the keys of a list move it, also to rows that are not made yet. */
-function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly Row[]) {
+function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly Row[], rowPx: number) {
   const [current, move] = useState(0);
   const wanted = useRef(false);
   useEffect(() => {
@@ -210,7 +213,7 @@ function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly
     const element = box.current;
     const from = Number((event.target as HTMLElement).dataset["row"] ?? Number.NaN);
     if (element === null || Number.isNaN(from)) return;
-    const page = Math.max(1, Math.floor(element.clientHeight / ROW_PX) - 2);
+    const page = Math.max(1, Math.floor(element.clientHeight / rowPx) - 2);
     const steps: Readonly<Record<string, number>> = {
       ArrowDown: 1,
       ArrowUp: -1,
@@ -226,9 +229,9 @@ function useArrows(box: { readonly current: HTMLElement | null }, rows: readonly
     wanted.current = true;
     move(to);
     // Below the head, which stays.
-    const top = to * ROW_PX;
+    const top = to * rowPx;
     if (top < element.scrollTop) element.scrollTop = top;
-    else if (top + 2 * ROW_PX > element.scrollTop + element.clientHeight) element.scrollTop = top + 2 * ROW_PX - element.clientHeight;
+    else if (top + 2 * rowPx > element.scrollTop + element.clientHeight) element.scrollTop = top + 2 * rowPx - element.clientHeight;
   };
   return { current: Math.min(current, Math.max(0, rows.length - 1)), press };
 }

@@ -1,6 +1,7 @@
 import { FitAddon } from "@xterm/addon-fit";
 import { type ITheme, Terminal } from "@xterm/xterm";
 import "@xterm/xterm/css/xterm.css";
+import { scaledPx } from "../../parts/text-scale.js";
 
 const SCROLLBACK_ROWS = 2_000;
 /** Limits the output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */
@@ -14,7 +15,7 @@ Terminal.strings.promptLabel = "Terminal: what you type goes to the container. P
 /** The xterm.js terminal for the dashboard's exec sessions. It owns its DOM element, so it keeps its content while no page shows it. */
 export class Screen {
   readonly terminal = new Terminal({
-    fontSize: 13,
+    fontSize: scaledPx(13),
     scrollback: SCROLLBACK_ROWS,
     screenReaderMode: true,
     // A container's output must not open pages.
