@@ -22,8 +22,7 @@ const readInstanceId = ({ metadata }: Node): string | undefined => metadata.anno
 /** Returns why a node cannot be restarted from here, with advice, or undefined if it can. */
 export function whyNotRestartable(node: Node): string | undefined {
   if (!isReady(node)) return "it is offline or not ready   fix: start its machine, or run this command there: systemctl restart trimast";
-  if (getNodeVersion(node) === null)
-    return "it runs another kubelet implementation   fix: on its machine, run: systemctl restart trimast";
+  if (getNodeVersion(node) === null) return "it runs another kubelet implementation   fix: on its machine, run: systemctl restart trimast";
   return readInstanceId(node) === undefined
     ? "it is not managed by a worker's systemd service   fix: on its machine, stop the node process and start it again"
     : undefined;
