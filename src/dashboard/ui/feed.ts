@@ -88,6 +88,7 @@ class Feed {
     }
     this.#close();
     setTimeout(() => this.#connectIfNeeded(), this.#pauseMs);
+    // `nextBackoffMs` is in `lib/base`, which the page does not load.
     this.#pauseMs = Math.min(PAUSE_MS_MAX, this.#pauseMs * 2);
   }
 

@@ -23,5 +23,7 @@ export const COMMAND_START_MS_MAX = 30_000;
 /** The page's test write counts as failed after this time. Until then it is sent again through all masters, at this interval. */
 export const PULSE_MS_MAX = 1_000;
 export const PULSE_AGAIN_MS = 100;
+/** A test write that is acknowledged within this time still shows that the cluster is slow, and not down. */
+export const PULSE_LATE_MS_MAX = 5_000;
 /** The interval between updates of the requests view, and the time that each other master has to report its part. */
 export const REQUESTS_FRAME_MS = 1_000;

@@ -236,11 +236,14 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the explorer in a
     await page.getByText("shop rolls back").waitFor();
     expect(await api.kubectl("get", "deployment", "shop", "-o", "jsonpath={.spec.template}")).toMatch(/^(?!.*pod-template-hash).*shop:old/);
     await api.kubectl("create", "cronjob", "nightly", "--image=nightly", "--schedule=0 3 * * *");
+    await api.kubectl("patch", "cronjob", "nightly", "-p", '{"spec":{"jobTemplate":{"metadata":{"annotations":{"team":"shop"}}}}}');
     await go("#/objects/cronjobs.batch/default/nightly");
-    await page.getByRole("button", { name: "Run now" }).click();
+    await page.getByRole("button", { name: "Run now" }).dblclick({ delay: 5 });
     await pane("CronJob nightly")
       .getByRole("link", { name: /^nightly-/ })
       .waitFor();
+    expect((await api.kubectl("get", "jobs", "-o", "name")).match(/nightly-/g), "a double click counts once").toHaveLength(1);
+    expect(await api.kubectl("get", "jobs", "-o", "jsonpath={..annotations.team}")).toBe("shop");
   });
 
   test("a node is drained as its pods' budgets allow, and what would be lost stays", async () => {

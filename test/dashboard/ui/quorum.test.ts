@@ -121,6 +121,16 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });
 
+  test("writes that take more than a second are slow, and no outage", async () => {
+    for (const name of ["m1", "m2", "m3"]) await api.trimast("disk", name, "--slow", "1100ms");
+    await page.reload();
+    // Before its first acknowledged write, the chart has no median.
+    await page.getByText(/^median \d,\d{3} ms/).waitFor();
+    await api.trimast("kv", "put", "on-slow-disks", "stored");
+    await api.trimast("heal");
+    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+  });
+
   test("Heal all resumes a paused master, as the command does", async () => {
     await api.trimast("clock", "m1", "+1s");
     await api.trimast("pause", "m2");

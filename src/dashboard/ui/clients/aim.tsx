@@ -13,6 +13,7 @@ import { toFaultCliArguments } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
+import { singleClick } from "../parts/single-click.js";
 import { shellQuote } from "../parts/text.js";
 import { clusterInfo } from "../shell/about.js";
 import { API_NAMES } from "./client.jsx";
@@ -128,7 +129,7 @@ function FaultButton({ fault }: { readonly fault: ClientFault }) {
       <button
         type="button"
         aria-expanded={needsCommandLine ? isOpen : undefined}
-        onClick={needsCommandLine ? () => setOpen(!isOpen) : inject}
+        onClick={needsCommandLine ? () => setOpen(!isOpen) : singleClick(inject)}
       >
         <span class="tags">
           <b>{needsCommandLine ? `${kind} …` : kind}</b>{" "}

@@ -4,6 +4,7 @@ import type { ClientsFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendFaultCommand } from "../parts/orders.js";
+import { singleClick } from "../parts/single-click.js";
 import { formatAge, formatNumber, pluralize } from "../parts/text.js";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
@@ -91,7 +92,7 @@ function ActiveFault({
         {pluralize(hits, "hit")}, {remainingTime}
       </span>
       {mayHeal && (
-        <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={heal}>
+        <button type="button" aria-label={`Heal ${formatFault(fault)}`} onClick={singleClick(heal)}>
           Heal
         </button>
       )}

@@ -4,6 +4,7 @@ import { Refused } from "../api.js";
 import { Icon } from "../parts/icon.jsx";
 import { showNotice } from "../parts/notices.jsx";
 import { sendCommand } from "../parts/orders.js";
+import { singleClick } from "../parts/single-click.js";
 import { speedUpWriteProbe } from "./pulse.js";
 import { roleOf } from "./ring.jsx";
 import { addKillMarkToChart } from "./story.js";
@@ -145,7 +146,7 @@ export function MasterActions({ frame, member, pinSelection }: MasterActionsProp
                   class={BUTTON_CLASSES[action.command]}
                   title={action.tooltip}
                   disabled={stoppedActions !== undefined && !(group in stoppedActions)}
-                  onClick={() => void runAction(action)}
+                  onClick={singleClick(() => runAction(action))}
                 >
                   {action.command === "kill" && <Icon name="fault" />}
                   {action.text}

@@ -3,6 +3,7 @@ import { showNotice } from "../parts/notices.jsx";
 import { sendCommand, sendFaultCommand } from "../parts/orders.js";
 import { knownUnless } from "../parts/read.js";
 import { Reading } from "../parts/reading.jsx";
+import { singleClick } from "../parts/single-click.js";
 import { linkToClient } from "../route.js";
 import { speedUpWriteProbe } from "./pulse.js";
 
@@ -44,7 +45,7 @@ function ActionButton({ remedy }: { readonly remedy: Remedy }) {
     request.catch((error: Error) => showNotice(error.message, "bad"));
   };
   return (
-    <button type="button" onClick={applyRemedy}>
+    <button type="button" onClick={singleClick(applyRemedy)}>
       {getButtonLabel(remedy)}
     </button>
   );

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { NodeAct, NodeFrame } from "../../server/feed/index.js";
 import { sendCommand } from "../parts/orders.js";
+import { singleClick } from "../parts/single-click.js";
 
 const OFFERS: Readonly<Record<NodeFrame["state"], readonly { readonly act: NodeAct; readonly text: string; readonly about: string }[]>> = {
   running: [
@@ -30,7 +31,7 @@ export function Nodes({ nodes }: { readonly nodes: readonly NodeFrame[] }) {
               {name} {state}
             </span>
             {OFFERS[state].map(({ act: what, text, about }) => (
-              <button key={what} type="button" title={about} aria-label={`${text} ${name}`} onClick={() => void act(name, what)}>
+              <button key={what} type="button" title={about} aria-label={`${text} ${name}`} onClick={singleClick(() => act(name, what))}>
                 {text}
               </button>
             ))}

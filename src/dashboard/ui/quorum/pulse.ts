@@ -1,7 +1,8 @@
 import { signal } from "@preact/signals";
 import { NO_WRITE } from "../../server/feed/index.js";
-import { fetchApi, Refused } from "../api.js";
+import { fetchJson, Refused } from "../api.js";
 import { failedRead, isTemporary, known, LOADING, type Read } from "../parts/read.js";
+import { sleep } from "../parts/sleep.js";
 
 // The write probe behind the dashboard's latency chart. The page keeps posting to /trimast/pulse, which commits an empty write through
 // Raft, and records how long each request takes.
@@ -37,15 +38,15 @@ export const speedUpWriteProbe = (): void => {
   fastUntilMs = Date.now() + FAST_PERIOD_MS;
 };
 
-/** Resolves with whether the cluster took the write. A master that does not respond, or refuses the request, says nothing about that. */
-const sendProbeWrite = (): Promise<boolean | Error> =>
-  fetchApi("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(RESPONSE_MS_MAX) }).then(
-    () => true,
+/**
+ * Resolves with the time that the acknowledged write took in the master, or with false if the cluster took none. A master that does not
+ * respond, or refuses the request, says nothing about that.
+ */
+const sendProbeWrite = (): Promise<{ readonly ms: number } | false | Error> =>
+  fetchJson<{ readonly ms: number }>("/trimast/pulse", { method: "POST", signal: AbortSignal.timeout(RESPONSE_MS_MAX) }).catch(
     (error: Error) =>
       error instanceof Refused ? error.reason !== NO_WRITE && error : new Error("The master of this page did not respond."),
   );
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Starts the probe, and returns a function that stops it. The probe's writes change neither the store's data nor its revision. */
 export function startWriteProbe(): () => void {
@@ -66,7 +67,7 @@ export function startWriteProbe(): () => void {
       if (succeeded instanceof Error) {
         if (!isTemporary(succeeded)) return;
         failedSinceMs = undefined;
-        await pause(atMs < fastUntilMs ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
+        await sleep(atMs < fastUntilMs ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
         continue;
       }
       // Drop samples that are too old for the chart. Also drop the sample of the previous attempt if it failed, because the new sample
@@ -75,10 +76,11 @@ export function startWriteProbe(): () => void {
         (sample) => sample.atMs > atMs - CHART_SPAN_MS && (sample.ms !== undefined || sample.failedSinceMs !== failedSinceMs),
       );
       if (!succeeded) failedSinceMs ??= startMs;
-      const ms = succeeded ? atMs - (failedSinceMs ?? startMs) : undefined;
+      // In a slow cluster, the acknowledged write may be older than this request.
+      const ms = succeeded ? Math.max(succeeded.ms, atMs - (failedSinceMs ?? startMs)) : undefined;
       samples.value = [...recent, { atMs, ms, ...(failedSinceMs !== undefined && { failedSinceMs }) }];
       if (succeeded) failedSinceMs = undefined;
-      await pause(atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
+      await sleep(atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);
       if (!document.hidden) continue;
       // Browsers throttle hidden pages, which would distort the samples, so wait until the page is visible.
       await new Promise<void>((resolve) => document.addEventListener("visibilitychange", () => resolve(), { once: true }));

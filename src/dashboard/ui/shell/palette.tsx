@@ -3,6 +3,7 @@ import { PAGES } from "../pages.js";
 import { Icon } from "../parts/icon.jsx";
 import { knownUnless, mapRead, type Read, readValue, useRead } from "../parts/read.js";
 import { Reading } from "../parts/reading.jsx";
+import { sleep } from "../parts/sleep.js";
 import { go, linkTo } from "../route.js";
 import { isTyping } from "./keys.js";
 
@@ -118,7 +119,7 @@ function Search({ close }: { readonly close: () => void }) {
 function useFound(text: string): { readonly found: readonly Found[]; readonly read: Read<readonly Found[]> } {
   const [kinds, setKinds] = useState<readonly Found[]>([]);
   const [read] = useRead<readonly Found[]>(text, async (signal) => {
-    if (text !== "") await new Promise((resolve) => setTimeout(resolve, WAIT_MS));
+    if (text !== "") await sleep(WAIT_MS);
     signal.throwIfAborted();
     const { findKinds, findObjects } = await import("../explorer/find.js");
     setKinds(await findKinds());

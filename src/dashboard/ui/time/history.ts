@@ -2,6 +2,7 @@ import { computed, signal } from "@preact/signals";
 import type { Change, HistoryPage } from "../../server/history/index.js";
 import { fetchJson } from "../api.js";
 import { failedRead, isTemporary, known, LOADING, type Read, readValue } from "../parts/read.js";
+import { sleep } from "../parts/sleep.js";
 
 /** Changes that the page keeps; a busy cluster writes more in an hour. The oldest ones go first. */
 const KEPT_MAX = 20_000;
@@ -36,7 +37,7 @@ export function followHistory(): () => void {
         history.value = failedRead(error as Error, history.value);
         if (!isTemporary(error as Error)) return;
       }
-      await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+      await sleep(EVERY_MS);
     }
   };
   void turn();

@@ -2,6 +2,7 @@ import { readEachKind } from "../parts/each-kind.js";
 import { discover, type Kind, pathOf } from "../parts/kinds.js";
 import { type Read, useRead } from "../parts/read.js";
 import { Reading } from "../parts/reading.jsx";
+import { sleep } from "../parts/sleep.js";
 import { formatNumber } from "../parts/text.js";
 import { listAt } from "./at-revision.js";
 
@@ -79,7 +80,7 @@ function OneKind({ kind, table, hasNamespaces }: Listed & { readonly hasNamespac
 
 async function allAt(namespace: string, moment: number | undefined, signal: AbortSignal): Promise<Read<readonly Listed[]>> {
   // The slider passes many moments on its way.
-  await new Promise((resolve) => setTimeout(resolve, SETTLED_MS));
+  await sleep(SETTLED_MS);
   signal.throwIfAborted();
   // Kinds without `watch`, such as metrics, are not stored, and have no history.
   const wanted = (await discover()).filter((kind) => kind.isNamespaced && kind.verbs.has("watch") && !LEFT_OUT.has(kind.plural));

@@ -6,6 +6,7 @@ import { showNotice } from "../../parts/notices.jsx";
 import { useJson } from "../../parts/read.js";
 import { Reading } from "../../parts/reading.jsx";
 import { type Right, useRights } from "../../parts/rights.js";
+import { singleClick } from "../../parts/single-click.js";
 import { type Deed, deedsOf, patch } from "./deeds.js";
 import type { TabProps } from "./pane.jsx";
 
@@ -51,7 +52,7 @@ export function Acts({ kind, object }: TabProps) {
       {deeds
         .filter(({ text }) => rights.has(text))
         .map((deed) => (
-          <button key={deed.text} type="button" title={deed.about} onClick={() => run(deed.run)}>
+          <button key={deed.text} type="button" title={deed.about} onClick={singleClick(() => run(deed.run))}>
             {deed.text}
           </button>
         ))}

@@ -79,7 +79,7 @@ function suspend(kind: Kind, object: KubeObject): Deed {
 /** As `kubectl create job --from` does it. */
 function runNow({ group, version, kind }: Kind, { metadata, spec }: KubeObject): Deed {
   const { name, namespace = "", uid } = metadata;
-  const template = spec?.["jobTemplate"] as { readonly metadata?: object; readonly spec?: object } | undefined;
+  const template = spec?.["jobTemplate"] as { readonly metadata?: { readonly annotations?: object }; readonly spec?: object } | undefined;
   return {
     text: "Run now",
     about: "makes a job of it at once",
@@ -87,7 +87,7 @@ function runNow({ group, version, kind }: Kind, { metadata, spec }: KubeObject):
     run: async () => {
       const job = `${name.slice(0, 40)}-${Date.now().toString(36)}`;
       const owner = { apiVersion: `${group}/${version}`, kind, name, uid, controller: true };
-      const annotations = { "cronjob.kubernetes.io/instantiate": "manual" };
+      const annotations = { "cronjob.kubernetes.io/instantiate": "manual", ...template?.metadata?.annotations };
       const body = { ...template, metadata: { ...template?.metadata, name: job, annotations, ownerReferences: [owner] } };
       await fetchApi(`/apis/batch/v1/namespaces/${namespace}/jobs`, { method: "POST", body: encodeJson(body) });
       return `Job ${job} has begun`;

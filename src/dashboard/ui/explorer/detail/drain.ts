@@ -1,5 +1,6 @@
 import { encodeJson } from "../../../../lib/base/json/index.js";
 import { fetchApi, fetchJson, Refused } from "../../api.js";
+import { sleep } from "../../parts/sleep.js";
 import { pluralize } from "../../parts/text.js";
 import type { KubeObject } from "../object.js";
 
@@ -50,7 +51,7 @@ export async function drain(node: string): Promise<string> {
     const { alone, moving } = await podsOn(node);
     if (moving.length === 0) return alone.length === 0 ? `${node} is drained` : `${node} is drained, but for ${staying(alone)}`;
     held = (await Promise.all(moving.map(evict))).filter((why) => why !== undefined);
-    await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+    await sleep(AGAIN_MS);
   }
   throw new Error(`${node} is not drained yet. ${held[0] ?? "Its pods take long to end"}`);
 }

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { createDraftStore } from "../../parts/drafts.js";
 import type { Kind } from "../../parts/kinds.js";
 import { showNotice } from "../../parts/notices.jsx";
+import { singleClick } from "../../parts/single-click.js";
 import { go } from "../../route.js";
 import { filters, linkToList } from "../address.js";
 import type { Problem } from "./change.js";
@@ -36,7 +37,7 @@ export function New({ kind }: { readonly kind: Kind }) {
   };
   return (
     <Writing kind={kind} text={text} isFixed={false} problems={problems} change={write}>
-      <button type="button" class="main" disabled={isBusy} onClick={() => void send()}>
+      <button type="button" class="main" disabled={isBusy} onClick={singleClick(send)}>
         Create
       </button>
       <span class="faint">One object or many, divided by lines of three dashes.</span>
