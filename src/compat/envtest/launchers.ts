@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { shellQuote } from "../../lib/base/words/index.js";
+import { scriptQuote } from "../../lib/base/words/index.js";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
 
 // Implements `trimast envtest`. controller-runtime's envtest starts the programs `etcd` and `kube-apiserver` from the
@@ -113,7 +113,7 @@ function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
 function writeLauncher(path: string, command: readonly string[]): void {
   const tempPath = `${path}.${randomUUID()}.tmp`;
   try {
-    writeFileSync(tempPath, `${HEADER}exec ${command.map(shellQuote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
+    writeFileSync(tempPath, `${HEADER}exec ${command.map(scriptQuote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
     if (isForeignFile(path)) throw foreignFileError(path);
     renameSync(tempPath, path);
   } finally {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { MasterSettings } from "../../cluster/directory/index.js";
 import {
@@ -11,6 +11,7 @@ import {
   withoutBindHosts,
 } from "../../cluster/settings/index.js";
 import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
+import { readText } from "../../lib/host/text/index.js";
 import { httpsUrl } from "./address.js";
 
 // A master (control-plane process) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
@@ -22,7 +23,7 @@ import { httpsUrl } from "./address.js";
 /** The settings file that operators edit. It is read on every startup. Omitted settings keep their initial values. */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
 export const readSettingsText = (dataDir: string): string | undefined =>
-  existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
+  existsSync(settingsPath(dataDir)) ? readText(settingsPath(dataDir)) : undefined;
 
 /** Returns the initial settings with the settings file applied. */
 export async function withSettingsFile(initialSettings: MasterSettings, file: string): Promise<MasterSettings> {

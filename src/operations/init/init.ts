@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import {
   hasMemberData,
@@ -167,7 +167,7 @@ async function throwIfClusterSettingsDiffer({ dataDir, front, tlsSan, config }: 
     throw alreadySetUpError(machine, "--front");
 
   const settingsFile = settingsPath(dataDir);
-  const storedText = existsSync(settingsFile) ? readFileSync(settingsFile, "utf8") : undefined;
+  const storedText = existsSync(settingsFile) ? readText(settingsFile) : undefined;
   const changedFlagError = (flag: string): OperationError =>
     new OperationError("wrongMachineState", alreadySetUpError(machine, flag).message, {
       fix: `edit ${settingsFile} on each master, then: trimast restart --rolling`,

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { textOf } from "../../../src/lib/base/index.js";
 import { readText } from "../../../src/lib/host/text/index.js";
+import { readSettingsText, settingsPath } from "../../../src/master/machine/settings.js";
 
 const TEXT = "name: Zoë\nplace: 東京 🚉\n";
 const utf16 = (text: string, isBig: boolean): Buffer => {
@@ -36,6 +37,10 @@ describe("a file of text", () => {
     writeFileSync(file, bytes);
     expect(() => readText(file)).toThrow(message);
     expect(() => readText(file)).toThrow(/file\.yaml, .*save it as UTF-8$/);
+  });
+  test.each(SAVED)("in %s reaches a joining master as it was written", (_name, bytes) => {
+    writeFileSync(settingsPath(directory), bytes);
+    expect(readSettingsText(directory)).toBe(TEXT);
   });
   test("that holds the sign for what could not be read keeps it", () => expect(textOf(Buffer.from("a\ufffdb"))).toBe("a\ufffdb"));
   test("comes back as it was saved, or not at all", () => {

@@ -99,6 +99,13 @@ const answer = (more: object): string =>
   });
 
 describe("programs that get logins of a cloud's registries", () => {
+  test("may be configured in UTF-16", async () => {
+    program("cloud", `echo '${answer({ cacheKeyType: "Image" })}'`);
+    const options = config(PROVIDER);
+    const file = options.providers.config;
+    writeFileSync(file, `\ufeff${readFileSync(file, "utf8")}`, "utf16le");
+    expect(await namesFor(await open(options), "eu.cloud.example/shop:1")).toEqual(["u:p"]);
+  });
   test("hear which image it is, with their arguments and variables", async () => {
     program("cloud", `cat >${base}/asked; echo "$1 $KEY" >${base}/how; echo '${answer({ cacheKeyType: "Image" })}'`);
     const logins = await open(config({ ...PROVIDER, args: ["get"], env: [{ name: "KEY", value: "v" }] }));

@@ -1,3 +1,3 @@
 export { formatAge, formatExactDuration } from "./durations.js";
 export { pluralize } from "./pluralize.js";
-export { shellQuote } from "./shell-quote.js";
+export { scriptQuote, shellQuote } from "./shell-quote.js";

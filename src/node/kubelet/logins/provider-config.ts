@@ -1,8 +1,9 @@
 import { accessSync, constants, existsSync } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { parseDuration } from "../../../kube/meta/index.js";
 import { parseStrictYaml } from "../../../kube/schema/index.js";
+import { readText } from "../../../lib/host/text/index.js";
 
 /** Files and folder as a kubelet's `--image-credential-provider-config` and `--image-credential-provider-bin-dir` name them. */
 export interface ProviderPlaces {
@@ -29,7 +30,7 @@ export async function readProviders({ config, programs }: ProviderPlaces): Promi
   const seen = new Set<string>();
   const all: ProviderSettings[] = [];
   for (const file of await configFiles(config))
-    for (const provider of providersIn(file, parseStrictYaml(await readFile(file, "utf8")))) {
+    for (const provider of providersIn(file, parseStrictYaml(readText(file)))) {
       const name = String(provider["name"] ?? "");
       if (seen.has(name)) throw new Error(`duplicate provider name "${name}" found in configuration file(s)`);
       seen.add(name);
