@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type ProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
 import {
   type ClusterFile,
@@ -56,7 +57,7 @@ async function hasInvisibleOwner(directory: string): Promise<boolean> {
     return owner !== undefined && stateOf(owner) === "gone" && (await isMemberInUse(directory));
   };
   if (!(await check())) return false;
-  await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+  await sleep(SETTLE_MS);
   return check();
 }
 

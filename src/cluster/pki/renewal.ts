@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.js";
 import { masterDirectory, pkiDirectory, readClusterFile } from "../directory/index.js";
 import { CERTIFICATE_CHECK_INTERVAL_MS, CLOCK_JUMP_MS, CLOCK_POLL_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.js";
 import type { ClusterSpec } from "../settings/index.js";
@@ -78,7 +78,7 @@ export async function waitForClock(
   if (validFrom === undefined) return;
   log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK_ADVICE });
   for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
-    await new Promise<void>((resolve) => clock.after(CLOCK_POLL_MS, resolve));
+    await pause(clock, CLOCK_POLL_MS);
     if (signal?.aborted) return;
     if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the start of the certificates' validity");
   }

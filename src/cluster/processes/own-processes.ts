@@ -1,5 +1,6 @@
 import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { getProcessRef } from "../../lib/host/process/index.js";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
 import type { ClusterFile, ComponentProcess } from "../directory/index.js";
@@ -156,8 +157,7 @@ export async function killNodesKeepingPods({ nodes = [] }: Pick<ClusterFile, "no
 
 async function untilGone(processes: readonly ComponentProcess[]): Promise<void> {
   const deadline = performance.now() + PROCESS_STOP_MS_MAX;
-  while (processes.some((one) => isAlive(one)) && performance.now() < deadline)
-    await new Promise((resolve) => setTimeout(resolve, EXIT_POLL_MS));
+  while (processes.some((one) => isAlive(one)) && performance.now() < deadline) await sleep(EXIT_POLL_MS);
 }
 
 function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {

@@ -1,5 +1,6 @@
 import { advise } from "../../cluster/settings/index.js";
 import type { Log } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import { hasStarted, StartRefused } from "../../store/etcd/decision/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import type { EtcdSettings } from "./flags.js";
@@ -41,7 +42,7 @@ export async function waitForFormerPeers(member: StoreMember, config: Founder, l
 async function retireIfDialled(member: StoreMember, config: Founder, withinMs: number, applies: () => boolean): Promise<void> {
   const deadlineMs = member.nowMs() + withinMs;
   while (member.nowMs() < deadlineMs) {
-    await new Promise<void>((resolve) => member.parts.host.clock.after(POLL_MS, resolve));
+    await pause(member.parts.host.clock, POLL_MS);
     if (member.stopped || !applies()) return;
     if (!member.peers.wasDialledAsOtherMember || !member.handshakeRejections.hasNoClientWrites) continue;
     // A service manager would otherwise restart the member until its peers once dial too late.

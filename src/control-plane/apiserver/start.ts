@@ -1,6 +1,6 @@
 import type { Injector } from "../../faults/injector/index.js";
 import type { Family } from "../../lib/base/index.js";
-import { type Clock, type Identifiers, type Log, resolvesWithin } from "../../lib/host/index.js";
+import { type Clock, type Identifiers, type Log, pause, resolvesWithin } from "../../lib/host/index.js";
 import { type Dial, HttpClient } from "../../lib/http/index.js";
 import { isUnavailable } from "../../store/etcd/api/index.js";
 import { actionFor } from "./actions/index.js";
@@ -336,7 +336,7 @@ async function fill(cacher: Cacher, { clock, log }: ApiServerOptions, life: Life
       if (told !== what) log.warn(what, { why });
       told = what;
     }
-    await new Promise<void>((resolve) => clock.after(FILL_AGAIN_MS, resolve));
+    await pause(clock, FILL_AGAIN_MS);
   }
 }
 function whatIsAway(error: unknown): readonly [what: string, why: string] {

@@ -1,5 +1,6 @@
 import { isRecord } from "../../lib/base/index.js";
 import { readYamlDocuments } from "../../lib/base/yaml/index.js";
+import { pause } from "../../lib/host/index.js";
 import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
 import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.js";
 import { parseManifestYaml } from "../schema/index.js";
@@ -110,7 +111,7 @@ async function waitUntilCrdServed(client: RestClient, name: string, signal: Abor
     const resources = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
     if (findCondition("Established")?.status === "True" && !resources.includes(undefined)) return;
     if (client.clock.monotonicMs() > deadlineMs) throw failure("Timeout", `the CRD ${name} is stored but not yet established`);
-    await new Promise<void>((resolve) => client.clock.after(CRD_POLL_MS, resolve));
+    await pause(client.clock, CRD_POLL_MS);
   }
 }
 

@@ -2,6 +2,7 @@ import type { FrontStatus } from "../../cluster/control/index.js";
 import { hexId, omitUndefined } from "../../lib/base/index.js";
 import { formatIp } from "../../lib/base/ip/index.js";
 import type { Host, Timer } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.js";
@@ -102,7 +103,7 @@ export class VipManager {
     try {
       this.#connectionHold = await holdNewConnections(fd, assignment.ip);
       if (this.#phase === "stopped") this.#connectionHold.release();
-      await new Promise<void>((resolve) => host.clock.after(HANDSHAKE_MS, resolve));
+      await pause(host.clock, HANDSHAKE_MS);
     } catch (error) {
       host.log.warn("the front address refuses new connections until another master has it", { why: (error as Error).message });
     }
@@ -130,8 +131,7 @@ export class VipManager {
    */
   async #waitForTakeover(): Promise<void> {
     const untilMs = this.#nowMs() + TAKEOVER_TIMEOUT_MS;
-    while (this.#nowMs() < untilMs && (await this.#readLeaseView()).lease === undefined)
-      await new Promise<void>((resolve) => this.#options.host.clock.after(POLL_MS, resolve));
+    while (this.#nowMs() < untilMs && (await this.#readLeaseView()).lease === undefined) await pause(this.#options.host.clock, POLL_MS);
   }
 
   get status(): FrontStatus {

@@ -6,6 +6,7 @@ import type { Duplex } from "node:stream";
 import { cgroups } from "../../lib/host/cgroups/index.js";
 import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/folders/index.js";
 import type { Clock, Log } from "../../lib/host/index.js";
+import { pause } from "../../lib/host/index.js";
 import {
   heldNetwork,
   linkGroup,
@@ -308,8 +309,7 @@ export class ContainerRuntime implements CriApi {
     await this.#wait(() => logPath === "" || existsSync(logPath), REOPEN_MS_MAX);
   }
   async #wait(isDone: () => boolean, msMax: number): Promise<void> {
-    for (let waitedMs = 0; !isDone() && waitedMs < msMax; waitedMs += LOOK_MS)
-      await new Promise<void>((resolve) => this.#options.clock.after(LOOK_MS, resolve));
+    for (let waitedMs = 0; !isDone() && waitedMs < msMax; waitedMs += LOOK_MS) await pause(this.#options.clock, LOOK_MS);
   }
 
   execSync(id: string, command: readonly string[], timeoutSeconds: number): Promise<ExecResult> {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Node, type PersistentVolume, type Pod, RESOURCES } from "../../kube/api/index.js";
 import {
   changeOnce,
@@ -53,7 +54,7 @@ async function moveAll(client: RestClient, node: string): Promise<string | undef
     if (alone !== undefined) return `no controller would make the pod ${alone.metadata.name} again elsewhere`;
     const held = await Promise.all(guests.map((pod) => evict(client, pod)));
     reason = held.find((why) => why !== undefined) ?? reason;
-    await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+    await sleep(AGAIN_MS);
   }
   return reason;
 }

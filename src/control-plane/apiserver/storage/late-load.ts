@@ -1,5 +1,6 @@
 import { copyBytes } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import type { WatchEvent } from "../../../store/etcd/api/index.js";
 import { LATE_CHANGES_MAX, READ_AGAIN_MS } from "./limits.js";
 
@@ -54,7 +55,7 @@ export class LateLoad {
         const why = (error as Error).message;
         if (why !== logged) log.warn("cannot load a resource into the cache, retrying", { why });
         logged = why;
-        await new Promise<void>((resolve) => clock.after(READ_AGAIN_MS, resolve));
+        await pause(clock, READ_AGAIN_MS);
       }
     }
   }

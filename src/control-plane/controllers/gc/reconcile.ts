@@ -66,7 +66,7 @@ class GarbageCollector implements RunningController {
     // wait for a group whose server is down, nor longer than MONITOR_SYNC_MS.
     const first = async (): Promise<void> => {
       while (!(await this.#rediscover()) && !this.#stopped) await pause(clock, DISCOVER_AGAIN_MS);
-      const timeout = new Promise<void>((resolve) => clock.after(MONITOR_SYNC_MS, resolve));
+      const timeout = pause(clock, MONITOR_SYNC_MS);
       // Another discovery may have begun some of these watches a moment ago.
       await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.synced())), timeout]);
       later();

@@ -1,4 +1,5 @@
 import { basename, dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Cgroups, type GroupLimits, weightOf } from "./cgroups.js";
 
 /** What makes groups in others, and gives them their names. */
@@ -68,8 +69,7 @@ export class Slices implements GroupMaker {
       // Stopping it would end what runs there.
       if (groups.below(slice).length > 0 || groups.processes(slice).length > 0) return;
       await call("StopUnit", "ss", basename(slice), "replace");
-      for (let waitedMs = 0; groups.limits(slice) !== undefined && waitedMs < STOPPED_MS_MAX; waitedMs += LOOK_MS)
-        await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+      for (let waitedMs = 0; groups.limits(slice) !== undefined && waitedMs < STOPPED_MS_MAX; waitedMs += LOOK_MS) await sleep(LOOK_MS);
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Log } from "../index.js";
 import { socketsOfContainers } from "./containers.js";
 import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE, OWNER_WARNING_MS } from "./limits.js";
@@ -129,7 +130,7 @@ class BatchedOwners<Address> implements Owners {
       // The remaining lookups have an unknown owner.
       for (const { resolve } of lookups) resolve(undefined);
       const pauseMs = this.#spend(startedMs);
-      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      if (pauseMs > 0) await sleep(pauseMs);
     }
     this.#isScanning = false;
   }

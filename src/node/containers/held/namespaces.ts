@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { divideGroupOf, type GroupStarter, groupStarter } from "../../../lib/host/cgroups/index.js";
 import { requireExecution } from "../../../lib/host/folders/index.js";
 import type { Clock } from "../../../lib/host/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { getProcessRef, identify, isAlive, type ProcessRef, reviveRef, signal } from "../../../lib/host/process/index.js";
 import { hasEnded, runProgram, signalChild, startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
 import { CriError } from "../../cri/api/index.js";
@@ -131,7 +132,7 @@ async function hold(users: readonly string[], { program, clock, starter }: HoldO
   const deadlineMs = clock.monotonicMs() + HOLD_MS;
   while (child.pid !== undefined && !hasEnded(child) && clock.monotonicMs() < deadlineMs) {
     if ((await executableOf(child.pid)) === program) return identify(child.pid);
-    await Promise.race([ended, new Promise<void>((resolve) => clock.after(LOOK_AGAIN_MS, resolve))]);
+    await Promise.race([ended, pause(clock, LOOK_AGAIN_MS)]);
   }
   signalChild(child, "SIGKILL");
   return undefined;

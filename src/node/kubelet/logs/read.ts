@@ -1,5 +1,6 @@
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
 import { FOLLOW_MS, LINE_BYTES_MAX, LOG_FILES_MAX, READ_BYTES } from "./limits.js";
 import { type LogLine, parseLogLine } from "./line.js";
@@ -82,7 +83,7 @@ async function* chunksOf(path: string, { follow, tailLines }: LogSelection, isAc
       } else if (!isLeaving && (await isMoved(file, path))) {
         // Lines that were written between the last read and the move are still to come.
         isLeaving = true;
-      } else if (mayGrow) await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
+      } else if (mayGrow) await sleep(FOLLOW_MS);
       else return;
     }
   } finally {

@@ -1,4 +1,5 @@
 import { unreachable } from "../../../lib/base/index.js";
+import { pause } from "../../../lib/host/index.js";
 import type { Member } from "../api/index.js";
 import {
   decideStart,
@@ -67,7 +68,7 @@ export async function prepareStart(deps: GuardDeps): Promise<StartDecision> {
           host.log.warn(WAIT_MESSAGES[request.rule], {});
           waitDeadlineMs = host.clock.monotonicMs() + deps.timeouts.requestMs;
         }
-        await new Promise<void>((resolve) => host.clock.after(RETRY_DELAY_MS, resolve));
+        await pause(host.clock, RETRY_DELAY_MS);
         // The replies are discarded, so that the peers are queried again.
         return { replies: NO_REPLIES, mayWaitForPeers: host.clock.monotonicMs() < waitDeadlineMs };
     }

@@ -1,4 +1,5 @@
 import { leaseId, type MemberId, majority, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.js";
+import { pause } from "../../../lib/host/index.js";
 import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.js";
 import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.js";
 import type { CallOutcome, Peers } from "../peer/index.js";
@@ -155,7 +156,7 @@ export async function askLeader<T>(member: AskLeaderPort, call: CallInit, option
     }
     if (member.stopped) throw new EtcdError("stopped");
     if (member.nowMs() >= options.deadlineMs) throw new EtcdError(member.status.leader === 0n ? "timeoutLeaderFail" : "timeout");
-    await new Promise<void>((resolve) => member.parts.host.clock.after(ASK_AGAIN_MS, resolve));
+    await pause(member.parts.host.clock, ASK_AGAIN_MS);
   }
 }
 const ASK_AGAIN_MS = 25;

@@ -1,5 +1,6 @@
 import type { Bytes } from "../../../../lib/base/index.js";
 import type { Clock, RoundRobin } from "../../../../lib/host/index.js";
+import { pause } from "../../../../lib/host/index.js";
 import type { Mvcc, RangeRecords } from "../../../mvcc/types.js";
 import { EtcdError, type RecordStream } from "../../api/index.js";
 import { toClientError } from "../state-store.js";
@@ -36,7 +37,7 @@ export class MemberRecordStream implements RecordStream {
       if (piece !== undefined || !this.#records.hasUnreadRecords) return piece;
       if (member.hasState) await this.#readAhead();
       else {
-        await new Promise<void>((resolve) => clock.after(STATE_POLL_MS, resolve));
+        await pause(clock, STATE_POLL_MS);
         waitedMs += STATE_POLL_MS;
       }
     }

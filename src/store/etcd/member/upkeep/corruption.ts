@@ -1,4 +1,5 @@
 import { hexId, type MemberId, memberId } from "../../../../lib/base/index.js";
+import { pause } from "../../../../lib/host/index.js";
 import { type Answer, type CallInit, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
 import { EtcdError, type HashKvResult } from "../../api/index.js";
 import type { Peers } from "../../peer/index.js";
@@ -82,7 +83,7 @@ export async function callUntilCaughtUp(
       if (waited >= patience.waitIfUnreachableMs) return undefined;
     } else if (answer.error === "") return answer;
     else if (answer.error !== new EtcdError("futureRevision").message || waited > patience.waitIfLaggingMs) return undefined;
-    await new Promise<void>((resolve) => member.parts.host.clock.after(HASH_ASK_MS, resolve));
+    await pause(member.parts.host.clock, HASH_ASK_MS);
   }
   return undefined;
 }
