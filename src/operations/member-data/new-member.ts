@@ -153,7 +153,7 @@ async function writeBackend(options: NewMember, source: MemberSource): Promise<S
     const members = new ClusterMembers(options.clusterId ?? restoredClusterId(foundersId, origin), founders);
     members.clusterVersion = SUPPORTED_CLUSTER_VERSION;
     await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
-    // This loads all of it as a start does, so what a start would refuse is refused here. That check needs the index of the keys.
+    // This loads all of it as a start does, so what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;
     const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
     const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });

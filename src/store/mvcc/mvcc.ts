@@ -317,6 +317,10 @@ export function beginLoad(options: MvccOptions): MvccLoader {
   const loader = new StateLoader(options);
   return {
     load: (pairs) => loader.load(pairs),
-    finish: () => new StateMachine(loader.finish()),
+    finish: (use = "serving") => {
+      const store = loader.finish();
+      if (use === "serving") store.orderKeys();
+      return new StateMachine(store);
+    },
   };
 }

@@ -29,7 +29,7 @@ export interface Change {
 export class Store {
   readonly options: MvccOptions;
   readonly table = new KeyTable();
-  readonly tree = new KeyTree((slot) => this.table.version[slot] !== 0);
+  #tree: KeyTree | undefined;
   readonly log = new RevisionLog((slot, to) => {
     this.table.head[slot] = to;
   });
@@ -57,6 +57,23 @@ export class Store {
   constructor(options: MvccOptions) {
     this.options = options;
     this.leases = new LeaseTable(options.space);
+  }
+
+  get tree(): KeyTree {
+    return this.#tree ?? this.orderKeys();
+  }
+
+  /** Builds the tree from the table. From then on, each write keeps it current. */
+  orderKeys(): KeyTree {
+    const { table } = this;
+    const tree = new KeyTree((slot) => table.version[slot] !== 0);
+    table.keys.forEach((key, slot) => {
+      if (key === "") return;
+      tree.insert(key, slot);
+      if (table.version[slot] === 0) tree.markDead(key);
+    });
+    this.#tree = tree;
+    return tree;
   }
 
   sizeBytes(): number {
@@ -158,12 +175,12 @@ export class Store {
 
   #addKey(key: Bytes): number {
     const slot = this.table.add(key);
-    this.tree.insert(this.table.keys[slot] as string, slot);
+    this.#tree?.insert(this.table.keys[slot] as string, slot);
     this.liveKeys++;
     return slot;
   }
   #revive(slot: number): void {
-    this.tree.markAlive(this.table.keys[slot] as string);
+    this.#tree?.markAlive(this.table.keys[slot] as string);
     this.liveKeys++;
   }
 
@@ -176,7 +193,7 @@ export class Store {
     this.#append(slot, this.#write(tombstoneOf(key)), key.length + RECORD_OVERHEAD_BYTES, true);
     this.#attach(slot, NO_LEASE);
     table.version[slot] = 0;
-    this.tree.markDead(text);
+    this.#tree?.markDead(text);
     this.liveKeys--;
   }
 
@@ -237,7 +254,6 @@ export class Store {
     const tombstone = record.version === 0;
     const known = found !== NONE;
     const slot = known ? found : table.add(record.key);
-    if (!known) this.tree.insert(table.keys[slot] as string, slot);
     const wasLive = known && table.version[slot] !== 0;
     if (!wasLive && !tombstone) this.liveKeys++;
     if (wasLive && tombstone) this.liveKeys--;
@@ -247,8 +263,6 @@ export class Store {
     table.version[slot] = record.version;
     table.createRevision[slot] = record.createRevision;
     this.recordBytes += bytes + RECORD_OVERHEAD_BYTES;
-    if (tombstone && (wasLive || !known)) this.tree.markDead(table.keys[slot] as string);
-    else if (!tombstone && known && !wasLive) this.tree.markAlive(table.keys[slot] as string);
     return slot;
   }
   loadAttachment(slot: number, id: LeaseId): void {

@@ -223,8 +223,11 @@ export interface MvccOptions {
 /** Rebuilding after a start: the member scans the backend and feeds every record, in key order, then calls `finish`. */
 export interface MvccLoader {
   load(pairs: readonly (readonly [SpaceKey, Bytes])[]): void;
-  /** Throws when the records contradict each other (the backend is damaged). */
-  finish(): Mvcc;
+  /**
+   * Throws when the records contradict each other (the backend is damaged). A store that will serve puts its keys in order now, so that no
+   * client waits for that. An offline one does so when a range needs it, which in most restores is never.
+   */
+  finish(use?: "serving" | "offline"): Mvcc;
 }
 /** Key range of the backend that belongs to mvcc: [MVCC_FROM, MVCC_TO). */
 export type BeginLoad = (options: MvccOptions) => MvccLoader;

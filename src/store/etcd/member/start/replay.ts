@@ -56,7 +56,7 @@ async function loadWithoutLimits({ backend, beginLoad, mvccRange }: Replay): Pro
   };
   const loader = beginLoad(options);
   for await (const pairs of backend.scan(mvccRange)) loader.load(pairs);
-  return loader.finish();
+  return loader.finish("offline");
 }
 
 const KIND_OF = new Map<number, number>(
