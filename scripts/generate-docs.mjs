@@ -1,10 +1,12 @@
 #!/usr/bin/env node
 // Writes docs/setup/cli.md from the built program's own help, docs/setup/configuration.md and cluster-configs/cluster.schema.json from the table of
-// configuration keys, and a section of docs/security/access.md from the table of access. `--check`: says what is out of date instead, and ends with 1.
+// configuration keys, docs/testing/fault-list.md from the tables of faults, and a section of docs/security/access.md from the table of access.
+// `--check`: says what is out of date instead, and ends with 1.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
+import { faultPage } from "./fault-page.mjs";
 
 const ROOT = resolve(import.meta.dirname, "..");
 const spoken = JSON.parse(
@@ -277,6 +279,7 @@ function security() {
 
 const pages = {
   "docs/security/access.md": security(),
+  "docs/testing/fault-list.md": faultPage(await load("src/faults/table/index.ts"), table),
   "docs/setup/cli.md": cli(),
   "docs/setup/configuration.md": configuration(),
   "cluster-configs/cluster.schema.json": `${JSON.stringify(clusterSchema(), undefined, 2)}\n`,

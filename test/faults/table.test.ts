@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { createAttacks, toFlagName } from "../../src/faults/chaos/index.js";
 import { Injector } from "../../src/faults/injector/index.js";
 import { BUFFERED_BYTES_MAX, FAULTS_MAX, JOURNAL_EVENTS_MAX, OBSERVE_MS } from "../../src/faults/injector/limits.js";
 import {
+  CHAOS_FAULTS,
   type ClientFault,
   FAULT_KINDS,
   FAULT_MS_MAX,
@@ -16,13 +18,18 @@ import { Schedule, SimClock } from "../../src/lib/host/sim/index.js";
 const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
 const WRITE: RequestAttributes = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };
 
-test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/testing/faults.md", (kind) => {
+test.each(FAULT_KINDS)("%s can be set on the sides of its row, and has that row in docs/testing/fault-list.md", (kind) => {
   const { extraParameter: needs, api, store, finds } = getFaultDefinition(kind);
   const fault = { ...FAULT, kind, ...(needs === "delay" && { delayMs: 1 }), ...(needs === "revision" && { revision: 1 }) };
   for (const side of ["api", "store"] as const)
     expect(validateFault({ ...fault, side }) === undefined).toBe(getFaultDefinition(kind)[side] !== undefined);
   const row = `| \`${kind}${needs === "delay" ? " DELAY" : ""}\` | ${api ?? "-"} | ${store === api ? "the same" : (store ?? "-")} | ${finds} |`;
-  expect(readFileSync("docs/testing/faults.md", "utf8").split("\n")).toContain(row);
+  expect(readFileSync("docs/testing/fault-list.md", "utf8").split("\n")).toContain(row);
+});
+
+test("each name of a chaos run has one attack, in the order on which the seeds depend", () => {
+  const names = Object.keys(CHAOS_FAULTS);
+  expect(createAttacks(names.toReversed(), { observer: {} } as never).map(({ name }) => toFlagName(name))).toEqual(names);
 });
 
 test.each<[object, string]>([

@@ -48,7 +48,15 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
   });
 
   test("records the faults that the command injects, and repairs the last one", { timeout: 300_000 }, async () => {
-    const steps = ["kv get greeting", "kill used", "start --all", "wait --for ready --timeout 60s", "cut worker"];
+    const steps = [
+      "kv get greeting",
+      "kill used",
+      "start --all",
+      "wait --for ready --timeout 60s",
+      "stop worker",
+      "start worker",
+      "cut worker",
+    ];
     const flags = ["--faults", "none", "--setup", `${TRIMAST} kv put greeting hello`, "--check", queue("check")];
     const { code, stderr, report } = await run([...SYSTEM, ...flags], steps.map((step) => `${TRIMAST} ${step}`).join("; "));
     expect([code, report.notes, stderr]).toEqual([
@@ -58,6 +66,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     ]);
     expect(report.faults, stderr).toMatchObject([
       { name: "own-kill", masters: [expect.any(String)], hadEffect: true },
+      { name: "own-stop@worker", services: ["worker"], hadEffect: true },
       { name: "own-cut@worker", services: ["worker"], account: { checks: { state: "passed" } } },
     ]);
   });

@@ -6,11 +6,11 @@ import {
   HOLDER,
   LONG_FAULT_NAMES,
   NAMEABLE_FAULT_NAMES,
-  SERVICE_VERBS,
   toFlagName,
   VICTIM_ROLES,
   VICTIM_SEPARATOR,
 } from "../../faults/chaos/index.js";
+import { isServiceVerb, SERVICE_VERBS } from "../../faults/table/index.js";
 import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import { addNpxIfNeeded, shellQuote } from "../hints.js";
@@ -75,7 +75,7 @@ export interface ChosenFaults {
 function checkServiceFault(item: string, verb: string, serviceNames: readonly string[]): void {
   if (serviceNames.length === 0)
     throw new CliError("TE0001", `--faults ${item} requires --service or --replicas`, { fix: "add --replicas 2" });
-  if (!SERVICE_VERBS.some((each) => each === verb))
+  if (!isServiceVerb(verb))
     throw new CliError("TE0002", `--faults: ${item} is no fault of a service`, {
       fix: `use any of ${SERVICE_VERBS.join(",")} before the @`,
     });

@@ -4,10 +4,10 @@ import {
   ControlUnreachable,
   controlPost,
   type EndRequest,
-  type FaultVerb,
   type ResolvedVictims,
 } from "../../cluster/control/index.js";
 import { chaosSocketPath } from "../../cluster/directory/index.js";
+import { VERBS } from "../../faults/table/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok } from "../style.js";
@@ -47,14 +47,12 @@ export async function endFaults(dataDir: string, request: EndRequest): Promise<v
   await post(dataDir, "/end", request);
 }
 
-const UNDO: Partial<Record<FaultVerb, string>> = { kill: "start", pause: "resume" };
-const STATES: Partial<Record<FaultVerb, string>> = { kill: "killed", pause: "paused", cut: "cut off from the cluster", slow: "slowed" };
-
 export async function disturbServices(dataDir: string, fault: Omit<BeginRequest, "masters">, out: Out): Promise<ExitCode> {
   const { verb, services } = fault;
+  const { participle, endedBy } = VERBS[verb];
   await post(dataDir, "/begin", { ...fault, masters: [] });
-  out.print(ok(out.style, `${services.join(", ")} ${services.length === 1 ? "is" : "are"} ${STATES[verb]}`));
-  out.print(`    next: trimast ${UNDO[verb] === undefined ? "heal" : `${UNDO[verb]} ${services.join(" ")}`}`);
+  out.print(ok(out.style, `${services.join(", ")} ${services.length === 1 ? "is" : "are"} ${participle}`));
+  out.print(`    next: trimast ${endedBy === "heal" ? endedBy : `${endedBy} ${services.join(" ")}`}`);
   return EXIT.done;
 }
 

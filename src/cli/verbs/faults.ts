@@ -9,7 +9,7 @@ import {
   pollUntil,
 } from "../../cluster/members/index.js";
 import { fixFor, parseDuration } from "../../cluster/settings/index.js";
-import { FAULT_MS_MAX } from "../../faults/table/index.js";
+import { FAULT_MS_MAX, isServiceVerb, listVerbsEndedBy } from "../../faults/table/index.js";
 import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
@@ -38,7 +38,7 @@ async function chooseMasters(
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { masters, services } = await resolveVictims(dataDir, names);
   if (services.length === 0) return masters;
-  if (flags.oneWay || names.length > 1 || (fault.verb !== "cut" && fault.verb !== "slow"))
+  if (flags.oneWay || names.length > 1 || !isServiceVerb(fault.verb))
     throw new CliError("TE0002", "that fault is for masters; a service has only its connections to the cluster", {
       fix: `trimast cut ${names[0]}, or trimast slow ${names[0]} 200ms`,
     });
@@ -156,7 +156,7 @@ async function inject(view: ClusterView, parts: readonly InjectedFault[], flags:
 /** Ends every injected fault, including pauses. Dead masters are started by `start`. */
 export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  await endFaults(dataDir, { verbs: ["pause", "cut", "slow", "disk", "clock"] });
+  await endFaults(dataDir, { verbs: listVerbsEndedBy("heal", "resume") });
   const unhealed = await healMasters(() => observeLocalCluster(dataDir));
   await observeRunningCluster(flags);
   const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {

@@ -1,6 +1,7 @@
 import { removeContext } from "../../cluster/context/index.js";
 import { detectClusterKind, type LocalVolume, listVolumes } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
+import { listVerbsEndedBy } from "../../faults/table/index.js";
 import { escapeControls } from "../../lib/base/index.js";
 import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, stopCluster } from "../../operations/lifecycle/index.js";
 import { promptForConfirmation } from "../confirm.js";
@@ -26,7 +27,7 @@ export async function start(names: readonly string[], flags: LifecycleFlags, out
   const all = flags.all === true;
   const victims = await resolveVictims(dataDir, names);
   // `startCluster` refuses both names and `--all`, and neither of them.
-  if (all !== names.length > 0) await endFaults(dataDir, { verbs: ["kill"], ...(!all && { victims }) });
+  if (all !== names.length > 0) await endFaults(dataDir, { verbs: listVerbsEndedBy("start"), ...(!all && { victims }) });
   if (victims.services.length > 0 && !all) return reportRestored(victims, out);
   await startCluster({ dataDir, names, all, report: printStartEvents(dataDir, out) });
   return EXIT.done;

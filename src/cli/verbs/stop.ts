@@ -4,6 +4,7 @@ import { CliError, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { resolveNonServiceDataDir } from "../resolve.js";
 import { printStartEvents } from "../start-events.js";
+import { disturbServices, recordFault, resolveVictims } from "./chaos-run.js";
 import { chooseAll, reportFault, resolveName } from "./kill.js";
 import type { LifecycleFlags } from "./lifecycle.js";
 
@@ -12,7 +13,9 @@ export async function stop(requested: readonly string[], flags: LifecycleFlags, 
   if (requested.length === 0)
     throw new CliError("TE0002", "stop needs the name of a master", { fix: "trimast stop m2; to stop the whole cluster: trimast down" });
   const dataDir = resolveNonServiceDataDir(flags.dataDir, process.env);
-  const { nodes, masters } = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), requested);
+  const { masters: resolved, services } = await resolveVictims(dataDir, requested);
+  if (services.length > 0) return disturbServices(dataDir, { verb: "stop", services }, out);
+  const { nodes, masters } = splitNodeAndMasterNames(dataDir, requireClusterFile(dataDir), resolved);
   if (nodes[0] !== undefined)
     throw new CliError("TE0002", `${nodes[0].name} is a node, and stop takes only masters`, { fix: `trimast kill ${nodes[0].name}` });
   const before = await observeLocalCluster(dataDir);
@@ -21,7 +24,10 @@ export async function stop(requested: readonly string[], flags: LifecycleFlags, 
     before,
     masters.filter((who) => !isDown(who)),
   ).map(({ name }) => name);
-  if (running.length > 0) await stopNamedMasters(dataDir, running, printStartEvents(dataDir, out));
+  if (running.length > 0) {
+    await recordFault(dataDir, { verb: "stop", masters: running });
+    await stopNamedMasters(dataDir, running, printStartEvents(dataDir, out));
+  }
   const names = [...running, ...masters.filter(isDown)];
   const what = `${names.join(", ")} ${names.length === 1 ? "is" : "are"} stopped`;
   return reportFault(what, `trimast start ${names.join(" ")}`, await observeLocalCluster(dataDir), out);

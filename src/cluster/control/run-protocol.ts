@@ -1,7 +1,7 @@
+import type { FaultVerb } from "../../faults/table/index.js";
+
 // `trimast run --chaos` serves these requests on a socket in its cluster's directory. Through them, a command such as `trimast kill`
 // reaches the run's services, and has its fault recorded in the report.
-
-export type FaultVerb = "kill" | "stop" | "pause" | "cut" | "slow" | "disk" | "clock";
 
 /** POST /resolve responds with this. It replaces the names that only the run knows, and keeps all others in their order. */
 export interface ResolvedVictims {

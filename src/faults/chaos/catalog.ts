@@ -1,41 +1,47 @@
-import type { FaultPeriod, MasterState } from "../findings/index.js";
+import type { FaultPeriod } from "../findings/index.js";
+import {
+  CHAOS_FAULTS,
+  type ChaosFaultName,
+  type Effect,
+  FAULT_VERBS,
+  findChaosFault,
+  getVerbDefinition,
+  isServiceVerb,
+  listChaosFaults,
+} from "../table/index.js";
 import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, silentAttack, slowAttack } from "./attacks.js";
 import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
 import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
-import type { Effect, FaultRecord } from "./nemesis.js";
+import type { FaultRecord } from "./nemesis.js";
 import { createRollingRestart, createStopAttack } from "./planned-attacks.js";
 import { createServiceAttack } from "./service-attacks.js";
-import { SERVICE_VERBS, type Stage } from "./stage.js";
+import type { Stage } from "./stage.js";
 import { chooseNamedVictims, describeVictims } from "./victims.js";
 
-// Lists the faults that `trimast run --chaos --faults` can choose from.
+// Gives each name of `trimast run --chaos --faults`, which `../table/named.ts` lists, its attack.
 
-const LONG_FAULTS: Readonly<Record<string, { readonly effect: Effect; create(stage: Stage): LongAttack }>> = {
-  "long-kill": { effect: "kill", create: (stage) => createFailoverAttack(stage, "down") },
-  "long-pause": { effect: "pause", create: (stage) => createFailoverAttack(stage, "paused") },
-  "long-cut": { effect: "cut", create: (stage) => createFailoverAttack(stage, "cut off") },
-  "majority-down": { effect: "outage", create: (stage) => createOutageAttack(stage, "majority") },
-  "all-down": { effect: "outage", create: (stage) => createOutageAttack(stage, "all") },
-  compaction: { effect: "watches", create: (stage) => createClientAttack(stage, COMPACTION) },
-  "watch-drop": { effect: "watches", create: (stage) => createClientAttack(stage, WATCH_DROP) },
-  "lease-loss": { effect: "renewals", create: (stage) => createClientAttack(stage, LEASE_LOSS) },
-  "lost-response": { effect: "calls", create: (stage) => createClientAttack(stage, LOST_RESPONSE) },
-  overload: { effect: "calls", create: (stage) => createClientAttack(stage, OVERLOAD) },
+const LONG_ATTACKS: Readonly<Partial<Record<ChaosFaultName, (stage: Stage) => LongAttack>>> = {
+  "long-kill": (stage) => createFailoverAttack(stage, "down"),
+  "long-pause": (stage) => createFailoverAttack(stage, "paused"),
+  "long-cut": (stage) => createFailoverAttack(stage, "cut off"),
+  "majority-down": (stage) => createOutageAttack(stage, "majority"),
+  "all-down": (stage) => createOutageAttack(stage, "all"),
+  compaction: (stage) => createClientAttack(stage, COMPACTION),
+  "watch-drop": (stage) => createClientAttack(stage, WATCH_DROP),
+  "lease-loss": (stage) => createClientAttack(stage, LEASE_LOSS),
+  "lost-response": (stage) => createClientAttack(stage, LOST_RESPONSE),
+  overload: (stage) => createClientAttack(stage, OVERLOAD),
 };
 
 /** The report's "kill leader" is "kill-leader" on the command line. */
 export const toFlagName = (name: string): string => name.replace(" ", "-");
 
-export const SHORT_FAULT_NAMES: readonly string[] = MINORITY_ATTACKS.map(({ name }) => toFlagName(name));
-/** These belong to neither `short` nor `long`, so that the seeds of those groups keep their faults. */
-const PLANNED_FAULT_NAMES: readonly string[] = ["stop", "rolling-restart"];
-export const LONG_FAULT_NAMES: readonly string[] = Object.keys(LONG_FAULTS);
-export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...LONG_FAULT_NAMES, ...PLANNED_FAULT_NAMES];
+export const SHORT_FAULT_NAMES = listChaosFaults("short");
+export const LONG_FAULT_NAMES = listChaosFaults("long");
+export const FAULT_NAMES: readonly string[] = [...SHORT_FAULT_NAMES, ...LONG_FAULT_NAMES, ...listChaosFaults("planned")];
+export const NAMEABLE_FAULT_NAMES: readonly string[] = Object.keys(CHAOS_FAULTS);
 
-/** These are played only if they are named, so that the seeds of `all` keep their faults. */
 const PART_FAULT_NAMES = ["disk", "clock"] as const;
-export const NAMEABLE_FAULT_NAMES: readonly string[] = [...FAULT_NAMES, ...PART_FAULT_NAMES];
-
 const AIMED_SHORT_ATTACKS = new Map([
   ["kill", killAttack],
   ["pause", pauseAttack],
@@ -43,7 +49,7 @@ const AIMED_SHORT_ATTACKS = new Map([
   ["slow", slowAttack],
 ]);
 /** The victims of these faults can be named. */
-export const AIMED_FAULT_NAMES: readonly string[] = [...AIMED_SHORT_ATTACKS.keys(), "stop", ...PART_FAULT_NAMES];
+export const AIMED_FAULT_NAMES: readonly string[] = FAULT_VERBS;
 
 /** Returns the faults that a name or a group stands for, which are none if it is unknown. */
 export function expandFaultName(name: string): readonly string[] {
@@ -53,14 +59,10 @@ export function expandFaultName(name: string): readonly string[] {
   return NAMEABLE_FAULT_NAMES.filter((candidate) => candidate === toFlagName(name));
 }
 
-/** A short fault's name begins with its effect. */
-export function effectOf({ name, ownEffect }: Pick<FaultRecord, "name" | "ownEffect">): Effect {
-  if (ownEffect !== undefined) return ownEffect;
-  if (name.includes("@")) return "service";
-  return PLANNED_FAULT_NAMES.includes(name) ? "stop" : (LONG_FAULTS[name]?.effect ?? (name.split(" ")[0] as Effect));
-}
+/** A fault that is neither the command's own nor in the table is aimed at a service. */
+export const effectOf = ({ name, ownEffect }: Pick<FaultRecord, "name" | "ownEffect">): Effect =>
+  ownEffect ?? findChaosFault(toFlagName(name))?.effect ?? "service";
 
-const VICTIM_STATES: Partial<Record<Effect, MasterState>> = { kill: "down", stop: "down", pause: "paused", cut: "cut off" };
 const WITHHELD: Partial<Record<Effect, FaultPeriod["withholds"]>> = {
   outage: "calls",
   calls: "calls",
@@ -70,7 +72,7 @@ const WITHHELD: Partial<Record<Effect, FaultPeriod["withholds"]>> = {
 
 export const toFaultPeriod = (fault: FaultRecord): FaultPeriod => ({
   ...fault,
-  state: VICTIM_STATES[effectOf(fault)],
+  state: FAULT_VERBS.filter((verb) => verb === effectOf(fault)).map(getVerbDefinition)[0]?.masterState,
   withholds: WITHHELD[effectOf(fault)],
 });
 
@@ -109,7 +111,7 @@ export function createAttacks(names: readonly string[], stage: Stage, victims: R
     // If the seed's victims served no client, the next attempt does not leave that to luck again.
     return { ...attack, perform: (context) => (named !== undefined || context.isRetry ? aimed : attack).perform(context) };
   };
-  const longAttacks = Object.entries(LONG_FAULTS).map(([name, { create }]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
+  const longAttacks = Object.entries(LONG_ATTACKS).map(([name, create]) => ({ name, weight: 1, durationFactor: 2, ...create(stage) }));
   const planned = [createStopAttack(stage, chooseNamedVictims(victims.get("stop") ?? "used", stage)), createRollingRestart(stage)];
   const observe = (attack: Attack): Attack => withOutcome(attack, stage, victims.get(attack.name));
   const parts = PART_FAULT_NAMES.map((part) =>
@@ -117,9 +119,8 @@ export function createAttacks(names: readonly string[], stage: Stage, victims: R
   );
   const ofMasters = [...MINORITY_ATTACKS.map(aim).map(observe), ...longAttacks, ...[...planned, ...parts].map(observe)];
   const ofServices = [...new Set(names)].sort().flatMap((name) => {
-    const [verb, victim] = name.split("@");
-    const known = SERVICE_VERBS.find((each) => each === verb);
-    return known === undefined || victim === undefined ? [] : createServiceAttack(stage, known, victim);
+    const [verb = "", victim] = name.split("@");
+    return isServiceVerb(verb) && victim !== undefined ? createServiceAttack(stage, verb, victim) : [];
   });
   return [...ofMasters.filter(({ name }) => names.includes(toFlagName(name))), ...ofServices];
 }

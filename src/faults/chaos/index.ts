@@ -14,7 +14,7 @@ export {
 } from "./catalog.js";
 export { type AcknowledgedChange, type Change, ChangeIndex } from "./change-index.js";
 export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
-export { type Coverage, type Effect, type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.js";
+export { type Coverage, type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.js";
 export { findProcesses, HOLDER, ServiceCheck } from "./service-attacks.js";
-export { SERVICE_VERBS, type ServiceProcess, type Services, type ServiceVerb, type Stage } from "./stage.js";
+export type { ServiceProcess, Services, Stage } from "./stage.js";
 export { chooseNamedVictims, formatVictims, VICTIM_ROLES, VICTIM_SEPARATOR } from "./victims.js";

@@ -1,23 +1,9 @@
 import type { Random } from "../../lib/base/index.js";
+import type { Effect } from "../table/index.js";
 import { type Attack, type FaultOutcome, type Masters, shuffle } from "./attacks.js";
 
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.
-
-/** Says what a fault does to its masters, which of all clients' traffic it disturbs, or that it hits only some services. */
-export type Effect =
-  | "kill"
-  | "pause"
-  | "cut"
-  | "slow"
-  | "stop"
-  | "disk"
-  | "clock"
-  | "outage"
-  | "watches"
-  | "renewals"
-  | "calls"
-  | "service";
 
 /** Records one fault. `endMs` and `healedMs` are Infinity until the fault reaches that stage. */
 export interface FaultRecord {

@@ -1,7 +1,7 @@
 import { type LockHolder, RETURN_MS, type Use, WAKE_MS } from "../findings/index.js";
-import { formatShortDuration, toInstance, toProcessName } from "../table/index.js";
+import { formatShortDuration, type ServiceVerb, toInstance, toProcessName } from "../table/index.js";
 import type { Attack, FaultOutcome } from "./attacks.js";
-import { type ServiceProcess, type ServiceVerb, type Stage, Targets, waitFor } from "./stage.js";
+import { type ServiceProcess, type Stage, Targets, waitFor } from "./stage.js";
 
 // Defines the faults that hit one process of the application while all masters serve, such as "pause@worker" or "kill@holder".
 

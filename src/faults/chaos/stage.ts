@@ -1,8 +1,5 @@
 import type { ClientObserver } from "../findings/index.js";
-import type { ClientFault } from "../table/index.js";
-
-export const SERVICE_VERBS = ["kill", "stop", "pause", "cut", "slow"] as const;
-export type ServiceVerb = (typeof SERVICE_VERBS)[number];
+import type { ClientFault, ServiceVerb } from "../table/index.js";
 
 /** One process of the application, with an identity of its own. */
 export interface ServiceProcess {

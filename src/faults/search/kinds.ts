@@ -1,4 +1,4 @@
-import type { FaultKind } from "../table/index.js";
+import type { FaultKind, TRY_FAULTS } from "../table/index.js";
 
 // Lists the kinds of plans that `trimast try` runs against the controller under test. A plan is one fault scenario, such
 // as killing the controller after its third write. Kinds are grouped into families, and users can select plans by the
@@ -79,7 +79,7 @@ const RUNNER_FAULT_KINDS = {
   "child-edited": defineKind("children", 3),
   "pod-fails": defineKind("children", 4),
   "pod-evicted": defineKind("children", 4),
-};
+} satisfies Record<keyof typeof TRY_FAULTS, unknown>;
 
 export const PLAN_KINDS = { ...SERVER_FAULT_KINDS, ...RUNNER_FAULT_KINDS };
 export type PlanKind = keyof typeof PLAN_KINDS;

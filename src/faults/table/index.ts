@@ -6,3 +6,7 @@ export * from "./kinds.js";
 
 /** @internal */
 export * from "./instances.js";
+/** @internal */
+export * from "./named.js";
+/** @internal */
+export * from "./verbs.js";

@@ -1,8 +1,7 @@
-import type { FaultVerb } from "../../cluster/control/index.js";
 import type { ClusterView } from "../../cluster/members/index.js";
-import type { Effect, FaultOutcome, FaultRecord, ServiceCheck, Stage } from "../../faults/chaos/index.js";
+import type { FaultOutcome, FaultRecord, ServiceCheck, Stage } from "../../faults/chaos/index.js";
 import { type FailoverCheck, type MasterState, WAKE_MS, type WaitCheck } from "../../faults/findings/index.js";
-import { toProcessName } from "../../faults/table/index.js";
+import { type Effect, type FaultVerb, getVerbDefinition, toProcessName } from "../../faults/table/index.js";
 import { majority } from "../../lib/base/index.js";
 
 // Describes and judges one fault that the user's command has injected.
@@ -22,8 +21,8 @@ export interface Harm {
   wasSeen?: true;
 }
 
-const MASTER_STATES: Partial<Record<FaultVerb, MasterState>> = { kill: "down", pause: "paused", cut: "cut off" };
-const stateOf = ({ verb, isPartial, check }: Harm): MasterState | undefined => (isPartial || check ? undefined : MASTER_STATES[verb]);
+const stateOf = ({ verb, isPartial, check }: Harm): MasterState | undefined =>
+  isPartial || check ? undefined : getVerbDefinition(verb).masterState;
 const listVictims = (harms: readonly Harm[]): readonly string[] => [...new Set(harms.map(({ victim }) => victim))];
 
 /** Returns undefined if the master does not tell. */

@@ -3,16 +3,8 @@ import { dirname } from "node:path";
 import { type BeginRequest, type ControlServer, type EndRequest, type ResolvedVictims, serveControl } from "../../cluster/control/index.js";
 import { chaosSocketPath } from "../../cluster/directory/index.js";
 import { pause, pollUntil } from "../../cluster/members/index.js";
-import {
-  chooseNamedVictims,
-  type FaultRecord,
-  findProcesses,
-  HOLDER,
-  SERVICE_VERBS,
-  ServiceCheck,
-  type Stage,
-} from "../../faults/chaos/index.js";
-import { toProcessName } from "../../faults/table/index.js";
+import { chooseNamedVictims, type FaultRecord, findProcesses, HOLDER, ServiceCheck, type Stage } from "../../faults/chaos/index.js";
+import { SERVICE_VERBS, toProcessName, VERBS } from "../../faults/table/index.js";
 import type { Application } from "./application.js";
 import type { ClusterMasters } from "./masters.js";
 import { type Harm, isInForce, OwnFault } from "./own-fault.js";
@@ -141,7 +133,7 @@ export class Scenario {
     this.#fault = new OwnFault(stage, this.#harms, { masters: masters.names, leader, isAlone });
     faults.push(this.#fault.record);
     onFault(this.#fault.record.name);
-    if (request.verb === "kill") masters.expectDown(request.masters);
+    if (VERBS[request.verb].endedBy === "start") masters.expectDown(request.masters);
     for (const harm of added) {
       const verb = toServiceVerb(harm);
       if (harm.check !== undefined && verb !== undefined) await stage.services.disturb(harm.victim, verb, request.delayMs);

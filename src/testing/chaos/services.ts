@@ -1,4 +1,5 @@
-import type { ServiceProcess, Services, ServiceVerb } from "../../faults/chaos/index.js";
+import type { ServiceProcess, Services } from "../../faults/chaos/index.js";
+import type { ServiceVerb } from "../../faults/table/index.js";
 import type { RelayProcess } from "../relay/index.js";
 import type { SupervisedProcess } from "./supervised.js";
 

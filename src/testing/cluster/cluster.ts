@@ -3,6 +3,7 @@ import { extname, join } from "node:path";
 import { temporaryPki } from "../../cluster/pki/index.js";
 import { LOOPS } from "../../cluster/settings/index.js";
 import { Injector } from "../../faults/injector/index.js";
+import type { InMemoryVerb } from "../../faults/table/index.js";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { requireRealTimers } from "../../lib/host/node/index.js";
@@ -164,6 +165,8 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
     const nameOrRole = ports.used.resolve(target, masters.serving?.name);
     return masters.afterElection(nameOrRole, () => act(nameOrRole));
   };
+  const cut: FailoverCluster["cut"] = (target, duration) =>
+    aim(target, (nameOrRole) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration)));
   return {
     leader: () => masters.leader?.name,
     kill: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.kill(nameOrRole))),
@@ -171,8 +174,8 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
     serving: () => masters.serving?.name,
     pause: (target) => aim(target, (nameOrRole) => advanceTimeUntilSettled(masters.pause(nameOrRole))),
     resume: (name) => advanceTimeUntilSettled(masters.resume(name)),
-    partition: (target, duration) =>
-      aim(target, (nameOrRole) => masters.partition(nameOrRole, duration === undefined ? undefined : toMilliseconds(duration))),
+    cut,
+    partition: cut,
     fault: (options) => advanceTimeUntilSettled(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
@@ -180,7 +183,7 @@ const faultMethods = ({ advanceTimeUntilSettled }: World, masters: Masters, inje
     },
     // The report is labeled with the name of the master that currently serves the clients.
     clients: () => reportClients(injector, masters.serving?.name ?? ""),
-  } satisfies Partial<FailoverCluster>;
+  } satisfies Partial<FailoverCluster> & Pick<FailoverCluster, InMemoryVerb>;
 };
 
 async function captureSnapshot(masters: Masters, isPerMaster: boolean): Promise<ClusterSnapshot> {

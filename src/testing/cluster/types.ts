@@ -58,6 +58,8 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   start(master: string): Promise<void>;
   /** Partitions a master from the others, until `heal` or for the given duration. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
+  /** Does the same as `partition`, under the name that the commands and `--faults` use. */
+  cut(master: string, lasts?: Duration): Promise<string>;
   /** Injects a fault into one client's requests. */
   fault(options: FaultOptions): Promise<FaultHandle>;
   /** Ends all partitions, pauses and client faults. */

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import { VERBS } from "../../../faults/table/index.js";
 import { type MasterActionName, type MemberFrame, NEEDS_CONFIRMATION, type QuorumFrame } from "../../server/feed/index.js";
 import { Refused } from "../api.js";
 import { Icon } from "../parts/icon.jsx";
@@ -44,8 +45,8 @@ const ACTIONS_WHILE_STOPPED: Readonly<Record<string, ActionGroups>> = {
 };
 const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
   Process: [
-    { command: "kill", text: "Kill", tooltip: "SIGKILL, as when a machine loses power", successText: "was killed" },
-    { command: "pause", text: "Pause", tooltip: "SIGSTOP: the process exists but does not respond", successText: "was paused" },
+    { command: "kill", text: "Kill", tooltip: VERBS.kill.master, successText: "was killed" },
+    { command: "pause", text: "Pause", tooltip: VERBS.pause.master, successText: "was paused" },
     {
       command: "restart",
       text: "Restart",
@@ -57,10 +58,10 @@ const actionsWhileRunning = (peers: readonly string[]): ActionGroups => ({
     {
       command: "cut",
       text: "Cut off",
-      tooltip: "block all traffic to and from the other masters, but keep the connections open",
+      tooltip: VERBS.cut.master,
       successText: "was cut off",
     },
-    { command: "slow", text: "Slow down", tooltip: "delay the traffic to and from this master by 200 ms", successText: "was slowed down" },
+    { command: "slow", text: "Slow down", tooltip: `${VERBS.slow.master} by 200 ms`, successText: "was slowed down" },
     ...peers.flatMap((to): Action[] => [
       {
         command: "cutLink",
