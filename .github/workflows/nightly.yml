@@ -42,6 +42,7 @@ jobs:
           - npm run test:long
           - npm run sim -- --seeds 10000
           - npm run sim -- starts --seeds 5000
+          - npm run sim -- resize --seeds 2000
           - npm run sim -- liveness --seeds 1000
           - npm run sim -- kubernetes --seeds 100
           - npm run sim -- lasting --seed 0 --seeds 400
@@ -64,6 +65,7 @@ jobs:
           - npm run chaos -- image
           - npm run chaos -- examples
           - npm run chaos -- planned
+          - npm run chaos -- resizes
           - npm run chaos -- ranges --minutes 5
           - npm run chaos -- webhooks
           - npm run chaos -- writes --minutes 10

@@ -2,6 +2,7 @@
 import { describe, expect, test, vi } from "vitest";
 import type { Out } from "../../src/cli/out.js";
 import { killText, statusText } from "../../src/cli/printers.js";
+import { dataDirOf } from "../../src/cli/resolve.js";
 import { status as statusCommand } from "../../src/cli/status/status.js";
 import { holds } from "../../src/cli/status/wait.js";
 import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/store-target.js";
@@ -10,7 +11,7 @@ import { alreadyRunningText } from "../../src/cli/up/running.js";
 import { heal } from "../../src/cli/verbs/faults.js";
 import { chooseAll } from "../../src/cli/verbs/kill.js";
 import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.js";
-import { signal } from "../../src/cluster/directory/index.js";
+import { chaosSocketPath, signal } from "../../src/cluster/directory/index.js";
 import { type ClusterView, computeQuorum, createDeadlockCheck, type MemberView } from "../../src/cluster/members/index.js";
 import { DEADLOCK_CONFIRM_MS } from "../../src/cluster/members/limits.js";
 import { defaultClusterSpec, resolveFix } from "../../src/cluster/settings/index.js";
@@ -89,6 +90,8 @@ async function runHeal(before: readonly Condition[], failing?: number) {
     return true;
   });
   vi.mocked(controlPost).mockImplementation(async (socket) => {
+    // The cluster belongs to no chaos run.
+    if (socket === chaosSocketPath(dataDirOf("d", process.env))) return;
     if (Number(socket) === failing) throw new Error("ECONNRESET");
     after[Number(socket)] = "sound";
   });

@@ -1,8 +1,8 @@
 // Vite transforms and loads each of 3,000 source files by itself, and makes each use of an import a call of a getter. A run of a whole
 // tier takes the source from one bundle instead, in which a module is still evaluated only when a test imports it.
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { build } from "esbuild";
+import { build, type Plugin as EsbuildPlugin } from "esbuild";
 import type { Plugin } from "vitest/config";
 
 const ROOT = resolve(".");
@@ -19,6 +19,16 @@ function importedModules(): ReadonlySet<string> {
   return new Set(files.flatMap((file) => [...readFileSync(file, "utf8").matchAll(SOURCE_IMPORT)].map(([, module = ""]) => module)));
 }
 
+/** The bundle is CommonJS, and `require` would not find the default export of an ES module. Such packages are therefore bundled. */
+const externalCommonJs: EsbuildPlugin = {
+  name: "external-commonjs",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^[^./]/ }, ({ path }) => {
+      const manifest = join(ROOT, "node_modules", /^(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? "", "package.json");
+      return existsSync(manifest) && JSON.parse(readFileSync(manifest, "utf8")).type === "module" ? undefined : { external: true };
+    }),
+};
+
 /** Another run may be reading the file. */
 function replaceFile(path: string, content: string | Uint8Array): void {
   writeFileSync(`${path}.${process.pid}`, content);
@@ -34,7 +44,7 @@ async function writeBundle(): Promise<ReadonlySet<string>> {
     bundle: true,
     platform: "node",
     target: "node20",
-    packages: "external",
+    plugins: [externalCommonJs],
     banner: { js: '"use strict";' },
     // The source uses its own location only to find the package's root above it.
     define: { "import.meta.dirname": JSON.stringify(join(ROOT, "src")) },
