@@ -35,6 +35,8 @@ async function recordEtcd(): Promise<void> {
       await put(machine, value);
       run("etcdctl", "--endpoints", machine.clientUrl, "snapshot", "save", join(folder, value));
     }
+    await machine.call("kv/put", { key: btoa("/registry/namespaces/default"), value: btoa("{}") });
+    run("etcdctl", "--endpoints", machine.clientUrl, "snapshot", "save", join(folder, "kubernetes"));
     await machine.stop("SIGTERM");
     renameSync(machine.dataDir, join(folder, "used"));
   } finally {
@@ -137,8 +139,11 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
   test("a restore of etcd's snapshot for up says that seccomp is off", async () => {
     const workshop = new Workshop();
     onTestFinished(() => workshop.close());
-    const output = await workshop.done("snapshot", "restore", join(folder, "newer"), "--masters", "1", "--data-dir", "d");
-    expect(output).toContain("set spec.seccompDefault");
+    const restore = (snapshot: string) =>
+      workshop.done("snapshot", "restore", join(folder, snapshot), "--masters", "1", "--data-dir", snapshot);
+    expect(await restore("kubernetes")).toContain("set spec.seccompDefault");
+    // Without Kubernetes' keys, the result is a store alone.
+    expect(await restore("newer")).not.toContain("seccomp");
   });
 
   test("keeps etcd's files, converts once, and does not ignore a later restore", async () => {

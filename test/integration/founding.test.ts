@@ -198,9 +198,15 @@ describe("masters with directories of their own", () => {
     );
     await lan.kill(2, 3);
     // Only one learner is allowed at a time, so the second `rejoin` finds that slot taken.
-    for (const n of [2, 3]) await at.done("rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`);
-    for (const n of [2, 3]) lan.start(n, "three.yaml");
-    expect(await lan.keys(2), LOST).toEqual(["kept"]);
+    const rejoin = (n: number) => ["rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`];
+    await at.done(...rejoin(2));
+    expect((await at.run(rejoin(3))).stderr).toMatch(/would lose the quorum: start the learner [0-9a-f]+/);
+    await lan.put(1, "kept");
+    for (const n of [2, 3]) {
+      if (n === 3) await at.done(...rejoin(n));
+      lan.start(n, "three.yaml");
+      expect(await lan.keys(n), LOST).toEqual(["kept"]);
+    }
   });
 
   test("one that missed a restore is refused, at its start or when the others come", async () => {

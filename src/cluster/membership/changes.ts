@@ -13,8 +13,9 @@ export const hasPeerUrl = (member: Pick<Member, "peerUrls">, peerUrls: readonly 
 /** The store allows no more learners, and the cluster would have no quorum until a new voter has started. */
 export class NoRoomForLearner extends Error {
   override readonly name = "NoRoomForLearner";
-  constructor() {
-    super("the store allows no more learners, and adding a voter would lose the quorum: raise store.maxLearners (--max-learners)");
+  constructor(learners: readonly string[]) {
+    const wait = learners.length === 0 ? "" : `start the learner ${learners.join(", ")} and let it catch up, or `;
+    super(`the store allows no more learners, and adding a voter would lose the quorum: ${wait}raise store.maxLearners (--max-learners)`);
   }
 }
 
@@ -48,7 +49,8 @@ export async function addLearner(
     if (!hasCode(error, "tooManyLearners")) throw error;
   }
   const health = members.map((member) => ({ name: hexId(member.id), isLearner: member.isLearner, isHealthy: isHealthy(member) }));
-  if (!keepsQuorum(health, { kind: "addVoter", name: peerUrls.join() })) throw new NoRoomForLearner();
+  if (!keepsQuorum(health, { kind: "addVoter", name: peerUrls.join() }))
+    throw new NoRoomForLearner(health.filter(({ isLearner }) => isLearner).map(({ name }) => name));
   return (await etcd.memberAdd(context, { peerUrls, isLearner: false })).member;
 }
 

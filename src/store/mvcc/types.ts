@@ -131,7 +131,7 @@ export interface Mvcc {
 export interface ReadHooks {
   /** The amounts of all calls add up. This may throw to abandon the read before any value is loaded for its response. */
   reserve(responseBytes: number, bytesIfStreamed: number): void;
-  /** This takes ownership of a large range. Without it, the result has an object for each key. */
+  /** @internal This takes ownership of a large range. Without it, the result has an object for each key. */
   readonly stream: ((records: RangeRecords) => RecordStream) | undefined;
   /** With this, a range of any size is streamed, and its first piece has at most this many keys. */
   readonly firstPieceKeysMax?: number;

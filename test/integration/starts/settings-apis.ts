@@ -127,14 +127,13 @@ export const EFFECT = {
   apiserver: hasEffect(APISERVER),
   kv: () =>
     test("listen and history apply; unknown and misplaced options are named", async () => {
-      const [dataDir, warnings] = [workshop().path("store"), captureWarnings()];
+      const dataDir = workshop().path("store");
       const tls = { certFile: "c", keyFile: "k", trustedCaFile: "ca" };
       for (const [name, value] of Object.entries({ name: "a", join: true, tls, history: "soon" }))
         await expect(open({ dataDir, [name]: value })).rejects.toThrow(`options.${name}`);
       await expect(open({ history: "1h" } as never)).rejects.toThrow("dataDir");
       await expect(open({ dataDir, history: "1h", quota: 1 } as never)).rejects.toThrow("quota");
-      await (await open({ dataDir, endpoints: [] } as never)).close();
-      expect(warnings()).toContain("endpoints");
+      await expect(open({ dataDir, endpoints: [] } as never)).rejects.toThrow("endpoints");
       await using store = await open({ dataDir, listen: "127.0.0.1:0", history: "100ms" });
       await using remote = connect({ endpoints: [`127.0.0.1:${store.clientPorts[0]}`] });
       const revision = await remote.kv.put("a", "1");

@@ -40,7 +40,7 @@ export interface MemberConfig {
   readonly leaseReads: boolean;
   readonly progressNotifyMs: number;
   readonly autoCompaction: AutoCompaction;
-  /** @internal If true, the leader compacts old revisions before they fill the quota. etcd does not. */
+  /** If true, the leader compacts old revisions before they fill the quota. etcd does not. */
   readonly compactsNearQuota?: boolean;
   /** How often the leader compares the data of all members. Absent or 0: never. */
   readonly corruptCheckMs?: number;

@@ -124,7 +124,8 @@ export function failureMessage(client: grpc.Client, error: grpc.ServiceError): s
 export const proxyAdviceIn = ({ message }: Error, endpoints: readonly string[]): string | undefined =>
   endpoints.flatMap((url) => resolveProxyRoute(url, false).advice ?? []).find((advice) => message.includes(advice));
 
-export function createGrpcClient(endpoint: string, { tls, transport = {}, ignoreProxy = false, checkServer }: ChannelOptions): grpc.Client {
+export function createGrpcClient(endpoint: string, channel: ChannelOptions): grpc.Client {
+  const { tls, transport = {}, ignoreProxy = false, checkServer } = channel;
   const { receiveBytesMax, windowBytes, ping, serverName } = transport;
   const { target, options, advice } = resolveProxyRoute(endpoint, ignoreProxy);
   const unchecked = createCredentials(endpoint, tls, serverName);
