@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Call } from "../../src/faults/calls/index.js";
-import { Experience, lengthOf, Outages } from "../../src/faults/experience/index.js";
+import { Experience, lengthOf, type Outage, Outages } from "../../src/faults/experience/index.js";
 
 const FAULT = { startMs: 10_000, healedMs: 20_000 };
 const PARTY = { side: "store", instance: "", agent: "a" } as const;
@@ -83,6 +83,14 @@ test.each([
   ],
   ["a doubling backoff", [1, 2, 4, 8, 15, 29].map((second) => fail(second, "a")), "28 s of a"],
   ["rare calls that fail by chance", [fail(1, "a"), fail(15, "a"), fail(29, "a")], ""],
+  ["rare calls that fail while their master is faulty", [101, 115, 129].map((second) => fail(second, "a")), "28 s of a"],
+  [
+    "a call that another master serves between them",
+    [fail(101, "a"), call(110, 110, { master: "m2", method: "Range" }), fail(115, "a")],
+    "",
+  ],
+  ["the end of the fault between them", [fail(145, "a"), fail(155, "a")], ""],
+  ["a very long silence between them", [fail(101, "a"), fail(140, "a")], ""],
   ["a timeout and its slow retry", [call(1, 4, { outcome: "cancelled", key: "a" }), call(4.5, 7, { key: "a" })], "6 s of a"],
   ["a failure and a much later success", [fail(1, "a"), call(4, 4, { key: "a" })], ""],
   ["campaigns that are refused", [1, 3, 5].map((second) => fail(second, "a", { expects: "nothing" })), "4 s of a"],
@@ -94,9 +102,10 @@ test.each([
   ],
 ])("the longest outage with %s", (_, calls, expected) => {
   let [longestMs, text] = [0, ""];
-  const outages = new Outages((outage) => {
+  const keepLongest = (outage: Outage): void => {
     if (lengthOf(outage) > longestMs) [longestMs, text] = [lengthOf(outage), `${lengthOf(outage) / 1_000} s of ${outage.keys}`];
-  });
+  };
+  const outages = new Outages(keepLongest, (master, fromMs, toMs) => master === "m1" && fromMs >= 100_000 && toMs <= 150_000);
   for (const one of calls) outages.update([one], [], one.endMs);
   outages.finish();
   expect(text).toBe(expected);

@@ -152,6 +152,18 @@ describe("a long fault", () => {
       [WATCH, ...CALLS, send(71, REVISION), call(72, "m2")],
       "failure: no pings",
     ],
+    [
+      "long-pause",
+      "a watch of the API waits",
+      [WATCH, send(101, REVISION)].map((entry) => ({ ...entry, side: "api" as const })),
+      "warning: no pings",
+    ],
+    [
+      "long-pause",
+      "a watch at the gateway waits",
+      [WATCH, relayed(1, 1, "m1", { expects: "opening", isGrpc: false }), send(71, REVISION)],
+      "warning: no pings",
+    ],
     ["long-pause", "a watch was closed", [WATCH, send(71, REVISION), end(72, "by the client")], "not judged"],
     ["long-cut", "a watch waits", [WATCH, send(41, REVISION)], "failure: no leader required"],
     ["long-cut", "a watch without events waits", [WATCH, send(41, REVISION + 1)], "warning: no leader required"],

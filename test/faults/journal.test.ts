@@ -121,7 +121,7 @@ test("a fault after the last response is not judged, and a broken rule of conduc
   for (let i = 0; i < 20; i++) tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
   const text = await reportOf(tally, faults);
   expect(text).toMatch(/^ +✗ failed \(1 failure\).*\n +✗ no-backoff: app repeated "put a" 20 times.*fault 1 \(cut\)/);
-  expect(text).toMatch(/1 cut .* ok +FAILED +- .*\n +2 kill .* \? +\? +- .*\n +\? in fault 2: no client was seen to be served afterwards/);
+  expect(text).toMatch(/1 cut .* ok +FAILED +- .*\n +2 kill .* \? +\? +- .*\n +\? in fault 2: nothing showed how a client fared/);
 });
 
 test("a resumption whose history cannot be read leaves the run without a verdict", async () => {
@@ -186,6 +186,8 @@ test.each([
   ["opens another watch", [{ kind: "watch opened", watch: 2, resource: "b", scope: singleKeyScope("0") }], "!"],
   ["reads those keys again", [READ], "!"],
   ["gives up a lease", [{ kind: "lease revocation", lease: "1" }], "!"],
+  ["lets its Kubernetes Lease run out", [{ kind: "stored", leaseSeconds: 0.5, atMs: 1_100 }], "!"],
+  ["keeps that Lease", [1_100, 1_550].map((atMs) => ({ kind: "stored", leaseSeconds: 0.5, atMs })), "✗"],
   ["resigns", [LEASED, { kind: "deletion", resource: "leader/1" }], "!"],
 ])("a client that never reopens its watch, and %s", async (_, entries, mark) => {
   const missed = { count: 1, first: { key: "a", revision: 4 } };

@@ -1,7 +1,7 @@
 // Tier quick: it is pure.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { BODY_BYTES_MAX, findStoreKey } from "../../src/faults/calls/keys.js";
+import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "../../src/faults/calls/keys.js";
 import { classifyRequest, isProbe } from "../../src/faults/calls/methods.js";
 import { AuthService, KVService, WatchService } from "../../src/lib/wire/gen/etcd-rpc.js";
 import { RUN_SEED } from "../kit/seeds.js";
@@ -30,6 +30,14 @@ test.each([
   ["auth/authenticate", '{"name":"root","password":"secret"}', ""],
 ])("the key of the gateway's %s", (method, body, expected) => {
   expect(findStoreKey({ method, isGrpc: false }, Buffer.from(body))).toBe(expected);
+});
+
+test.each([
+  [{ success: [{ requestRange: { key } }] }, "Txn (read)"],
+  [{ success: [{ requestPut: { key, value } }] }, "Txn"],
+  [{ compare: [{ key, version: 0 }], success: [{ requestRange: { key } }, { requestPut: { key } }] }, "Txn"],
+])("the reads of an STM are another method than its commits, case %#", (request, expected) => {
+  expect(nameStoreMethod({ method: "Txn" }, framed(KVService.txn.request.bytes(request)))).toBe(expected);
 });
 
 test("no body makes the search throw or hang", () => {

@@ -30,6 +30,7 @@ const POLICY: Policy = {
 const found = (more: Partial<Finding> = {}): Partial<Evidence> => ({
   findings: [{ kind: "skipped", level: "failure", text: "", count: 1, faults: [0], ...more }],
 });
+const CLIENT = { side: "store", user: "app" } as const;
 const UNJUDGED_DROP = { ...DROP, watches: { ended: 2, judged: 0 } };
 
 describe("the outcome", () => {
@@ -71,6 +72,8 @@ describe("the outcome", () => {
     ["a named kind that no fault could show", {}, { failOn: ["two holders"] }, "not judged"],
     ["a named kind that was looked for", { faults: [DROP] }, { failOn: ["skipped"] }, "passed"],
     ["--always that never passed", { faults: [{ ...KILL, passedChecks: ["--check"] }], checks: ["--check", "--always"] }, {}, "not judged"],
+    ["a wait for a dead master", found({ kind: "one endpoint", level: "warning", client: CLIENT }), {}, "passed"],
+    ["that wait under --max-wait", found({ kind: "one endpoint", level: "warning", client: CLIENT }), { hasMaxWait: true }, "not judged"],
     ["pods", { unmeasuredPods: { text: "" } }, {}, "passed"],
     ["pods under --max-wait", { unmeasuredPods: { text: "" } }, { hasMaxWait: true }, "not judged"],
   ])("of %s", (_, evidence, policy, outcome) => {

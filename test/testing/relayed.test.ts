@@ -49,6 +49,11 @@ const NO_EVENT = { dueMs: 19_000 };
 
 test.each([
   ["cut", REFUSED, ["had every Put of k fail for 6 s (4 calls, the last at m2), and --max-wait is 5 s"]],
+  [
+    "cut",
+    [11, 18].map((second) => ({ ...PUT, master: "m1", outcome: "failed", startMs: second * 1_000, endMs: second * 1_000 })),
+    ["had every Put of k fail for 7 s (2 calls, the last at m1), and --max-wait is 5 s"],
+  ],
   ["overload", REFUSED, []],
   ["majority-down", REFUSED, []],
   ["pause", [{ ...PUT, isProbe: true, startMs: 10_000, endMs: 19_000 }], []],

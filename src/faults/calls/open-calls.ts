@@ -1,6 +1,6 @@
 import { NO_BYTES } from "../../lib/base/index.js";
 import type { Call, Outcome, Party } from "./call.js";
-import { BODY_BYTES_MAX, findStoreKey } from "./keys.js";
+import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "./keys.js";
 import { type CallKind, isProbe } from "./methods.js";
 
 export interface OpenCall {
@@ -79,7 +79,8 @@ export class OpenCalls {
 
   #describe({ kind, startMs, firstResponseMs, bodyStart }: OpenCall, outcome: Outcome, endMs: number): Call {
     const { side, instance, master } = this.context;
-    const { agent, method, isGrpc, hasDeadline, expects } = kind;
+    const { agent, isGrpc, hasDeadline, expects } = kind;
+    const method = nameStoreMethod(kind, bodyStart);
     const key = kind.key || findStoreKey(kind, bodyStart);
     return {
       side,

@@ -5,6 +5,8 @@ import { type Call, CONNECTING, toCallerKey, toPartyKey, waitOf } from "../calls
 
 /** Failures belong to one outage if the pause between them is at most this, or as long as the outage so far, as with a doubling backoff. */
 const PAUSE_MS_MIN = 5_000;
+/** Rare failures may be chance. They are not if their master stays faulty and no other serves the client, so the pause may then be this long. */
+const FAULTY_PAUSE_MS_MIN = 30_000;
 /** A call that begins this soon after a failure is its retry, and prolongs the outage until it succeeds. */
 const RETRY_MS = 1_000;
 const PREFIX_DEPTH_MAX = 4;
@@ -24,7 +26,9 @@ export interface Outage {
 }
 
 export const lengthOf = ({ startMs, endMs }: Outage): number => endMs - startMs;
-const hasLapsed = (outage: Outage, nowMs: number): boolean => nowMs - outage.endMs > Math.max(PAUSE_MS_MIN, lengthOf(outage));
+
+/** Returns whether one fault of the master has lasted for the whole of this time. */
+type IsFaulty = (master: string, fromMs: number, toMs: number) => boolean;
 
 export const toWait = (call: Call): Outage => ({
   call,
@@ -52,6 +56,7 @@ const toGroupKey = (call: Call, keys: string): string =>
 
 export class Outages {
   readonly #onOutage: (outage: Outage) => void;
+  readonly #isFaulty: IsFaulty;
   readonly #open = new Map<string, Outage>();
   readonly #lastServed = new Map<string, Call>();
   /** The same failures form an outage in each of their groups. This has the earliest start that was reported for each last failure. */
@@ -59,8 +64,9 @@ export class Outages {
   #waiting: readonly Call[] = [];
 
   /** `onOutage` gets each outage when it has ended. That includes the wait of each successful call, however short it is. */
-  constructor(onOutage: (outage: Outage) => void) {
+  constructor(onOutage: (outage: Outage) => void, isFaulty: IsFaulty) {
     this.#onOutage = onOutage;
+    this.#isFaulty = isFaulty;
   }
 
   /** Lists the outages that have not ended. */
@@ -78,7 +84,7 @@ export class Outages {
     this.#waiting = waiting;
     const retried = new Set(waiting.flatMap((call) => listGroups(call).map((keys) => toGroupKey(call, keys))));
     for (const [key, outage] of this.#open)
-      if (this.#open.size > OPEN_MAX || (hasLapsed(outage, nowMs) && !retried.has(key))) this.#close(key);
+      if (this.#open.size > OPEN_MAX || (this.#hasLapsed(outage, nowMs) && !retried.has(key))) this.#close(key);
   }
 
   /** Reports the outages that the command's end has cut short. */
@@ -104,13 +110,12 @@ export class Outages {
   }
 
   #addFailure(call: Call): void {
-    const served = this.#lastServed.get(toCallerKey(call));
     for (const keys of listGroups(call)) {
       const key = toGroupKey(call, keys);
       const earlier = this.#open.get(key);
-      if (earlier !== undefined && hasLapsed(earlier, call.startMs)) this.#close(key);
+      if (earlier !== undefined && this.#hasLapsed(earlier, call.startMs)) this.#close(key);
       const outage = this.#open.get(key) ?? toWait(call);
-      const isServed = outage.failures > 0 && served !== undefined && served.master !== call.master && served.startMs > outage.startMs;
+      const isServed = outage.failures > 0 && this.#wasServedElsewhere(call, outage.startMs);
       this.#open.set(key, {
         call,
         keys: outage.keys === call.key ? call.key : keys,
@@ -120,6 +125,17 @@ export class Outages {
         wasServedElsewhere: outage.wasServedElsewhere || isServed,
       });
     }
+  }
+
+  #wasServedElsewhere(call: Call, sinceMs: number): boolean {
+    const served = this.#lastServed.get(toCallerKey(call));
+    return served !== undefined && served.master !== call.master && served.startMs > sinceMs;
+  }
+
+  #hasLapsed(outage: Outage, nowMs: number): boolean {
+    const { call, startMs, endMs } = outage;
+    if (nowMs - endMs <= Math.max(PAUSE_MS_MIN, lengthOf(outage))) return false;
+    return nowMs - endMs > FAULTY_PAUSE_MS_MIN || !this.#isFaulty(call.master, endMs, nowMs) || this.#wasServedElsewhere(call, startMs);
   }
 
   #close(key: string, success?: Call): void {

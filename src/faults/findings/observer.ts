@@ -21,6 +21,8 @@ export class ClientObserver {
   readonly findings: Findings;
   /** These clients met a long fault, but the evidence does not show how they coped. */
   readonly gaps = new Map<string, Gap>();
+  /** The relay's record tells this. */
+  watchesOverHttp: (client: ClientId) => boolean = () => false;
   readonly #report: Report = (occurrence) => this.findings.add({ atMs: this.#lastEntryMs, ...occurrence });
   readonly #leases = new LeaseCheck();
   readonly #fencing = new FencingCheck(this.#report);
@@ -111,7 +113,9 @@ export class ClientObserver {
     for (const finding of measured) this.#report(finding);
     for (const { use, finding, gap } of verdicts) {
       const isExplained = explained.has(toClientKey(use.client));
-      if (finding !== undefined && !(isExplained && finding.kind === "no failover")) this.#report(finding);
+      // An HTTP client may have a long timeout on purpose, and its requests do not show it.
+      if (finding !== undefined && !(isExplained && finding.kind === "no failover"))
+        this.#report(this.watchesOverHttp(use.client) ? { ...finding, level: "warning" } : finding);
       if (gap !== undefined && !isExplained) this.gaps.set(`${toUseKey(use)}\n${gap.fix}`, gap);
     }
     return explained.size > 0 || verdicts.some(({ isJudged }) => isJudged);

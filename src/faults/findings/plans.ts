@@ -5,7 +5,7 @@ import { type ClientId, toClientKey } from "./finding.js";
 // What a client wants cannot be read from its silence. One that does not reopen a watch may have resigned, finished a request, or begun to
 // poll. This file records the signs of such a change of plan.
 
-/** At most this many of a process's leased keys, and of the ranges that it has read, are remembered. */
+/** At most this many of a process's leased keys, of its Leases, and of the ranges that it has read, are remembered. */
 const KEYS_MAX = 1_000;
 
 /** A hang-up this soon after a watch has ended is the reaction to it. Later ones may only close an idle connection. */
@@ -17,6 +17,8 @@ interface Process {
   hungUpMs: number;
   readonly leasedKeys: Set<string>;
   readonly lastReadMs: Map<string, number>;
+  /** Each Kubernetes Lease that it has written runs out at this time. A leader usually gives one up by no longer renewing it. */
+  readonly leaseEndsMs: Map<string, number>;
 }
 
 /** A replica may use several libraries, and both the store and the API. */
@@ -30,9 +32,13 @@ function dropOldest(keys: Set<string> | Map<string, number>): void {
 export class PlanChanges {
   readonly #processes = new Map<string, Process>();
   #lastExitMs = 0;
+  #lastEntryMs = 0;
 
   add(entry: Entry): void {
-    const { leasedKeys, lastReadMs } = this.#processOf(entry);
+    const { leasedKeys, lastReadMs, leaseEndsMs } = this.#processOf(entry);
+    this.#lastEntryMs = entry.atMs;
+    if (entry.kind === "stored" && entry.leaseSeconds !== undefined)
+      dropOldest(leaseEndsMs.set(entry.name, entry.atMs + entry.leaseSeconds * 1_000));
     if (entry.kind === "stored" && entry.lease !== undefined) dropOldest(leasedKeys.add(entry.resource));
     if (entry.kind === "read") {
       lastReadMs.delete(entry.resource);
@@ -68,11 +74,12 @@ export class PlanChanges {
   }
 
   hasChangedSince(watch: ClientId & { readonly resource: string }, sinceMs: number): boolean {
-    const { changedMs, lastReadMs } = this.#processOf(watch);
+    const { changedMs, lastReadMs, leaseEndsMs } = this.#processOf(watch);
     // A client without a replica's name may have belonged to any process that has exited.
     const exitMs = isReplicaUser(watch.user) ? 0 : this.#lastExitMs;
     const hasReadAgain = [...lastReadMs].some(([keys, atMs]) => atMs >= sinceMs && isSameResource(watch.side, keys, watch.resource));
-    return hasReadAgain || Math.max(changedMs, exitMs) >= sinceMs;
+    const hasLeftLease = [...leaseEndsMs.values()].some((endMs) => endMs >= sinceMs && endMs < this.#lastEntryMs);
+    return hasReadAgain || hasLeftLease || Math.max(changedMs, exitMs) >= sinceMs;
   }
 
   #processOf(client: ClientId): Process {
@@ -83,6 +90,7 @@ export class PlanChanges {
       hungUpMs: Number.NEGATIVE_INFINITY,
       leasedKeys: new Set(),
       lastReadMs: new Map(),
+      leaseEndsMs: new Map(),
     };
     this.#processes.set(key, process);
     return process;

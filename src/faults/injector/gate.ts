@@ -57,9 +57,9 @@ export class WatchGate {
   readonly #openedMs: number;
   /** Maps each fault that currently affects this watch, such as a delay, to a function that stops listening for the fault's end. */
   #ongoingFaults: Map<ActiveFault, () => void> | undefined;
-  /** The batches that are held back, oldest first. It is undefined while there are none. */
   /** At this time, the client had last read all that it was sent. */
   #caughtUpMs: number | undefined;
+  /** The batches that are held back, oldest first. It is undefined while there are none. */
   #buffered: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #timer: Timer | undefined;

@@ -28,7 +28,7 @@ function judgeClient(question: "served" | "data", fault: FaultEvidence, evidence
   const { ended, judged } = fault.watches;
   if (question === "data" && (ended > 0 || fault.aimsAtWatches))
     return judged > 0 ? PASSED : notJudged("no watch that it ended was judged");
-  return fault.hasReaction ? PASSED : notJudged("no client was seen to be served afterwards");
+  return fault.hasReaction ? PASSED : notJudged("nothing showed how a client fared");
 }
 
 function judgeChecks({ passedChecks }: FaultEvidence, { checks }: Evidence): Cell {

@@ -1,4 +1,4 @@
-import { type FindingKind, type Gap, rowOf, toKindFlag } from "../findings/index.js";
+import { adviceFor, type FindingKind, formatClient, type Gap, rowOf, toKindFlag } from "../findings/index.js";
 import { type AccountRow, hasSource, isJudged } from "./account.js";
 import { type Evidence, type FaultEvidence, type Policy, SOURCES, type SourceName } from "./evidence.js";
 
@@ -67,8 +67,15 @@ function findKindGap(kind: FindingKind, { evidence, plays }: Run): Gap | undefin
   return { text: `--fail-on ${toKindFlag(kind)}: no fault that can show it was judged`, fix };
 }
 
-function findLimitGap({ evidence: { unmeasuredPods }, plays }: Run): Gap | undefined {
+function findLimitGap({ evidence: { unmeasuredPods, findings }, plays }: Run): Gap | undefined {
   if (unmeasuredPods !== undefined) return { text: `--max-wait: ${unmeasuredPods.text}`, fix: "leave out --max-wait" };
+  // The relay cannot see refused connections, so this suspicion is all that remains of such a wait.
+  const refused = findings.find(({ kind, level }) => kind === "one endpoint" && level === "warning");
+  if (refused?.client !== undefined)
+    return {
+      text: `--max-wait: the wait of ${formatClient(refused.client)} for a master that was down is unknown`,
+      fix: adviceFor(refused),
+    };
   return plays.some(({ row }) => isJudged(row.served))
     ? undefined
     : { text: "--max-wait: no wait during a fault was measured", fix: RUN_LONGER };

@@ -126,7 +126,7 @@ function createObservers(options: ChaosOptions, signal: AbortSignal) {
 /** As in Jepsen, the nemesis injects the faults, one at a time. */
 function createNemesis(options: ChaosOptions, { masters, audit, faults, clientStats, relayed, stage }: ReturnType<typeof createObservers>) {
   const { seed, faultNames, victims, announce } = options;
-  const onFault = (name: string): void => announce?.(`${name} (${formatRemaining(nemesis.remaining)})`);
+  const onFault = (name: string): void => announce?.(`${toFlagName(name)} (${formatRemaining(nemesis.remaining)})`);
   const lastServedMs = (): number => Math.max(relayed.lastAnsweredMs, clientStats.counts.lastEventMs);
   const schedule = new Schedule({ ...options, stage, clientStats, faults, onFault, lastServedMs });
   const attacks = createAttacks(faultNames, createStage(stage), victims);

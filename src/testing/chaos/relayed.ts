@@ -51,13 +51,21 @@ const toReplicaInstance = (user: string): string => (isReplicaUser(user) ? toIns
 const toMatchKey = (call: Pick<Call, "side" | "instance" | "agent">): string =>
   toCallerKey({ side: call.side, instance: call.instance, agent: call.agent.slice(0, COMPARED_AGENT_CHARS) });
 
+const toJournalKey = ({ side, user, agent = "" }: ClientId): string => toMatchKey({ side, instance: toReplicaInstance(user), agent });
+
 export class RelayedCalls {
   readonly #faults: readonly FaultRecord[];
   readonly #observer: ClientObserver;
   readonly #maxWaitMs: number;
   readonly #experience: Experience;
-  readonly #outages = new Outages((outage) => this.#addOutage(outage));
+  readonly #outages = new Outages(
+    (outage) => this.#addOutage(outage),
+    (master, fromMs, toMs) =>
+      this.#faults.some(({ victims, startMs, endMs }) => startMs <= fromMs && endMs >= toMs && victims.includes(master)),
+  );
   readonly #directCallers = new Set<string>();
+  /** The journals do not show whether a watch of the store came through the JSON gateway. */
+  readonly #httpWatchers = new Set<string>();
   readonly #journalClients = new Map<string, ClientId>();
   readonly #journalCounts = new Map<string, number>();
   readonly #relayedCounts = new Map<string, number>();
@@ -72,6 +80,7 @@ export class RelayedCalls {
     this.#observer = observer;
     this.#maxWaitMs = maxWaitMs;
     this.#experience = new Experience(faults);
+    observer.watchesOverHttp = (client) => client.side === "api" || this.#httpWatchers.has(toJournalKey(client));
   }
 
   get lastAnsweredMs(): number {
@@ -95,7 +104,7 @@ export class RelayedCalls {
 
   /** The relay reads no credentials, so only a journal knows under which name a client has logged in. */
   addJournalClient({ side, user, agent = "", kind, isDirect }: JournalCall): void {
-    const key = toMatchKey({ side, instance: toReplicaInstance(user), agent });
+    const key = toJournalKey({ side, user, agent });
     if (kind === "call" && side === "api") increment(this.#journalCounts, key);
     if (isDirect) this.#directCallers.add(key);
     // A call whose login has failed must not take the client's name away.
@@ -112,6 +121,7 @@ export class RelayedCalls {
     this.#last = batch;
     for (const call of batch.ended) increment(this.#relayedCounts, toMatchKey(call));
     const ended = batch.ended.filter(({ isProbe }) => !isProbe);
+    for (const call of ended) if (call.expects === "opening" && !call.isGrpc) this.#httpWatchers.add(toMatchKey(call));
     const events = [...ended, ...batch.connections].sort((a, b) => ("atMs" in a ? a.atMs : a.endMs) - ("atMs" in b ? b.atMs : b.endMs));
     for (const event of events) {
       if ("atMs" in event) this.#addConnectionEvent(event);
