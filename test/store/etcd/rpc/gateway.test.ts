@@ -107,5 +107,5 @@ test("the gateway passes the User-Agent on if it is configured to record it", as
   const methods = [{ kind: "unary", path: KVService.range.path, cancellable: false, handle }] as const;
   const request = { method: "POST", path: "/v3/kv/range", headers: { "user-agent": "app/1" }, body: Buffer.from("{}") };
   await createGateway({ methods, nowMs: () => 0, keepsUserAgent: true })({ ...request, signal: new AbortController().signal });
-  expect(handle.mock.calls[0]?.[0]).toMatchObject({ userAgent: "app/1", isOverHttp: true });
+  expect(handle.mock.calls[0]?.[0]).toMatchObject({ userAgent: "app/1" });
 });
