@@ -75,7 +75,9 @@ describe.each(promisingVersions())("programs of release %s", (release) => {
   });
 
   test("every command takes its arguments and flags", () => {
-    const gone = Object.entries(promised.commands).map(([command, parts]) => [command, missing(parts, today.commands[command])]);
+    // An argument that has become optional is still taken.
+    const listTaken = (command: string) => today.commands[command]?.flatMap((part) => [part, part.replace(/^\[(.*)\]$/, "<$1>")]);
+    const gone = Object.entries(promised.commands).map(([command, parts]) => [command, missing(parts, listTaken(command))]);
     expect(gone.filter(([, parts]) => (parts as readonly string[]).length > 0)).toEqual([]);
     expect(missing(promised.etcdFlags, today.etcdFlags), "flags of trimast etcd").toEqual([]);
   });

@@ -21,7 +21,7 @@ const WAIT_GRID_MS = [1, 100, 10_000] as const;
 const WAIT_DECADES = 5;
 const TICK_STEPS_S = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1_800, 3_600, 21_600] as const;
 const TICKS_MAX = 12;
-const LABEL_CHAR_PIXELS = 6.5;
+const LABEL_CHAR_PIXELS = 7;
 
 /** Something that lies outside the period is null. */
 type Shape = Result | null;

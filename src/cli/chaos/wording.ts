@@ -1,4 +1,4 @@
-import { formatVictims, toFlagName } from "../../faults/chaos/index.js";
+import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.js";
 import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.js";
 import { formatClient, toKindFlag } from "../../faults/findings/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
@@ -58,7 +58,9 @@ export const FAULT_COLUMNS = ["fault", "victims", "at", "for", ...QUESTIONS, "ca
 /** Returns one row for each fault. A call that its client gave up counts as failed. */
 export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdict }: ChaosResult): readonly (readonly string[])[] {
   return faults.map((fault, i) => {
-    const { calls = 0, failed = 0, cancelled = 0, longestOutage } = relay.byFault[i] ?? {};
+    const { calls = 0, failed = 0, cancelled = 0, longestOutage, noConnectionMs = 0 } = relay.byFault[i] ?? {};
+    // The relay sees no call of a client whose masters are all down.
+    const wasRefused = effectOf(fault) === "outage" && noConnectionMs > (longestOutage ? lengthOf(longestOutage) : 0);
     return [
       `${i + 1} ${toFlagName(fault.name)}`,
       formatVictims(fault) || EMPTY_CELL,
@@ -67,7 +69,7 @@ export function listFaultRows({ report: { faults, relay, startMs, endMs }, verdi
       ...QUESTIONS.map((question) => CELL_WORDS[verdict.account[i]?.[question].state ?? "not judged"]),
       `${calls}`,
       `${failed + cancelled}`,
-      formatOutage(longestOutage),
+      wasRefused ? `${formatShortDuration(noConnectionMs)} without a connection` : formatOutage(longestOutage),
     ];
   });
 }

@@ -290,14 +290,14 @@ function addFaults(program: Command, out: Out, done: Done): void {
   const timed = (usage: string): Command =>
     addClusterSelectionFlags(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
   timed("slow <name> <other|delay> [delay]")
-    .usage("[options] NAME [OTHER] DELAY")
+    .usage("[options] <name> [other] <delay>")
     .option("--one-way", "delay only what the first master sends")
     .action(async (name, second, third, flags) =>
       done(await (await faults()).slow(third === undefined ? [name] : [name, second], third ?? second, flags, out)),
     );
-  timed("cut <name> [other]")
+  timed("cut <from> [to]")
     .option("--one-way", "drop only what the first master sends")
-    .action(async (name, other, flags) => done(await (await faults()).cut(other === undefined ? [name] : [name, other], flags, out)));
+    .action(async (from, to, flags) => done(await (await faults()).cut(to === undefined ? [from] : [from, to], flags, out)));
   timed("disk <name>")
     .option("--slow <delay>", "each sync of its log and state is delayed by this time, such as 300ms")
     .option("--hang", "writes and syncs wait until the disk is healed")
