@@ -74,6 +74,12 @@ describe("header compression", () => {
     expect(plain.toString("latin1")).toContain("streamtype");
   });
 
+  test("a block may refer to the text of an earlier one", async () => {
+    const text = utf8("a text that the dictionary lacks: 0123456789-qwertyuiop");
+    const inflater = new Inflater({ bytesMax: 1_000 });
+    for (const block of await compressed([text, text], 9)) expect(Buffer.from(inflater.push(block))).toEqual(Buffer.from(text));
+  });
+
   test("a small block that becomes a large one is refused", async () => {
     const [block] = await compressed([new Uint8Array(1_000_000)], 9);
     expect(() => new Inflater({ bytesMax: 64 * 1024 }).push(block as Buffer)).toThrow(/larger than 65536 bytes/);
