@@ -1,7 +1,15 @@
 import { FaultRefused } from "../../cluster/members/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { PathHandler } from "../../control-plane/apiserver/index.js";
-import { ACTS, CLIENT_FAULTS_PATH, isAct, NEEDS_CONFIRMATION, NO_WRITE, type RequestsFrame } from "../../dashboard/server/feed/index.js";
+import {
+  ACTS,
+  CLIENT_FAULTS_PATH,
+  isAct,
+  NEEDS_CONFIRMATION,
+  NO_WRITE,
+  type RequestsFrame,
+  SLOW_WRITE,
+} from "../../dashboard/server/feed/index.js";
 import type { Sources } from "../../dashboard/server/index.js";
 import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
 import type { BytesResponse } from "../../lib/http/types.js";
@@ -81,6 +89,7 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
 
 function toPulseResponse(result: PulseResult): BytesResponse {
   if (result === "noWrite") return refused(503, "no master acknowledged a write", NO_WRITE);
+  if (result === "slow") return refused(503, "writes are slow, and this one is still waiting", SLOW_WRITE);
   if (result === "unknown") return refused(503, "this machine cannot write, and whether the others can is unknown from here");
   return json(200, result);
 }

@@ -3,7 +3,7 @@ import { controlPost, type ProbeAnswer } from "../../cluster/control/index.js";
 import { controlSocketPath, isRemoteMaster, readClusterFile } from "../../cluster/directory/index.js";
 import { PULSE_AGAIN_MS, PULSE_LATE_MS_MAX, PULSE_MS_MAX } from "./limits.js";
 
-export type PulseResult = ProbeAnswer | "noWrite" | "unknown";
+export type PulseResult = ProbeAnswer | "noWrite" | "slow" | "unknown";
 
 /**
  * Returns a function that commits an entry which changes nothing. It measures the cluster and not the master that serves the page, which may
@@ -13,11 +13,18 @@ export type PulseResult = ProbeAnswer | "noWrite" | "unknown";
 export function createPulse(dataDir: string, ownName: string): () => Promise<PulseResult> {
   let leader = ownName;
   const pending = new Set<Promise<ProbeAnswer>>();
+  /** A slow cluster acknowledges its writes in batches, so a silence proves nothing until it has outlasted the last write by far. */
+  let slowUntilMs = 0;
   const probe = (name: string): void => {
     const attempt = controlPost<ProbeAnswer>(controlSocketPath(dataDir, name), "/probe", {}, { timeoutMs: PULSE_LATE_MS_MAX });
-    const forget = (): boolean => pending.delete(attempt);
     pending.add(attempt);
-    attempt.then(forget, forget);
+    attempt.then(
+      ({ ms }) => {
+        pending.delete(attempt);
+        slowUntilMs = performance.now() + 2 * ms;
+      },
+      () => pending.delete(attempt),
+    );
   };
   return async () => {
     const masters = readClusterFile(dataDir)?.spec.masters ?? [];
@@ -33,7 +40,10 @@ export function createPulse(dataDir: string, ownName: string): () => Promise<Pul
       }
       // A master that is down refuses at once, and the others are then tried without a pause.
       if (!isFirstRound) await round;
-      if (performance.now() > deadlineMs) return local.length === masters.length ? "noWrite" : "unknown";
+      if (performance.now() > deadlineMs) {
+        if (performance.now() < slowUntilMs) return "slow";
+        return local.length === masters.length ? "noWrite" : "unknown";
+      }
       for (const name of local) probe(name);
     }
   };

@@ -127,6 +127,7 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     // Before its first acknowledged write, the chart has no median.
     await page.getByText(/^median \d,\d{3} ms/).waitFor();
     await api.trimast("kv", "put", "on-slow-disks", "stored");
+    expect(await page.getByText(/^No write was acknowledged/).count()).toBe(0);
     await api.trimast("heal");
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });

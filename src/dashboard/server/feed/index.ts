@@ -17,6 +17,7 @@ export {
   type NodeFrame,
   type QuorumFrame,
   type Remedy,
+  SLOW_WRITE,
 } from "./quorum.js";
 export type { RequestRow, RequestsFrame, SeenRequest } from "./requests.js";
 export type { StoreFrame } from "./store.js";

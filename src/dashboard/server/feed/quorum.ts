@@ -81,3 +81,4 @@ export const isAct = (text: string): text is MasterActionName => (ACTS as readon
 /** These are the reasons in a Status that the page acts on. */
 export const NEEDS_CONFIRMATION = "NeedsConfirmation";
 export const NO_WRITE = "NoWriteAcknowledged";
+export const SLOW_WRITE = "WriteStillWaiting";

@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { NO_WRITE } from "../../server/feed/index.js";
+import { NO_WRITE, SLOW_WRITE } from "../../server/feed/index.js";
 import { fetchJson, Refused } from "../api.js";
 import { failedRead, isTemporary, known, LOADING, type Read } from "../parts/read.js";
 import { sleep } from "../parts/sleep.js";
@@ -63,6 +63,7 @@ export function startWriteProbe(): () => void {
       const succeeded = await sendProbeWrite();
       const atMs = Date.now();
       if (isStopped) return;
+      if (succeeded instanceof Refused && succeeded.reason === SLOW_WRITE) continue;
       probeState.value = succeeded instanceof Error ? failedRead(succeeded) : known(true);
       if (succeeded instanceof Error) {
         if (!isTemporary(succeeded)) return;
