@@ -3,10 +3,12 @@
 import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
+import { get as getHttps, Agent as HttpsAgent } from "node:https";
 import { connect as connectTcp } from "node:net";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.js";
 import { isAlive } from "../../src/cluster/directory/index.js";
+import { stopMasterProcesses } from "../../src/cluster/members/index.js";
 import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { until } from "../kit/until.js";
@@ -42,8 +44,8 @@ async function findMaster(role: "leader" | "follower") {
   };
 }
 
-function openSession(url: string): ClientHttp2Session {
-  const [ca, cert, key] = ["ca.crt", "admin.crt", "admin.key"].map((name) => at.read(`data/pki/${name}`));
+function openSession(url: string, dataDir = "data"): ClientHttp2Session {
+  const [ca, cert, key] = ["ca.crt", "admin.crt", "admin.key"].map((name) => at.read(`${dataDir}/pki/${name}`));
   const session = connectHttp2(url, { ca, cert, key }).on("error", () => {});
   onTestFinished(() => session.destroy());
   return session;
@@ -176,18 +178,42 @@ test("a connection whose watch the stop has ended takes one more write", async (
   expect((await at.run(["stop", "--data-dir", "data"])).stderr).toContain("trimast down");
 });
 
+test("a watch that begins at a stopping API server is served, and ends normally", async () => {
+  const master = await findMaster("follower");
+  const [ca, cert, key] = ["ca.crt", "admin.crt", "admin.key"].map((name) => at.read(`data/pki/${name}`));
+  const agent = new HttpsAgent({ keepAlive: true, maxSockets: 1, ca, cert, key });
+  onTestFinished(() => agent.destroy());
+  const watch = async (): Promise<IncomingMessage> =>
+    (await once(getHttps(`${master.apiUrl}/api/v1/namespaces?watch=1`, { agent }), "response"))[0];
+  const first = await watch();
+  process.kill(master.pid, "SIGTERM");
+  await first.toArray();
+  const second = await watch();
+  await second.toArray();
+  expect([second.statusCode, second.headers.connection]).toEqual([200, "close"]);
+  await master.exit();
+});
+
 test("with a shutdown delay, a master fails its checks and keeps serving", async () => {
   const masters = [1, 2, 3].map((n) => ({ name: `m${n}`, client: `127.0.0.1:${n}2379`, peer: `127.0.0.1:${n}2380` }));
-  const spec = { masters, roles: ["store"], shutdownDelay: "20s" };
+  const spec = { masters, nodes: 0, shutdownDelay: "20s" };
   at.write("delayed.yaml", JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
   const D = ["--data-dir", "delayed"];
   await at.done("up", "--detach", "--config", "delayed.yaml", "--ports", "auto", "--no-context", ...D);
-  const url = at.clusterFile("delayed").spec.masters[0]?.clientUrls[0];
-  process.kill(at.clusterFile("delayed").masters.find(({ name }) => name === "m1")?.pid ?? Number.NaN, "SIGTERM");
-  await until("/readyz fails", async () => !(await fetch(`${url}/readyz`)).ok);
-  expect((await fetch(`${url}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' })).status).toBe(200);
+  const file = at.clusterFile("delayed");
+  const { clientUrls: [url] = [], apiUrl = "" } = file.spec.masters[0] ?? {};
+  const m1 = file.masters.filter(({ name }) => name === "m1");
+  const api = openSession(apiUrl, "delayed");
+  const get = async (path: string) => (await outcomeOf(api.request({ ":path": path }))).status;
+  await until("the API is ready", async () => (await get("/readyz")) === 200);
+  process.kill(m1[0]?.pid ?? Number.NaN, "SIGTERM");
+  await until("both checks fail", async () => !(await fetch(`${url}/readyz`)).ok && (await get("/readyz")) !== 200);
+  // A command that finds the stop under way must not cut it short.
+  const stopped = stopMasterProcesses(at.path("delayed"), m1, { transfer: true });
   expect((await at.run(["status", ...D])).stdout).toContain("m1 is stopping");
-  await at.done("down", ...D);
+  expect((await fetch(`${url}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' })).status).toBe(200);
+  expect([await get("/api/v1/namespaces"), api.closed]).toEqual([200, false]);
+  await Promise.all([stopped, at.done("down", ...D)]);
 });
 
 test("the admin call that makes a master leave responds when it has left, through the port that it closes", async () => {

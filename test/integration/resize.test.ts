@@ -127,9 +127,9 @@ test("a store that allows no learners does not grow, and keeps serving", async (
   await expectVoters("m1");
 });
 
-test(
-  "a master that has retired while the only other still needs its vote is started again",
-  async () => {
+test.each(["start NAME", "up"])(
+  "%s brings back a master that has retired while the only other still needs its vote",
+  async (command) => {
     await done(...NEW_STORE, ...writeConfig(2, {}));
     await done("kv", "put", "kept", "value");
     // This is what release 0.9.0 could leave: a retired master, and another with an entry that it does not know to be committed.
@@ -145,7 +145,8 @@ test(
     await until("status names the way out", async () =>
       (await at.run(["status", "--data-dir", "d"])).stdout.includes(`${name} was removed, but`),
     );
-    await done("start", name);
+    if (command === "up") await done("down");
+    await (command === "up" ? done("up", "--detach", "--no-context") : done("start", name));
     await expectVoters("m1 m2");
   },
   TIMEOUT_MS,

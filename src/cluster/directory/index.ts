@@ -83,6 +83,7 @@ export {
   removeTrimastFiles,
 } from "./owned.js";
 export {
+  adviseOnRetiredVoter,
   argumentsPath,
   chaosSocketPath,
   clusterCertificate,

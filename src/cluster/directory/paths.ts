@@ -11,7 +11,7 @@ export const schedulerCopyPath = (dataDir: string): string => resolve(dataDir, "
 export const isSchedulerCopy = (file: string): boolean =>
   resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
-export { IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
+export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
 /** The owner of a store folder holds a record lock on this file, and deletes the file when it ends cleanly. */
 export const RECORD_LOCK_FILE = "LOCK.fcntl";
 export const isLockFile = (name: string): boolean => name === "LOCK" || name === RECORD_LOCK_FILE;

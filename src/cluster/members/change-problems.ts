@@ -32,6 +32,16 @@ export function diagnoseUnfinishedChange(view: ClusterView, kind: ClusterKind, m
   return { what: `${name} was added as a learner, but has never started`, fix };
 }
 
+/** If `resize` has already set the retired master's data aside, it cannot vote again. The other has every write, since each needed both. */
+export function findRetiredVoterProblems({ file, members, quorum }: ClusterView, kind: ClusterKind): readonly ClusterProblem[] {
+  const voters = (clusterMembers(members) ?? []).filter(({ isLearner }) => !isLearner);
+  const retired = file.spareMasters?.find(({ peerUrl }) => voters.some(({ peerUrls }) => peerUrls.includes(peerUrl)));
+  const [survivor, ...others] = members;
+  if (quorum.leader !== null || voters.length !== 2 || retired === undefined || survivor === undefined || others.length > 0) return [];
+  const what = `${retired.name} was removed, but ${survivor.name} has forgotten that and waits for its vote`;
+  return [{ what, fix: `continue with ${survivor.name} alone, which loses no write: ${advise("majorityLost", kind, survivor)}` }];
+}
+
 export function findResizeProblems({ file: { resizingTo }, members }: ClusterView): readonly ClusterProblem[] {
   if (resizingTo === undefined) return [];
   const listed = clusterMembers(members) ?? [];

@@ -1,5 +1,5 @@
 export { findApiProblems, servesApi } from "./api-problems.js";
-export { findRetiredTooEarly } from "./change-problems.js";
+export { findRetiredTooEarly, findRetiredVoterProblems } from "./change-problems.js";
 export {
   ClientFaultError,
   describeClientFault,
@@ -21,7 +21,7 @@ export {
   stopMasterProcesses,
   stopMasters,
 } from "./life.js";
-export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
+export { EXIT_TIMEOUT_MS, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { findLinkProblems } from "./link-problems.js";
 export {
   checkFault,

@@ -1,4 +1,4 @@
-import { controlPost, type MasterProgram, type StopRequest, type SupervisorStatus } from "../control/index.js";
+import { ControlRefused, controlPost, type MasterProgram, STOPPING, type StopRequest, type SupervisorStatus } from "../control/index.js";
 import {
   type ClusterFile,
   detectClusterKind,
@@ -158,7 +158,11 @@ export async function stopMasterProcesses(dataDir: string, masters: readonly Mas
 async function stopMasterProcess(master: MasterProcess, request: StopRequest, limitMs: number): Promise<void> {
   if (processState(master) === "gone") return;
   signal(master, "SIGCONT");
-  await controlPost(master.socket, "/stop", request).catch(() => signal(master, "SIGTERM"));
+  await controlPost(master.socket, "/stop", request).catch((error: unknown) => {
+    // A second signal would end a planned stop that is under way, and fail its calls.
+    const isStopping = error instanceof ControlRefused && error.message === STOPPING;
+    if (!(isStopping && request.transfer)) signal(master, "SIGTERM");
+  });
   // On Windows only the control pipe identifies a master, and the pipe closes before the process has let go of its files.
   const hasEnded = (): true | undefined => (processState(master) === "gone" && !isPidAmbiguous(master)) || undefined;
   if (await pollUntil(limitMs, hasEnded)) return;

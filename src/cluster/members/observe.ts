@@ -22,7 +22,7 @@ import { containerNodes, getNodeView, processPlans } from "../processes/index.js
 import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
 import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
 import { findBackupProblems } from "./backup-problems.js";
-import { diagnoseUnfinishedChange, findResizeProblems } from "./change-problems.js";
+import { diagnoseUnfinishedChange, findResizeProblems, findRetiredVoterProblems } from "./change-problems.js";
 import { describeClientFault, listClientFaults, listMastersWithout } from "./client-faults.js";
 import { findClockProblems } from "./clock-problems.js";
 import { findDeadlockProblems } from "./deadlock.js";
@@ -189,7 +189,9 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   }
   const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
   if (unfinished !== undefined) broken.push(unfinished);
-  broken.push(...rotationFaults(view), ...findClockProblems(view), ...findDeadlockProblems(view, kind));
+  broken.push(...rotationFaults(view), ...findClockProblems(view));
+  const retiredVoters = findRetiredVoterProblems(view, kind);
+  broken.push(...(retiredVoters.length > 0 ? retiredVoters : findDeadlockProblems(view, kind)));
   for (const m of view.members) {
     if (m.state === "down" && unfinished === undefined)
       broken.push(diagnoseUnfinishedChange(view, kind, m) ?? downMaster(view, kind, m.name));

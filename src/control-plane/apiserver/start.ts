@@ -545,6 +545,7 @@ interface Drained {
 async function drain(life: Life, { listeners, asideGate, addresses, clock }: Drained): Promise<void> {
   life.isDraining = true;
   addresses.setSteppedAside(true);
+  await Promise.all(listeners.map((listener) => listener.acceptBacklog()));
   // Clients must be sent away before their watches end, or they would resume them on the same connections.
   const drained = listeners.map((listener) => listener.drain());
   asideGate.drain(clock);

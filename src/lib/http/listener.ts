@@ -3,10 +3,10 @@ import tls, { type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../base/index.js";
 import { type Clock, descriptorOf, openAllOrNone, setAccepting } from "../host/index.js";
 import {
+  acceptBacklog,
   FIRST_REQUEST_MS_MAX,
   getMemoryBudget,
   Http2Sockets,
-  NEXT_REQUEST_MS_MAX,
   OpenSockets,
   serveHttp1,
   trackHttp1Memory,
@@ -42,6 +42,8 @@ export interface Listener {
   readonly leaving: Pick<ConnectionDrainer, "sendAway" | "isLasting">;
   /** Pauses or resumes accepting on an inherited socket. Returns false if that had no effect. */
   setAccepting(isAccepting: boolean): boolean;
+  /** Accepts the connections that are waiting. Call `drain` as soon as this resolves, so that it resets none. */
+  acceptBacklog(): Promise<void>;
   /** Accepts no more connections, and resolves when the open ones have finished their requests and closed. It has no time limit. */
   drain(): Promise<void>;
   close(): Promise<void>;
@@ -104,10 +106,14 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
         trustWholeBundle(server);
         authorities.setTrustedCas(tls.ca);
       };
-      resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), drain, close });
+      const accepting = { setAccepting: (is: boolean) => setAccepting(server, is), acceptBacklog: () => acceptBacklog(server) };
+      resolve({ port, fd: descriptorOf(server), setTls, leaving, ...accepting, drain, close });
     });
   });
 }
+
+/** A watch over a WebSocket is ended by its handler, and must be able to send its last frames. */
+const LAST_FRAMES_MS_MAX = 200;
 
 interface Connections {
   readonly leaving: ConnectionDrainer;
@@ -125,8 +131,7 @@ async function drainConnections(server: tls.Server, { leaving, http2, sockets }:
     leaving.cutUpgraded();
     for (const socket of sockets) if (socket.bytesRead === 0) socket.destroy();
   };
-  // A watch over a WebSocket is ended by its handler, and must be able to send its last frames.
-  const timers = [setTimeout(() => leaving.cutUpgraded(), NEXT_REQUEST_MS_MAX), setTimeout(closeUnused, FIRST_REQUEST_MS_MAX)];
+  const timers = [setTimeout(() => leaving.cutUpgraded(), LAST_FRAMES_MS_MAX), setTimeout(closeUnused, FIRST_REQUEST_MS_MAX)];
   await closed;
   for (const timer of timers) clearTimeout(timer);
 }

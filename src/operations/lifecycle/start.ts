@@ -1,8 +1,5 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
 import {
   type ClusterFile,
-  findStoreFolder,
   hasLostData,
   hasTrimastWal,
   isRemoteMaster,
@@ -10,19 +7,10 @@ import {
   listLiveMasters,
   listLiveProcesses,
   masterDirectory,
-  REMOVED_FILE,
   throwIfDataLost,
   throwIfRestoreUnfinished,
 } from "../../cluster/directory/index.js";
-import {
-  type ClusterView,
-  findLinkProblems,
-  findRetiredTooEarly,
-  hasQuorum,
-  pollUntil,
-  restoreSupervisor,
-  startMasters,
-} from "../../cluster/members/index.js";
+import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.js";
 import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.js";
 import { OperationError, type Report, type Warning } from "../base/index.js";
 import {
@@ -36,6 +24,7 @@ import {
 import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.js";
 import { wrapMasterError } from "./master-errors.js";
 import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.js";
+import { recallRetiredMaster } from "./recall.js";
 
 export type StartEvent =
   | Warning
@@ -80,11 +69,13 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
   for (const name of requested) if (runningNames.has(name)) report({ kind: "alreadyRunning", name });
   // Only a master without data here can be running with another directory, and its peers know whether it does.
   const members = requested.every((name) => hasDataHere(dataDir, name)) ? [] : (await observeLocalCluster(dataDir)).members;
-  await recallIfNeeded(dataDir, requested);
+  await recallRetiredMaster(dataDir, requested);
   const localNames = selectLocalMembers(dataDir, { file, members }, requested, { hasExplicitNames: !all });
   const stoppedNames = localNames.filter((name) => !runningNames.has(name));
 
   const started = await startStoppedMasters(dataDir, file, stoppedNames, report);
+  const recalled = all ? await recallRetiredMaster(dataDir, requested) : [];
+  if (recalled.length > 0) await startStoppedMasters(dataDir, file, recalled, report);
   // If this command had to bind the socket itself, the handover to a supervisor may have failed.
   if (runningNames.size === 0) await restoreSupervisor(dataDir, report);
   if (!all) {
@@ -97,14 +88,6 @@ export async function startCluster({ dataDir, names, all, report }: StartOptions
 
   report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
   started.throwIfAnyExited();
-}
-
-/** Lets a removed master start once more if the other still needs its vote. It retires again as soon as the other confirms the removal. */
-async function recallIfNeeded(dataDir: string, names: readonly string[]): Promise<void> {
-  if (!names.some((name) => isRemovedMaster(dataDir, name))) return;
-  const needed = findRetiredTooEarly(await observeLocalCluster(dataDir));
-  if (needed === undefined || !names.includes(needed.name) || !hasDataHere(dataDir, needed.name)) return;
-  rmSync(join(findStoreFolder(masterDirectory(dataDir, needed.name)), REMOVED_FILE));
 }
 
 /** Starts the named masters. Returns a tracker of their processes, so that the command can fail if one of them exits later. */

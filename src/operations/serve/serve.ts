@@ -1,11 +1,15 @@
+import { join } from "node:path";
 import {
+  adviseOnRetiredVoter,
   controlSocketPath,
+  findStoreFolder,
   findUnfinishedSetup,
   hasMemberData,
   isRemovedMaster,
   lostDataError,
   type MachineFile,
   masterDirectory,
+  REMOVED_FILE,
   readMachineFile,
   updateClusterFile,
   withMaster,
@@ -128,9 +132,10 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
 }
 
 function throwIfCannotServe(dataDir: string, { master }: LocalMaster): void {
+  const removedFile = join(findStoreFolder(masterDirectory(dataDir, master.name)), REMOVED_FILE);
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
-      fix: `trimast uninstall; or, to bring it back: ${rejoinAdvice()}`,
+      fix: `trimast uninstall; or, to bring it back: ${rejoinAdvice()}. ${adviseOnRetiredVoter(removedFile)}`,
     });
   // Without the shared keys, startup would generate new CAs, which the other masters would reject.
   const missing = findMissingSharedKeyFile(dataDir, master);

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import {
   listLiveProcesses,
+  NotReadyInTime,
   readClusterFile,
   type Unlock,
   updateClusterFile,
@@ -8,6 +9,7 @@ import {
   withCommandLock,
 } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { findRetiredVoterProblems } from "../../cluster/members/index.js";
 import { prepareCertificates } from "../../cluster/pki/index.js";
 import {
   endProcesses,
@@ -20,7 +22,9 @@ import {
 } from "../../cluster/processes/index.js";
 import { buildProvenance } from "../../cluster/settings/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
-import { StartedProcesses } from "../observe/index.js";
+import { OperationError } from "../base/index.js";
+import { recallRetiredMaster } from "../lifecycle/index.js";
+import { observeLocalCluster, StartedProcesses } from "../observe/index.js";
 import { Beside } from "./beside.js";
 import { contextFor } from "./context.js";
 import { testUserLookup } from "./local-users.js";
@@ -62,10 +66,11 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
     await (ended ? Promise.race([ready, ended.done]) : ready);
   } catch (error) {
     unlock();
+    const failure = error instanceof NotReadyInTime ? await explainMissingLeader(dataDir, error) : error;
     await Promise.all([supervisor.stop(), beside.stop()]);
     if (!attached)
       await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? undefined : killDetachedSupervisor(readClusterFile(dataDir))));
-    throw error;
+    throw failure;
   }
   // Meanwhile another command may have stopped a detached cluster, or be starting its components.
   if (!attached) await withCommandLock(dataDir, () => (hasLiveMasters(dataDir) ? beside.start("others") : started.throwIfAnyExited()));
@@ -95,6 +100,13 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
   return ended.done;
 }
 
+/** Only running masters know why they have no leader, and a failed `up` stops them before the user can run `status`. */
+async function explainMissingLeader(dataDir: string, error: NotReadyInTime): Promise<Error> {
+  const view = await observeLocalCluster(dataDir).catch(() => undefined);
+  const [problem] = view === undefined ? [] : findRetiredVoterProblems(view, "up");
+  return problem === undefined ? error : new OperationError("noQuorum", problem.what, { fix: problem.fix });
+}
+
 /** Nodes outlive masters that were killed. They are replaced, because the settings may have changed, and they must not run twice. */
 async function endSurvivingComponents({ dataDir, spec }: UpPlan): Promise<void> {
   const file = readClusterFile(dataDir);
@@ -108,11 +120,16 @@ async function endSurvivingComponents({ dataDir, spec }: UpPlan): Promise<void> 
 async function spawnMasters(supervisor: Supervisor, plan: UpPlan, hasUserLookup: boolean): Promise<void> {
   const { dataDir, spec, origin } = plan;
   prepareCertificates(dataDir, spec, spec.masters);
+  const names = spec.masters.map((m) => m.name);
   try {
-    await supervisor.start(spec.masters.map((m) => m.name));
+    await supervisor.start(names);
     const provenance = buildProvenance(spec, plan);
     const started = { spec, origin, startedBy: "up", provenance, hasUserLookup: hasUserLookup || undefined } as const;
     updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, ...started }));
+    if (supervisor.running.length === 1 && names.length > 1) {
+      await supervisor.recorded();
+      await supervisor.start(await recallRetiredMaster(dataDir, names));
+    }
   } catch (error) {
     await supervisor.stop();
     throw error;

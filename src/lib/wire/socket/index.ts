@@ -11,7 +11,7 @@ export {
   whenMemoryForBody,
 } from "./http1-memory.js";
 export { logExceededLimits, reportExceededLimit } from "./limit-log.js";
-export { CONNECTIONS_BYTES_MAX, FIRST_REQUEST_MS_MAX, NEXT_REQUEST_MS_MAX } from "./limits.js";
+export { CONNECTIONS_BYTES_MAX, FIRST_REQUEST_MS_MAX } from "./limits.js";
 export { ConnectionMemoryBudget, getMemoryBudget } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";
 export { ResponseQueue } from "./response-queue.js";

@@ -64,7 +64,7 @@ export const TRAILER_BYTES_MAX = 1024 * 1024;
 export const WEBSOCKET_UNREAD_MAX = 16;
 
 /** A server that is closing keeps an HTTP/1.1 connection for this long after its last response, in case its next request is on the way. */
-export const NEXT_REQUEST_MS_MAX = 200;
+export const NEXT_REQUEST_MS_MAX = 1_000;
 /** A server that is closing waits this long for the first request of a connection, which includes a TLS handshake. */
 export const FIRST_REQUEST_MS_MAX = 1_000;
 /** A server that is closing accepts its backlog of connections for at most this long. */

@@ -9,7 +9,7 @@ export {
 } from "./boots.js";
 export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./disconnected-voters.js";
 export type * from "./evidence.js";
-export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
+export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
 export type { Decision, Effect, EvidenceRequest, StartDecision, StartRejection } from "./outcome.js";
 export { isEvidenceRequest } from "./outcome.js";
 export {

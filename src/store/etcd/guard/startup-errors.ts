@@ -1,5 +1,5 @@
 import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
-import { IDENTITY_FILE, REMOVED_FILE, StartRefused, type StartRejection } from "../decision/index.js";
+import { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, StartRefused, type StartRejection } from "../decision/index.js";
 import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
 import type { GuardDeps, MessageContext } from "./dependencies.js";
 
@@ -191,7 +191,7 @@ export function replacedError({ rejoinFix, pathOf }: MessageContext, newClusterI
 
 function createRemovedError({ flags, messageContext: { name, rejoinFix, pathOf } }: ErrorContext): MemberRemoved {
   const message = `${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`;
-  if (!flags.forceNewCluster) return new MemberRemoved(message);
+  if (!flags.forceNewCluster) return new MemberRemoved(`${message}. ${adviseOnRetiredVoter(pathOf(REMOVED_FILE))}`);
   return new MemberRemoved(
     `${message}. Only if the other members will never run again: keep its directory, delete ${pathOf(REMOVED_FILE)} and any ${pathOf(FORCED_FILE)}, and repeat ${FORCE_FLAG}. All writes since the removal are then lost`,
   );
