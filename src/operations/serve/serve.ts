@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import {
   adviseOnRetiredVoter,
   controlSocketPath,
@@ -132,7 +131,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
 }
 
 function throwIfCannotServe(dataDir: string, { master }: LocalMaster): void {
-  const removedFile = join(findStoreFolder(masterDirectory(dataDir, master.name)), REMOVED_FILE);
+  const removedFile = `${findStoreFolder(masterDirectory(dataDir, master.name))}/${REMOVED_FILE}`;
   if (isRemovedMaster(dataDir, master.name))
     throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${rejoinAdvice()}. ${adviseOnRetiredVoter(removedFile)}`,
