@@ -744,7 +744,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/kubelet/config": { may: ["lib/base", "kube/api", "kube/meta", "node/cri/api"], pure: true },
   // node: Docker's configuration, and the programs that supply logins.
   "node/kubelet/logins": {
-    may: ["lib/base", "lib/host", "lib/host/programs", "kube/meta", "kube/schema", "node/cri/api", "node/kubelet/config"],
+    may: ["lib/base", "lib/host", "lib/host/text", "lib/host/programs", "kube/meta", "kube/schema", "node/cri/api", "node/kubelet/config"],
     node: true,
   },
   "node/kubelet": {
@@ -812,6 +812,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "kube/meta",
       "lib/base",
       "lib/host",
+      "lib/host/text",
       "store/etcd/api",
       "store/etcd/member",
       "cluster/control",
