@@ -12,6 +12,8 @@ afterAll(() => at.close());
 
 const KUBECTL = clientProgram("kubectl", "1.35");
 const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; }; kubectl() { command "${KUBECTL}" "$@"; }; cd "$TRIMAST_DATA_DIR"`;
+/** A suspended run cannot record the script's own faults. Without its socket, the commands do not wait for it. */
+const HOLD_RUN = "kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT; rm run/chaos/control.sock";
 /** With this seed, the first fault kills the leader. */
 const SEED = "2";
 const SKIPPER = join(import.meta.dirname, "skipping-watcher.mjs");
@@ -62,7 +64,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
   });
 
   test("restarted masters serve the shared address while the last original one is paused", async () => {
-    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+    const script = `${HOLD_RUN}
       for master in m2 m3; do trimast kill $master; trimast start $master; done
       trimast pause m1
       for attempt in 1 2 3 4 5 6; do kubectl get --raw /version && exit; done`;
@@ -93,7 +95,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
 
   test("reports a write that all disks have lost, with exit code 1", async () => {
     // `run` is held meanwhile, because it would start the masters again while their files are copied.
-    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+    const script = `${HOLD_RUN}
       crash() { for master in m1 m2 m3; do trimast kill $master || true; done; }
       crash; mkdir ../old; cp -a m1 m2 m3 ../old; trimast start --all
       until trimast kv put precious 1; do sleep 0.2; done
@@ -107,14 +109,14 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     const holdsPort = `const { port } = new URL(require("./cluster.json").spec.masters[1].clientUrls[0]);
       net.createServer().listen(port, "127.0.0.1", () => process.kill(Number(process.argv[1]), "SIGCONT"));
       setInterval(() => fs.readFileSync("logs/m2.log", "utf8").includes("cannot start") && process.exit(), 100)`;
-    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+    const script = `${HOLD_RUN}
       trimast kill m2; "${process.execPath}" -e '${holdsPort}' $PPID`;
     const { code, stderr } = await runScript(["--roles", "store", "--no-require-verdict"], script);
     expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown|be checked/)]);
   });
 
   test("a signal ends the wait for a master that does not recover", async () => {
-    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+    const script = `${HOLD_RUN}
       trimast kill m2; rm -r m2
       (while kill -0 $$; do sleep 0.2; done; while [ -e cluster.json ] && kill -TERM $PPID; do sleep 0.2; done) >/dev/null 2>&1 &`;
     const { stderr } = await runScript(["--roles", "store"], script);
