@@ -105,13 +105,13 @@ const CUT = {
 };
 
 test.each([
-  [3_900, "passed"],
-  [END_MS, "no verdict"],
-])("a long fault that ends at %i ms gives: %s", async (endMs, headline) => {
+  [3_900, /passed: 1 fault/],
+  [END_MS, /no verdict: 1 fault.*the command ended during the fault/s],
+])("a long fault that ends at %i ms gives: %s", async (endMs, words) => {
   const faults = [{ ...CUT, name: "overload", endMs }];
   const tally = newTally(faults);
   tally.add(response(900));
-  expect(await reportOf(tally, faults)).toContain(`${headline}: 1 fault`);
+  expect(await reportOf(tally, faults)).toMatch(words);
 });
 
 test("a fault after the last response is not judged, and a broken rule of conduct fails the run", async () => {

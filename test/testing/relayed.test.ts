@@ -31,6 +31,16 @@ test("the waits of a client that bypasses the relay are not judged", () => {
   expect(measure("pause", [])).toMatchObject({ experience: { longestWait: undefined }, findings: [] });
 });
 
+test("a client has bypassed the relay even if only some of its calls did", () => {
+  const relayed = new RelayedCalls([], new ClientObserver(() => 0));
+  const ended = [{ ...PUT, startMs: 0, endMs: 1 }];
+  relayed.addBatch({ atMs: 1, ended, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
+  relayed.addJournalClient({ ...CLIENT, kind: "call" });
+  expect(relayed.summary.bypassers).toEqual([]);
+  relayed.addJournalClient({ ...CLIENT, kind: "call", isDirect: true });
+  expect(relayed.summary.bypassers).toEqual([CLIENT]);
+});
+
 test("a fault that withholds events excuses neither a slow call nor a slow reconnection", () => {
   expect(measure("watch-drop", [{ ...PUT, startMs: 11_000, endMs: 18_000 }]).findings).toEqual([expect.stringContaining("7 s for Put")]);
   expect(measure("watch-drop", undefined, { heldUntilMs: 12_000 }).findings).toEqual([expect.stringContaining("8 s for an event")]);

@@ -45,6 +45,12 @@ export async function runBugs(options: BugsOptions) {
   const stopping = new AbortController();
   process.once("exit", () => stopping.abort());
   const seeds = Array.from({ length: options.seeds }, (_, i) => options.seed + i);
-  const played = await Promise.all(seeds.map((seed) => playSeed(rows, { ...options, setup, seed }, stopping.signal)));
+  // A seed that breaks must not take the results of the others with it.
+  const play = (seed: number) =>
+    playSeed(rows, { ...options, setup, seed }, stopping.signal).catch(({ message }: Error) => ({
+      text: message,
+      wrong: [`${setup}, seed ${seed}: the run did not finish`],
+    }));
+  const played = await Promise.all(seeds.map(play));
   return { text: played.map(({ text }) => text).join("\n"), wrong: played.flatMap(({ wrong }) => wrong) };
 }
