@@ -43,7 +43,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     // The kill may exceed the limit too, if it causes an election.
     const ofPause = report.findings.find(({ fails, faults }) => fails && faults.some((index) => report.faults[index] === pause));
     expect([code, report.notJudged, ofPause?.kind], stderr).toEqual([1, [], "no deadline"]);
-    expect(stderr).toMatch(/FAULT +MASTERS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
+    expect(stderr).toMatch(/FAULT +VICTIMS .* LONGEST OUTAGE\n.* Put of k at m\d/s);
     expect(read("run.xml")).toMatch(
       /<testcase classname="chaos" name="fault \d: pause".*<failure type="no-deadline" message="found no-deadline: /s,
     );

@@ -67,8 +67,10 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     expect(report.faults, stderr).toMatchObject([
       { name: "own-kill", masters: [expect.any(String)], hadEffect: true },
       { name: "own-stop@worker", services: ["worker"], hadEffect: true },
-      { name: "own-cut@worker", services: ["worker"], account: { checks: { state: "passed" } } },
+      { name: "own-cut@worker", services: ["worker"] },
     ]);
+    // The last cut may be too short to meet a call, but the check after it passes only if it was repaired.
+    expect(report.application?.checkedFaults, stderr).toBe(3);
   });
 
   test("starts nothing and gives no verdict if the setup fails", async () => {
