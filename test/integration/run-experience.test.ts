@@ -35,7 +35,9 @@ describe.skipIf(lacks(missingLinux()))("run --chaos measures at the client", () 
     const answered = logged.filter(({ error }) => error === undefined).length;
     // The last call may have been cut off before it was logged, and an attempt without a connection never reaches the relay.
     expect(report.relay.calls, stderr).toBeGreaterThanOrEqual(answered);
-    expect(report.relay.calls).toBeLessThanOrEqual(logged.length + 1);
+    // A slow handshake counts as a call, and the client connects at its start and after each error.
+    const handshakes = 1 + logged.length - answered;
+    expect(report.relay.calls).toBeLessThanOrEqual(logged.length + 1 + handshakes);
     expect(pause?.experience, stderr).toMatchObject({ wasDisturbed: true, longestWait: { method: "Put", master: pause?.masters[0] } });
     expect(pause?.experience?.longestWait?.ms).toBeLessThanOrEqual(1 + Math.max(...logged.map(({ startMs, endMs }) => endMs - startMs)));
     expect(kill?.experience, stderr).toMatchObject({ noConnectionMs: expect.any(Number), servedAgainMs: expect.any(Number) });
