@@ -5,6 +5,8 @@ import { type Evidence, type FaultEvidence, type Policy, SOURCES, type SourceNam
 // Lists what a run had to judge in order to pass, and did not: each source of evidence, each thing that the user named, and any fault at all.
 
 const RUN_LONGER = "keep the command busy for longer, or add --until-covered";
+/** With `--faults none`, only the command injects faults, and `--until-covered` is refused. */
+const INJECT_MORE = "let the command inject a fault, such as trimast kill used, and go on for a while after it";
 
 const EMPTY_SOURCES: Readonly<Record<SourceName, Gap>> = {
   relay: { text: "no call passed the relay", fix: "connect to the addresses in ETCD_ENDPOINTS or KUBECONFIG" },
@@ -106,5 +108,7 @@ export function listUnmetDemands(evidence: Evidence, account: readonly AccountRo
     ...(policy.hasMaxWait ? [findLimitGap(run) ?? []].flat() : []),
     ...listCheckGaps(run),
   ];
-  return named.length > 0 ? named : [findOverallGap(run) ?? []].flat();
+  const gaps = named.length > 0 ? named : [findOverallGap(run) ?? []].flat();
+  if (policy.namedFaults.length + policy.groupedFaults.length > 0) return gaps;
+  return gaps.map((gap) => (gap.fix === undefined ? gap : { ...gap, fix: gap.fix.replace(RUN_LONGER, INJECT_MORE) }));
 }
