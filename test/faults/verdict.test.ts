@@ -141,3 +141,10 @@ test.each([
 ] as const)("the advice for %s is in the words of its library", (agent, side, words) => {
   expect(adviceFor({ kind: "no leader required", client: { side, user: "app", agent } })).toContain(words);
 });
+
+test.each([
+  [false, "--until-covered"],
+  [true, "trimast kill used"],
+])("a run without a fault gets advice that its flags allow (--faults none: %s)", (hasOnlyOwnFaults, advice) => {
+  expect(JSON.stringify(decide({ ...EVIDENCE, faults: [] }, { ...POLICY, hasOnlyOwnFaults }))).toContain(advice);
+});

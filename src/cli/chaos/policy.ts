@@ -36,5 +36,6 @@ export function parsePolicy(flags: ChaosFlags, { names, singleNames }: ChosenFau
     hasMaxWait: flags.maxWait !== undefined,
     namedFaults: singleNames,
     groupedFaults: flags.faults === undefined ? [] : names,
+    hasOnlyOwnFaults: names.length === 0,
   };
 }

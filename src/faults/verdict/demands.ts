@@ -109,6 +109,6 @@ export function listUnmetDemands(evidence: Evidence, account: readonly AccountRo
     ...listCheckGaps(run),
   ];
   const gaps = named.length > 0 ? named : [findOverallGap(run) ?? []].flat();
-  if (policy.namedFaults.length + policy.groupedFaults.length > 0) return gaps;
+  if (policy.hasOnlyOwnFaults !== true) return gaps;
   return gaps.map((gap) => (gap.fix === undefined ? gap : { ...gap, fix: gap.fix.replace(RUN_LONGER, INJECT_MORE) }));
 }

@@ -63,4 +63,6 @@ export interface Policy {
   /** The user asked for these faults by their own names, or by that of a group. The default faults are in neither list. */
   readonly namedFaults: readonly string[];
   readonly groupedFaults: readonly string[];
+  /** This is true for `--faults none`. */
+  readonly hasOnlyOwnFaults?: boolean;
 }

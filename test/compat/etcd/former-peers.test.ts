@@ -22,7 +22,10 @@ test.each([
     peers: { wasDialledAsOtherMember },
     handshakeRejections: { hasNoClientWrites, retireWipedDirectory },
     nowMs: () => (elapsedMs += 500),
-    parts: { fatal: vi.fn(), host: { clock: { after: (_: number, run: () => void) => run() } } },
+    parts: {
+      fatal: vi.fn(),
+      host: { clock: { after: (_: number, run: () => void) => ({ cancel: () => {}, handle: setImmediate(run) }) } },
+    },
   };
   const outcome = waitForFormerPeers(member as never, CONFIG as never, SILENT);
   expect(await outcome.then(() => (elapsedMs > 0 ? "serves after the wait" : "serves at once"), String)).toContain(expected);

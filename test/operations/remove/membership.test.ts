@@ -2,7 +2,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { ClusterView, MemberView } from "../../../src/cluster/members/index.js";
 import { removeMember, type StoreClients } from "../../../src/operations/remove/membership.js";
 
-const remoteMaster = (name: string, role: string) => ({ name, peerUrl: name, status: { role, leader: "a" } }) as MemberView;
+const remoteMaster = (name: string, role: string, members: readonly object[]) =>
+  ({ name, peerUrl: name, state: "running", status: { role, leader: "a", members, alarms: [] } }) as unknown as MemberView;
 
 test.each([
   { case: "a voter", voters: 2, knowsLeave: true, calls: ["leave", "remove a"] },
@@ -12,11 +13,12 @@ test.each([
 ])("the removal of $case on another machine makes the calls $calls", async ({ voters, knowsLeave, calls }) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const leaving = remoteMaster("a", "leader");
-  const view = { members: [leaving, remoteMaster("b", voters === 1 ? "learner" : "follower")], quorum: { members: voters } };
+  const members = ["a", "b"].map((name) => ({ id: name, name, peerUrls: [name], isLearner: name === "b" && voters === 1 }));
+  const leaving = remoteMaster("a", "leader", members);
+  const view = { members: [leaving, remoteMaster("b", voters === 1 ? "learner" : "follower", members)], quorum: { members: voters } };
   const made: string[] = [];
   const store = {
-    memberList: async () => ({ members: ["a", "b"].map((name) => ({ id: name, name, peerUrls: [name], isLearner: name === "b" })) }),
+    memberList: async () => ({ members }),
     memberPromote: async (_: unknown, id: string) => made.push(`promote ${id}`),
     memberRemove: async (_: unknown, id: string) => made.push(`remove ${id}`),
   };
