@@ -9,7 +9,8 @@ import { PIECE_BYTES, RESCUED_BYTES_MAX } from "../../../src/store/mvcc/limits.j
 import { compact, del, fresh, get, grant, put, reload, sweep, TestSpace, txn } from "./kit.js";
 
 const ALL = get("k", "l");
-const clock = { monotonicMs: () => 0, soon: setImmediate, after: (_: number, run: () => void) => setImmediate(run) } as unknown as Clock;
+const after = (_: number, run: () => void) => ({ cancel: () => {}, handle: setImmediate(run) });
+const clock = { monotonicMs: () => 0, soon: setImmediate, after } as unknown as Clock;
 
 /** Writes 9 MB in scattered order, with sub revisions, the longest lease id, and values from nothing to more than a piece. */
 function filled() {
