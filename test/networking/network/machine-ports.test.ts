@@ -12,10 +12,15 @@ const hasSecond = Object.values(networkInterfaces()).some((links) => links?.some
 const FAMILIES = ["127.0.0.1", ...(hasSecond ? ["::1"] : [])];
 
 test.each(FAMILIES)("a port of the machine leads into the node's network, for clients at %s", async (client) => {
-  const server = await network.listen({ address: "127.0.0.1", port: 0 }, (socket) => socket.end("hello"));
+  let closed: Promise<unknown> | undefined;
+  const server = await network.listen({ address: "127.0.0.1", port: 0 }, (socket) => {
+    closed = once(socket.resume().end("hello"), "close");
+  });
   for (const address of ["127.0.0.1", "0.0.0.0"]) {
     const port = await openMachinePort(network, { address, port: 0 }, { address: "127.0.0.1", port: server.port });
     expect(await text(connect(port.port, client))).toBe("hello");
+    // Closing the port resets the connections that are still open.
+    await closed;
     port.close();
   }
   server.close();
