@@ -11,7 +11,7 @@ const PAGE_BYTES = 4_096;
 /** From src/store/wal/FORMAT.md: a batch starts at a sector with this magic, and has its number at byte 8. */
 const BATCH = { sectorBytes: 512, magic: "TWAB", numberAt: 8 };
 /** Locks, markers, unfinished files and LevelDB's text log. */
-const NO_DATA = /(^|\/)(LOG(\.old)?|LOCK|RUNNING|lock)$|\.(tmp|lock|sock)$/;
+const NO_DATA = /(^|\/)(LOG(\.old)?|LOCK(\.fcntl)?|RUNNING|lock)$|\.(tmp|lock|sock)$/;
 
 const isGone = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
