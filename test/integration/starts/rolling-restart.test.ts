@@ -89,7 +89,7 @@ function init(): void {
   afterAll(() => fleet.close());
 
   test("status shows the nodes' releases", async () => {
-    await create({ kind: "Node", metadata: { name: "old" }, status: { nodeInfo: { containerRuntimeVersion: "trimast://0.1.0" } } });
+    await create({ kind: "Node", metadata: { name: "old" }, status: { nodeInfo: { containerRuntimeVersion: "containerd://2.0.0" } } });
     const hollow = { kind: "Node", status: { nodeInfo: { containerRuntimeVersion: "hollow://9.0.0" } } };
     for (const name of ["h1", "h2"]) await create({ ...hollow, metadata: { name, labels: { "trimast.dev/hollow": "true" } } });
     await until("w is ready", async () => /old +not ready +- +unknown\s+w +ready .*\s+2 hollow/.test(await status()));
