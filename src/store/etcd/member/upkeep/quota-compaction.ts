@@ -52,7 +52,8 @@ export class QuotaCompaction {
   async #compact(revision: number): Promise<void> {
     const member = this.#member;
     await member.propose({ kind: "compact", revision, physical: false }, {});
-    await this.#waitForSweep();
+    // The quota counts the room as free at once. Waiting for the sweep would let a fast writer fill it before the next check.
+    if (this.#listAlarms().length > 0) await this.#waitForSweep();
     this.#baseBytes = member.mvcc.sizeBytes();
     if (this.#baseBytes >= member.quotaBytes * COMPACT_AT_SHARE) return;
     for (const { memberId, alarm } of this.#listAlarms())
