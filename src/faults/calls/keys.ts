@@ -59,7 +59,7 @@ export function findStoreKey({ method, isGrpc }: { readonly method: string; read
   return key === undefined ? "" : utf8Text(key.subarray(0, KEY_BYTES_MAX));
 }
 
-/** A transaction that begins with a read and compares nothing is told apart, because its success says nothing about the client's commits. */
+/** A transaction that begins with a read and compares nothing is kept separate, because its success says nothing about the client's commits. */
 export function nameStoreMethod({ method }: { readonly method: string }, body: Uint8Array): string {
   const message = body.subarray(GRPC_PREFIX_BYTES);
   const operation = method === "Txn" && body[0] === 0 && findField(message, 1) === undefined ? findField(message, 2) : undefined;

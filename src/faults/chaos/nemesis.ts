@@ -12,7 +12,7 @@ export interface FaultRecord {
   victims: readonly string[];
   /** The fault is aimed at these instances of the application. */
   services?: readonly string[] | undefined;
-  /** This is set if the user's command injected the fault, whose name then does not tell its effect. */
+  /** This is set if the user's command injected the fault, whose name then does not show its effect. */
   readonly ownEffect?: Effect;
   readonly startMs: number;
   /** When the nemesis began to heal the fault. */

@@ -21,7 +21,7 @@ export class ClientObserver {
   readonly findings: Findings;
   /** These clients met a long fault, but the evidence does not show how they coped. */
   readonly gaps = new Map<string, Gap>();
-  /** The relay's record tells this. */
+  /** This comes from the relay's record. */
   watchesOverHttp: (client: ClientId) => boolean = () => false;
   readonly #report: Report = (occurrence) => this.findings.add({ atMs: this.#lastEntryMs, ...occurrence });
   readonly #leases = new LeaseCheck();

@@ -12,7 +12,7 @@ export const isCheckUser = (user: string): boolean => toInstance(user) === CHECK
 /** Returns whether the user is one process of the run: a replica of the command, or of a service. */
 export const isReplicaUser = (user: string): boolean => /^(replica-\d+$|service:)/.test(toInstance(user));
 
-/** The prefix tells a service from a user of the store who has the same name. */
+/** The prefix distinguishes a service from a store user with the same name. */
 export const toServiceInstance = (name: string): string => `service:${name}`;
 /** Returns the name by which the user knows a process. */
 export const toProcessName = (instance: string): string => instance.replace(/^service:/, "");

@@ -25,7 +25,7 @@ const stateOf = ({ verb, isPartial, check }: Harm): MasterState | undefined =>
   isPartial || check ? undefined : getVerbDefinition(verb).masterState;
 const listVictims = (harms: readonly Harm[]): readonly string[] => [...new Set(harms.map(({ victim }) => victim))];
 
-/** Returns undefined if the master does not tell. */
+/** Returns undefined if the master does not report its faults. */
 export function isInForce({ verb, victim }: Harm, { members }: ClusterView): boolean | undefined {
   const { state, status } = members.find(({ name }) => name === victim) ?? {};
   if (verb === "kill" || verb === "stop") return state === "down";

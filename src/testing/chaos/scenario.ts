@@ -190,7 +190,7 @@ export class Scenario {
     if (faults.at(-1) === record) await application?.check();
   }
 
-  /** A fault of a master can also end without a command that tells the run, as through `trimast restart`. */
+  /** A fault of a master can also end without a command that notifies the run, as through `trimast restart`. */
   async #follow(): Promise<void> {
     const { stage, masters } = this.#options;
     for (; !stage.isOver(); await pause(POLL_MS)) {

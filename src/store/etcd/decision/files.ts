@@ -7,6 +7,6 @@ export const IDENTITY_FILE = "identity.json";
 /** This subdirectory holds the member's write-ahead log. */
 export const WAL_DIRECTORY = "wal";
 
-/** Up to release 0.9.0, a member retired without waiting until the others had its removal on disk. A removed member cannot tell that itself. */
+/** Up to release 0.9.0, a member retired without waiting until the others had its removal on disk. A removed member cannot detect that itself. */
 export const adviseOnRetiredVoter = (removedFile: string): string =>
   `If the only other member has had no leader since the removal, it needs this one's vote once more: delete ${removedFile}, and start again`;
