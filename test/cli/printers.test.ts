@@ -200,6 +200,11 @@ describe("status does not lie", () => {
       says: [NO_MARGIN, "m1 is sick: its reads time out, and lags by 5 entries"],
     },
     {
+      name: "a member that was repaired a moment ago",
+      m1: { sickness: "repairing" },
+      says: [NO_MARGIN, "m1 has its data again, and is catching up"],
+    },
+    {
       name: "two disks hang",
       m1: { sickness: "diskStalled", syncMs: 4_000 },
       m3: { ownFaults: { disk: { kind: "hang" } } },

@@ -1,7 +1,7 @@
 // Needs Linux: real processes play macOS, shared folders and a later Node.js, with a preloaded module.
 import childProcess, { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, lstatSync, readlinkSync, rmSync, statSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, readdirSync, readlinkSync, rmSync, statSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, createServer, Server } from "node:net";
 import { resolve } from "node:path";
@@ -80,18 +80,22 @@ needsLsof("on macOS a lookup that fails its test leaves the store open, with a w
   });
 });
 
-test("on macOS a killed run takes its command's descendants with it", async () => {
-  const command = ["sh", "-c", "sleep 300 & echo $! >pid.tmp; mv pid.tmp pid; wait"];
+test.each([
+  ["later", ":"],
+  ["before it has registered its command", "kill -KILL $PPID"],
+])("on macOS a run that is killed %s takes the command's descendants with it", async (_, step) => {
+  const command = ["sh", "-c", `sleep 300 & echo $! >pid; ${step}; wait`];
   const args = [resolve("dist/trimast.js"), "run", "--masters", "1", "--roles", "store", "--no-recording", "--", ...command];
   const env = { ...process.env, ...preload(MACOS), TMPDIR: at.directory };
   const run = spawn(process.execPath, args, { cwd: at.directory, env, stdio: "ignore" });
   onTestFinished(() => void run.kill("SIGKILL"));
-  await until("the command runs", () => existsSync(at.path("pid")));
-  const grandchild = getProcessRef(Number(at.read("pid")));
+  const pid = await until("the command runs", () => existsSync(at.path("pid")) && Number(at.read("pid")));
+  const grandchild = getProcessRef(pid);
   onTestFinished(() => void signal(grandchild, "SIGKILL"));
   const helpers = descendantsOf(run.pid ?? 0);
   run.kill("SIGKILL");
   await until("all its processes have ended", () => ![grandchild, ...helpers].some((ref) => isAlive(ref)));
+  await until("its directory is removed", () => !readdirSync(at.directory).some((name) => name.startsWith("trimast-run-")));
 });
 
 function playPlatform(platform: string): void {

@@ -1,7 +1,7 @@
 // Needs Linux: the tests use util-linux's `script` and a small tmpfs.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { renameSync } from "node:fs";
+import { renameSync, statfsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { listLiveMasters, readClusterFile } from "../../src/cluster/directory/index.js";
@@ -56,7 +56,9 @@ needing(missingRoot()).test("restart stops no master on a full disk", async () =
   const dataDir = join(disk.directory, "d");
   await shop.done(...UP, "--masters", "1", "--detach", "--data-dir", dataDir);
   const before = livePids(dataDir);
-  disk.fill();
+  // This room is too small for a start. With none at all, the master would exit by itself at its next write.
+  const { bavail, bsize } = statfsSync(disk.directory);
+  writeFileSync(join(disk.directory, "filler"), Buffer.alloc(bavail * bsize - 8 * 1024 ** 2));
   for (const flags of [[], ["--rolling"]]) await expect(shop.done("restart", ...flags, "--data-dir", dataDir)).rejects.toThrow("TE0115");
   expect(livePids(dataDir)).toEqual(before);
 });

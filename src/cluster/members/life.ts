@@ -136,7 +136,10 @@ async function answering(dataDir: string, file: ClusterFile, names: readonly str
       if (status?.isWaiting && status.lackOfRoom !== undefined) throw new MasterLacksRoom(name, status.lackOfRoom);
     if (isDeadlocked(view) && !isFetching) return "deadlocked";
     const hasState = view.members.some((m) => m.state === "connected" || (m.state === "running" && m.status?.repairing !== "state"));
-    return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? "settled" : undefined;
+    // A master that has received its state stays sick until its first read has succeeded.
+    const isCatchingUp = mine.some(({ status }) => status?.sickness === "repairing" && status.repairing === undefined);
+    const isServing = !isFetching && !isCatchingUp && mine.every((m) => m.status?.leader !== "");
+    return !hasQuorum(view.quorum) || !hasState || isServing ? "settled" : undefined;
   });
   if (outcome !== undefined) return outcome;
   const lack = isFetching ? "has not got its state from the others" : "has found no leader";

@@ -60,6 +60,7 @@ function findHealthProblems(member: MemberView, view: ClusterView): readonly Clu
   if (view.quorum.leader === null) return [];
   if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lagNote}`, fix }];
   if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads time out${lagNote}`, fix }];
+  if (status?.sickness === "repairing") return [{ what: `${name} has its data again, and is catching up`, fix: "none needed" }];
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 

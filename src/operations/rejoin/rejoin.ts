@@ -18,7 +18,13 @@ import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
 import { type StartEvent, startCluster } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
-import { requireClusterFile, requireMasterName, StartedProcesses, throwIfCopyOfRunningCluster } from "../observe/index.js";
+import {
+  observeLocalCluster,
+  requireClusterFile,
+  requireMasterName,
+  StartedProcesses,
+  throwIfCopyOfRunningCluster,
+} from "../observe/index.js";
 import { toStoreOperationError } from "../observe/remote/index.js";
 import { syncSchedulerConfigCopy, validateReferencedFiles } from "../start/index.js";
 import { type ConnectionOptions, chooseHealthyClient, createClients, type RejoinTarget, toRejoinError } from "./clients.js";
@@ -65,9 +71,16 @@ export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly i
     report({ kind: "rejoined", ...rejoined });
 
     if (!isLocalCluster) return { isStarted: false };
-    await startCluster({ dataDir, names: [name], all: false, report });
+    // The cluster's state is shown after the promotion, because a learner adds nothing to the quorum.
+    await startCluster({
+      dataDir,
+      names: [name],
+      all: false,
+      report: (event) => (event.kind === "startsDone" ? undefined : report(event)),
+    });
     started.throwIfAnyExited();
     await promoteLearner(api, rejoined.id, report);
+    report({ kind: "startsDone", view: await observeLocalCluster(dataDir) });
     return { isStarted: true };
   } finally {
     for (const { api } of clients) api.close();

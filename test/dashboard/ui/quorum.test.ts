@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { readClusterFile } from "../../../src/cluster/directory/index.js";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { CLIENT_FAULTS_PATH } from "../../../src/dashboard/server/feed/index.js";
@@ -122,14 +122,17 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
   });
 
   test("writes that take more than a second are slow, and no outage", async () => {
-    for (const name of ["m1", "m2", "m3"]) await api.trimast("disk", name, "--slow", "1100ms");
-    await page.reload();
-    // Before its first acknowledged write, the chart has no median.
-    await page.getByText(/^median \d,\d{3} ms/).waitFor();
-    await api.trimast("kv", "put", "on-slow-disks", "stored");
-    expect(await page.getByText(/^No write was acknowledged/).count()).toBe(0);
-    await api.trimast("heal");
-    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+    // A single master needs no election. Three could not elect a leader on such disks, if they lost theirs.
+    const single = await TestApi.start(1);
+    onTestFinished(() => single.stop());
+    const slowPage = await browser.newPage();
+    onTestFinished(() => slowPage.close());
+    await single.trimast("disk", "m1", "--slow", "1100ms");
+    await slowPage.goto(dashboardLink(single.directory) as string);
+    await slowPage.getByText(/^median \d,\d{3} ms/).waitFor({ timeout: 60_000 });
+    await single.trimast("kv", "put", "on-a-slow-disk", "stored");
+    expect(await slowPage.getByText(/^No write was acknowledged/).count()).toBe(0);
+    await single.trimast("heal");
   });
 
   test("Heal all resumes a paused master, as the command does", async () => {

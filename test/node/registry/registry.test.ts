@@ -139,7 +139,8 @@ describe("the registry of three masters", () => {
 
   test("artifacts have manifests of 4 MB, and more layers than an image", async () => {
     const layers = Array.from({ length: 130 }, (_, i) => Buffer.from(`part ${i}`));
-    await Promise.all([blob, ...layers].map(pushBlob));
+    // A master takes at most 100 uploads at a time.
+    for (const batch of [[blob], layers.slice(0, 65), layers.slice(65)]) await Promise.all(batch.map(pushBlob));
     const descriptor = (bytes: Buffer, mediaType: string) => ({ mediaType, digest: sha256(bytes), size: bytes.length });
     const artifact = (config: string, filler: number, parts = layers): string =>
       JSON.stringify({

@@ -78,7 +78,7 @@ export function startWriteProbe(): () => void {
       );
       if (!succeeded) failedSinceMs ??= startMs;
       // In a slow cluster, the acknowledged write may be older than this request.
-      const ms = succeeded ? Math.max(succeeded.ms, atMs - (failedSinceMs ?? startMs)) : undefined;
+      const ms = succeeded ? Math.max(Math.round(succeeded.ms), atMs - (failedSinceMs ?? startMs)) : undefined;
       samples.value = [...recent, { atMs, ms, ...(failedSinceMs !== undefined && { failedSinceMs }) }];
       if (succeeded) failedSinceMs = undefined;
       await sleep(atMs < fastUntilMs || !succeeded ? FAST_INTERVAL_MS : NORMAL_INTERVAL_MS);

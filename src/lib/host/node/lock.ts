@@ -65,7 +65,8 @@ async function isSocketTaken(directory: string, prefix: string): Promise<boolean
   return new Promise<boolean>((resolve, reject) => {
     socket.once("connect", () => resolve(true));
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      // The connection is reset if the owner exits before it has accepted it.
+      if (error.code === "ECONNREFUSED" || error.code === "ECONNRESET" || error.code === "ENOENT") resolve(false);
       // A paused owner accepts no connections, so its backlog fills up.
       else if (error.code === "EAGAIN") resolve(true);
       else reject(diskError(error, directory, "look at the lock of"));

@@ -100,8 +100,9 @@ export function descendantsOf(pid: number, platform: string = process.platform):
   return [...tree].slice(1).flatMap((one) => identify(one, platform) ?? []);
 }
 
-/** Returns the processes whose initial environment has a `NAME=value` that starts with `prefix`, or none on a system without /proc. */
+/** Returns the processes whose initial environment has a `NAME=value` that starts with `prefix`, or none on Windows. */
 export function startedWith(prefix: string): readonly ProcessRef[] {
+  if (lookOn(process.platform) === lookWithPs) return findEnvironmentsWithPs(prefix).flatMap((pid) => identify(pid) ?? []);
   const has = (pid: number): boolean => {
     try {
       return readFileSync(`/proc/${pid}/environ`, "utf8")
@@ -192,9 +193,10 @@ function thisBoot(): string | undefined {
 }
 
 const PS_MS_MAX = 5_000;
+const PS_BYTES_MAX = 64 * 1024 * 1024;
 /** `ps` writes the start in the user's language and time zone, if it is not told otherwise. */
 const PS_ENVIRONMENT = { LC_ALL: "C", TZ: "UTC" };
-const PS_OPTIONS = { env: PS_ENVIRONMENT, encoding: "latin1", timeout: PS_MS_MAX } as const;
+const PS_OPTIONS = { env: PS_ENVIRONMENT, encoding: "latin1", timeout: PS_MS_MAX, maxBuffer: PS_BYTES_MAX } as const;
 const runPs = (...args: readonly string[]): string => execFileSync("/bin/ps", args, { ...PS_OPTIONS, stdio: ["ignore", "pipe", "ignore"] });
 
 /** Parses the columns `stat` and `lstart`. */
@@ -238,6 +240,16 @@ function listParentsWithPs(): readonly (readonly [pid: number, parent: number])[
       Number(pid),
       Number(parent),
     ]);
+  } catch {
+    return [];
+  }
+}
+
+/** With the BSD option `e`, `ps` prints a process's environment after its arguments. */
+function findEnvironmentsWithPs(prefix: string): readonly number[] {
+  try {
+    const lines = runPs("axeww", "-o", "pid=", "-o", "command=").split("\n");
+    return lines.filter((line) => line.includes(` ${prefix}`)).map((line) => Number.parseInt(line, 10));
   } catch {
     return [];
   }
