@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { afterAll, describe, test } from "vitest";
 import type { ChaosJson } from "../../src/cli/chaos/json.js";
 import { Workshop } from "../kit/command-line.js";
-import { missingLinux } from "../kit/missing.js";
+import { missingLinux, missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { playUntilAllMet } from "../libraries/bugs/play.js";
 import { prepareSetup } from "../libraries/bugs/setups.js";
@@ -44,5 +44,16 @@ describe.skipIf(lacks(missingLinux()))("run --chaos on a secured store", () => {
       withoutCertificate: "refused",
       inPlainText: "refused",
     });
+  });
+
+  test.skipIf(lacks(missingProgram("curl")))("names a client of the gateway by its certificate", async ({ expect }) => {
+    const curl = `curl -s -o /dev/null -w 'status %{http_code}\\n' --cacert "$ETCD_CACERT" --cert "$ETCD_CERT" --key "$ETCD_KEY"`;
+    const puts = ["--http1.1", "--http2"].map((protocol) => `${curl} ${protocol} "$ETCD_ENDPOINTS/v3/kv/put" -d '{"key":"YQ=="}'`);
+    const fault = `"${process.execPath}" "${resolve("dist/trimast.js")}" fault --user root --store write-error --for 10m`;
+    const cluster = ["--masters", "1", "--roles", "store", ...prepareSetup("tls", at.directory)];
+    const { stdout, stderr } = await at.run(["run", "--no-recording", ...cluster, "--", "sh", "-ec", [...puts, fault, ...puts].join(";")], {
+      env: { TMPDIR: at.directory },
+    });
+    expect(stdout.match(/(?<=^status )\d+/gm), stdout + stderr).toEqual(["200", "200", "503", "503"]);
   });
 });

@@ -15,6 +15,7 @@ import {
   trackHttp1Memory,
   trackRequestMemory,
 } from "../../../lib/wire/socket/index.js";
+import { certificateNames } from "./certificate-names.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
 import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
@@ -75,6 +76,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     const admitted = isPlain ? options.admit?.(socket) : undefined;
     const serve = (speaks: "http1" | "http2", refusal?: string): void => {
       if (socket.destroyed) return;
+      if (speaks === "http1" && certificateName !== undefined) certificateNames.set(socket, certificateName);
       if (speaks === "http2") grpc.take(socket, commonName, refusal, certificateName);
       else if (refusal === undefined) serveCounted(http, socket);
       else refuseHttp1(socket, refusal);

@@ -1,8 +1,10 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { ByteCollector, type Bytes } from "../../../lib/base/index.js";
-import { type HttpExchange, type HttpHandler, WholeBody } from "../../../lib/wire/http/index.js";
+import { type HttpExchange, WholeBody } from "../../../lib/wire/http/index.js";
 import { chargeConnectionMemory, chargeUntilSent, untilDrained, whenMemoryForBody } from "../../../lib/wire/socket/index.js";
+import { certificateNames } from "./certificate-names.js";
 import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
+import type { HttpService } from "./wire-server.js";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
 
@@ -39,7 +41,16 @@ async function serve(
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(request.headers)) headers[name] = Array.isArray(value) ? value[0] : value;
   const keep = (bytes: number): void => chargeConnectionMemory(socket, bytes);
-  const answer = await gateway({ method: request.method ?? "GET", path: at.path, headers, body, signal: abort.signal, keep });
+  const certificateName = certificateNames.get(socket);
+  const answer = await gateway({
+    method: request.method ?? "GET",
+    path: at.path,
+    headers,
+    certificateName,
+    body,
+    signal: abort.signal,
+    keep,
+  });
   if (answer === undefined) return void at.other(request, response);
   chargeUntilSent(response, typeof answer.body === "string" ? answer.body.length : (answer.heldBytes ?? 0));
   response.writeHead(answer.status, answer.headers);
@@ -69,8 +80,8 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Bytes
 }
 
 /** The same over our HTTP/2; `other` answers what is not the gateway's. */
-export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: number): (exchange: HttpExchange) => HttpHandler {
-  return (exchange) => {
+export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: number): HttpService {
+  return (exchange, _, certificateName) => {
     const abort = new AbortController();
     const waiting: { drained?: () => void } = {};
     const body = new WholeBody(exchange, bodyBytesMax, (whole) => {
@@ -80,7 +91,7 @@ export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: numb
           waiting.drained = resolve;
           if (abort.signal.aborted) resolve();
         });
-      void answerExchange({ gateway, other, exchange, body: whole, signal: abort.signal, drained });
+      void answerExchange({ gateway, other, exchange, certificateName, body: whole, signal: abort.signal, drained });
     });
     return {
       data: (bytes, last) => body.data(bytes, last),
@@ -97,14 +108,16 @@ async function answerExchange(asked: {
   readonly gateway: Serve;
   readonly other: Serve;
   readonly exchange: HttpExchange;
+  readonly certificateName: string | undefined;
   readonly body: Bytes;
   readonly signal: AbortSignal;
   drained(): Promise<void>;
 }): Promise<void> {
-  const { gateway, other, exchange, body, signal } = asked;
+  const { gateway, other, exchange, certificateName, body, signal } = asked;
   const [path = "/", query = ""] = exchange.head.path.split("?");
   const headers = Object.fromEntries(exchange.head.headers.filter(([name]) => !name.startsWith(":")));
-  const request = { method: exchange.head.method, path, query, headers, body, signal, keep: (bytes: number) => exchange.keep(bytes) };
+  const keep = (bytes: number): void => exchange.keep(bytes);
+  const request = { method: exchange.head.method, path, query, headers, certificateName, body, signal, keep };
   const answer = (await gateway(request)) ??
     (await other(request)) ?? { status: 404, headers: { "content-type": "text/plain; charset=utf-8" }, body: "404 page not found\n" };
   exchange.respond(answer.status, Object.entries(answer.headers));

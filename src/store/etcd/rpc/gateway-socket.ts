@@ -8,6 +8,7 @@ import {
   type Upgrade,
   WebSocketStream,
 } from "../../../lib/wire/socket/index.js";
+import { certificateNames } from "./certificate-names.js";
 import type { GatewayRequest, GatewayResponse, LiveBody } from "./gateway.js";
 import { serverNameOf } from "./wire-server.js";
 
@@ -48,7 +49,8 @@ export function gatewayUpgrades(gateway: Serve, pages: PagePolicy, messageBytesM
     const stream = new WebSocketStream(socket, head, { text: true, bytesMax: messageBytesMax });
     const keep = (bytes: number): void => chargeConnectionMemory(socket, bytes);
     const headers = { authorization: tokenOf(request, protocol), "user-agent": header("user-agent") };
-    void converse(gateway, { path, headers, stream, bytesMax: messageBytesMax, keep }).catch(() => stream.destroy());
+    const certificateName = certificateNames.get(socket);
+    void converse(gateway, { path, headers, certificateName, stream, bytesMax: messageBytesMax, keep }).catch(() => stream.destroy());
     return true;
   };
 }
@@ -64,11 +66,12 @@ function tokenOf({ headers }: IncomingMessage, protocol: string): string | undef
 interface Talk {
   readonly path: string;
   readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly certificateName: string | undefined;
   readonly stream: WebSocketStream;
   readonly bytesMax: number;
   readonly keep: (bytes: number) => void;
 }
-async function converse(gateway: Serve, { path, headers, stream, bytesMax, keep }: Talk): Promise<void> {
+async function converse(gateway: Serve, { path, headers, certificateName, stream, bytesMax, keep }: Talk): Promise<void> {
   const abort = new AbortController();
   // A client that closes its side wants no more answers.
   for (const event of ["end", "close"]) stream.once(event, () => abort.abort());
@@ -81,7 +84,7 @@ async function converse(gateway: Serve, { path, headers, stream, bytesMax, keep 
     },
   };
   // Whatever the client's request says: its WebSocket began with a GET.
-  const answer = await gateway({ method: "POST", path, headers, body, signal: abort.signal, keep });
+  const answer = await gateway({ method: "POST", path, headers, certificateName, body, signal: abort.signal, keep });
   for await (const text of typeof answer?.body === "string" ? [answer.body] : (answer?.body ?? [])) {
     if (abort.signal.aborted) break;
     const line = text.trimEnd();

@@ -27,6 +27,8 @@ export interface GatewayRequest {
   readonly path: string;
   readonly query?: string;
   readonly headers: Readonly<Record<string, string | undefined>>;
+  /** This names the client in faults and reports. As in etcd, it authenticates nobody at the gateway. */
+  readonly certificateName?: string | undefined;
   readonly body: Bytes | LiveBody;
   readonly signal: AbortSignal;
   /** Adjusts the memory that is charged to the request's connection by `bytes`, which may be negative. */
@@ -275,6 +277,7 @@ function contextOf(options: GatewayOptions, request: GatewayRequest): CallContex
   return {
     signal: request.signal,
     ...(options.keepsUserAgent && { userAgent: request.headers["user-agent"] ?? "" }),
+    ...(request.certificateName !== undefined && { certificateName: request.certificateName }),
     ...(metadata("hasleader") === "true" ? { requireLeader: true } : {}),
     ...(token === undefined ? {} : { token }),
     ...(ms === undefined ? {} : { deadlineMonotonicMs: options.nowMs() + ms }),

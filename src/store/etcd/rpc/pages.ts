@@ -20,10 +20,10 @@ export function guardListener(policy: PagePolicy, serve: RequestListener): Reque
 }
 
 export function guardExchange(policy: PagePolicy, serve: HttpService): HttpService {
-  return (exchange, serverName) => {
+  return (exchange, serverName, certificateName) => {
     const header = (name: string): string | undefined => exchange.head.headers.find(([key]) => key === name)?.[1];
     const verdict = judgePage({ host: header(":authority") ?? header("host"), origin: header("origin"), serverName }, policy);
-    if (verdict.kind !== "refused") return serve(exchange, serverName);
+    if (verdict.kind !== "refused") return serve(exchange, serverName, certificateName);
     exchange.respond(verdict.status, Object.entries(REFUSED_HEADERS));
     exchange.end(Buffer.from(refusal(verdict), "utf8"));
     return UNHEARD;

@@ -16,7 +16,7 @@ import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall, withCaller
 import { WireOutlet } from "./wire-outlet.js";
 
 /** Requests over HTTP/2 that are not gRPC; `serverName`: what the client called us in its TLS handshake. */
-export type HttpService = (exchange: HttpExchange, serverName?: string) => HttpHandler;
+export type HttpService = (exchange: HttpExchange, serverName?: string, certificateName?: string) => HttpHandler;
 
 export interface WireServerOptions extends GrpcServerOptions {
   readonly http: HttpService;
@@ -89,7 +89,7 @@ class WireConnection {
   }
 
   session(events: SessionEvents): GrpcServerSession {
-    const { options, keepAlive, serverName, refusal } = this.#shared;
+    const { options, keepAlive, serverName, certificateName, refusal } = this.#shared;
     const session: GrpcServerSession = new GrpcServerSession({
       receiveBytesMax: options.receiveBytesMax,
       nowMs: options.nowMs,
@@ -105,7 +105,8 @@ class WireConnection {
           if (isAnswered) options.heard?.(head);
           return isAnswered;
         },
-        http: (exchange) => (refusal === undefined ? options.http(exchange, serverName) : refuseExchange(exchange, refusal)),
+        http: (exchange) =>
+          refusal === undefined ? options.http(exchange, serverName, certificateName) : refuseExchange(exchange, refusal),
         gunzip,
         ...events,
       },
