@@ -31,6 +31,7 @@ function utcSeconds(year: number, month: number, day: number): number {
 
 /** Undefined: no RFC 3339 time. MicroTime wants exactly six digits behind the point, as Go's layout does. */
 export function parseTime(text: string, precision: TimePrecision): Instant | undefined {
+  if (precision === "time" && PLAIN.test(text)) return { seconds: Date.parse(text) / 1_000, nanoseconds: 0 };
   const match = RFC3339.exec(text);
   if (match === null) return undefined;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);

@@ -6,23 +6,29 @@ import type { KindSchema, ScalarType, Schema } from "./types.js";
 const VARINT = 0;
 const FIXED64 = 1;
 const LENGTH = 2;
-const FIRST_BYTES = 1024;
+/** Every message is written here until it outgrows this buffer. Encoding never waits, so two messages are never written at once. */
+const SHARED_BUFFER = Buffer.allocUnsafe(32 * 1024);
+/** Up to this length, a loop copies ASCII text more quickly than a call into Node.js. */
+const SHORT_TEXT_CHARS_MAX = 48;
 
 /** Writes from back to front, so that the length of a message is known when it is written. So all calls are in reverse order. */
 class BackWriter {
-  #buffer = Buffer.allocUnsafe(FIRST_BYTES);
-  #at = FIRST_BYTES;
+  #buffer = SHARED_BUFFER;
+  #at = SHARED_BUFFER.length;
   get length(): number {
     return this.#buffer.length - this.#at;
   }
   bytes(): Bytes {
-    return Buffer.from(this.#buffer.subarray(this.#at));
+    const written = this.#buffer.subarray(this.#at);
+    const isMostlyUsed = this.#at < written.length / 8;
+    return this.#buffer !== SHARED_BUFFER && isMostlyUsed ? written : Buffer.from(written);
   }
 
   #room(bytes: number): void {
     if (this.#at >= bytes) return;
     const used = this.length;
-    const larger = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, used + bytes));
+    // The spare room takes the fields before a large value, which would otherwise be copied again.
+    const larger = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, used + bytes + SHARED_BUFFER.length));
     this.#buffer.copy(larger, larger.length - used, this.#at);
     this.#at = larger.length - used;
     this.#buffer = larger;
@@ -33,10 +39,37 @@ class BackWriter {
     this.#buffer.set(bytes, this.#at);
   }
   text(text: string): void {
+    if (text.length <= SHORT_TEXT_CHARS_MAX && this.#tryAscii(text)) return;
     const bytes = Buffer.byteLength(text);
     this.#room(bytes);
     this.#at -= bytes;
     this.#buffer.write(text, this.#at);
+  }
+  #tryAscii(text: string): boolean {
+    this.#room(text.length);
+    const start = this.#at - text.length;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code >= 0x80) return false;
+      this.#buffer[start + i] = code;
+    }
+    this.#at = start;
+    return true;
+  }
+  base64(text: string): void {
+    const bytesMax = Buffer.byteLength(text, "base64");
+    this.#room(bytesMax);
+    const start = this.#at - bytesMax;
+    const bytes = this.#buffer.write(text, start, bytesMax, "base64");
+    this.#at -= bytes;
+    // Line breaks count in the estimate, but give no bytes.
+    if (bytes < bytesMax) this.#buffer.copyWithin(this.#at, start, start + bytes);
+  }
+  string(number: number, text: string): void {
+    const before = this.length;
+    this.text(text);
+    this.varint(this.length - before);
+    this.tag(number, LENGTH);
   }
   varint(value: number): void {
     if (value < 0 || value > 0xffff_ffff) {
@@ -97,17 +130,17 @@ function writeField(w: BackWriter, field: BuiltinField, value: Json | undefined)
 
 function writeMap(w: BackWriter, number: number, values: Schema, map: Json | undefined): void {
   if (!isObject(map)) return;
-  const keys = Object.keys(map).sort(byBytes);
+  const keys = Object.keys(map);
+  keys.sort(keys.some(hasSurrogate) ? byBytes : undefined);
   for (let i = keys.length - 1; i >= 0; i--) {
     const key = keys[i] as string;
     w.nested(number, () => {
       writeValue(w, 2, values, map[key]);
-      w.text(key);
-      w.varint(Buffer.byteLength(key));
-      w.tag(1, LENGTH);
+      w.string(1, key);
     });
   }
 }
+const hasSurrogate = (text: string): boolean => /[\ud800-\udfff]/.test(text);
 /** Go sorts by bytes; JavaScript by UTF-16 units, which differs where a surrogate meets a character above it. */
 const byBytes = (a: string, b: string): number => (a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b)));
 
@@ -123,7 +156,7 @@ function writeStrings(w: BackWriter, number: number, value: Json | undefined): v
 }
 function writeAny(w: BackWriter, value: Json | undefined): void {
   if (value === undefined || value === null) return;
-  w.nested(1, () => w.text(encodeJson(value)));
+  w.string(1, encodeJson(value));
 }
 
 function writeUnion(w: BackWriter, schema: UnionSchema, value: Json | undefined): void {
@@ -140,7 +173,7 @@ function writeUnion(w: BackWriter, schema: UnionSchema, value: Json | undefined)
 function writeScalar(w: BackWriter, number: number, type: ScalarType, value: Json | undefined): void {
   switch (type) {
     case "string":
-      w.nested(number, () => w.text(typeof value === "string" ? value : ""));
+      w.string(number, typeof value === "string" ? value : "");
       break;
     case "boolean":
       w.varint(value === true ? 1 : 0);
@@ -156,7 +189,7 @@ function writeScalar(w: BackWriter, number: number, type: ScalarType, value: Jso
       w.tag(number, FIXED64);
       break;
     case "bytes":
-      if (typeof value === "string") w.nested(number, () => w.raw(Buffer.from(value, "base64")));
+      if (typeof value === "string") w.nested(number, () => w.base64(value));
       break;
     case "time":
     case "microTime":

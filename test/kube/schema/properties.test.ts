@@ -105,3 +105,16 @@ describe("damaged bodies", () => {
     );
   });
 });
+
+test.each([0, 1, 47, 32_700, 40_000, 600_000])("protobuf keeps %i bytes and texts of that length, also beside another message", (size) => {
+  const kind = kindSchema({ group: "", version: "v1", kind: "ConfigMap" }) as KindSchema;
+  const base64 = Buffer.alloc(size, "bytes\xff", "latin1").toString("base64");
+  const data = { ascii: "a".repeat(size), late: `${"a".repeat(size)}ä`, "\uffff": "first", "\u{10000}": "second" };
+  const encode = (blob: string) => encodeProtobuf({ metadata: { name: "c" }, data, binaryData: { blob } }, kind);
+  const bytes = Buffer.from(encode(base64));
+  const withLineBreaks = encode(base64.replace(/.{4}/g, "$&\r\n"));
+  encode("");
+  expect(bytes.equals(withLineBreaks)).toBe(true);
+  expect(decodeProtobuf(bytes, kind)).toMatchObject({ data, binaryData: { blob: base64 } });
+  expect(bytes.indexOf("first")).toBeLessThan(bytes.indexOf("second"));
+});
