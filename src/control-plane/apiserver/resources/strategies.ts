@@ -70,7 +70,7 @@ export function status(
       keepsGeneration: true,
       resetFields: more.reset ?? (more.keepsMeta ? [["spec"], ["metadata"]] : [["spec"]]),
       prepareForUpdate: (object: KubeObject, old: KubeObject, context: WriteContext) => {
-        keep(object, old, ...Object.keys(old).filter((k) => k !== "status" && k !== "metadata"));
+        for (const k of Object.keys(old)) if (k !== "status" && k !== "metadata") keep(object, old, k);
         for (const k of Object.keys(object)) if (k !== "status" && k !== "metadata" && old[k] === undefined) delete object[k];
         if (more.keepsMeta) keepMeta(object, old, META_OF_STATUS);
         more.prepare?.(object, old, context);

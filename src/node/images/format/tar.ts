@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes, concatBytes, copyBytes, latin1, NO_BYTES } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes, concatBytes, copyBytes, latin1, NO_BYTES, pushAll } from "../../../lib/base/index.js";
 import { ImageFormatError } from "./error.js";
 import { nameText } from "./file-name.js";
 import { keepSparseRecord, SPARSE, type SparseEvent, SparseFile } from "./sparse.js";
@@ -81,7 +81,7 @@ export class TarReader {
       const taken = bytes.subarray(0, state.left);
       bytes = bytes.subarray(taken.length);
       state.left -= taken.length;
-      if (state.kind === "data") events.push(...(state.sparse?.push(taken) ?? [{ kind: "data" as const, bytes: taken }]));
+      if (state.kind === "data") pushAll(events, state.sparse?.push(taken) ?? [{ kind: "data", bytes: taken }]);
       if (state.kind === "extended") state.parts.push(copyBytes(taken));
       if (state.left === 0) this.#finishPart(state, events);
     }

@@ -127,6 +127,13 @@ test.each([
   expect(fitsFormat(format, bad)).toBe(false);
 });
 
+test("150,000 invalid items are found in linear time", () => {
+  const node = schema({ type: "object", properties: { list: { type: "array", items: { type: "string" } } } });
+  const usedMs = processorTimer();
+  expect(validateValue(node, { list: new Array(150_000).fill(1) }, "").problems.length).toBe(150_000);
+  expect(usedMs()).toBeLessThan(10_000);
+});
+
 test("sets and lists with keys name what is repeated", () => {
   const value: Json = { spec: { tags: ["a", "b", "a"], ports: [{ name: "x" }, { name: "x", port: 1 }] } };
   expect(listErrors(value, schema(WIDGET), "").map(textOf)).toEqual([

@@ -26,12 +26,17 @@ export type Problem =
 export class Result {
   readonly problems: Problem[] = [];
   matches = 0;
+  /** It is made at the first problem, because each value has several results, and most have no problem. */
+  #messages: Set<string> | undefined;
   /** Each message is reported once. */
-  add(...problems: readonly Problem[]): void {
-    for (const p of problems) if (!this.problems.some((q) => q.message === p.message)) this.problems.push(p);
+  add(problem: Problem): void {
+    this.#messages ??= new Set();
+    if (this.#messages.has(problem.message)) return;
+    this.#messages.add(problem.message);
+    this.problems.push(problem);
   }
   merge(other: Result): void {
-    this.add(...other.problems);
+    for (const problem of other.problems) this.add(problem);
     this.matches += other.matches;
   }
   get isValid(): boolean {
