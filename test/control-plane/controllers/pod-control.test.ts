@@ -31,6 +31,7 @@ function stage(refuse: (call: number) => Error | undefined, pause: () => Promise
   const clock = { monotonicMs: () => 0 } as ControllerContext["clock"];
   const context = {
     client: { resource: () => client },
+    clock,
     random: { below: () => 0 },
     events: { event: (_: object, type: string, reason: string, message: string) => said.push(`${type} ${reason}: ${message}`) },
   } as unknown as ControllerContext;
@@ -96,6 +97,7 @@ describe("pods that are made", () => {
   });
   test("are not missed where the namespace goes", async () => {
     const { create, said, expected, calls } = stage(() => terminating);
+    expect(await create(500)).toEqual({ done: 0, error: undefined });
     expect(await create(500)).toEqual({ done: 0, error: undefined });
     expect(calls()).toBe(1);
     expect(said).toEqual([]);

@@ -7,6 +7,7 @@ import { slowStart } from "../framework/slow-start.js";
 import type { ControllerContext } from "../framework/types.js";
 import { createNamed, generatedName, podFrom } from "./create.js";
 import { isBeingDeleted } from "./pods.js";
+import { TerminatingBrake } from "./terminating.js";
 
 /** A pod to be made. `generateName`: what its name begins with; the rest is drawn. */
 export interface PodDraft {
@@ -21,10 +22,12 @@ export interface PodDraft {
 export class PodControl {
   readonly #x: ControllerContext;
   readonly #expected: Expectations;
+  readonly #brake: TerminatingBrake;
   readonly #limitWrites = pLimit(POD_WRITES_MAX);
   constructor(context: ControllerContext, expected: Expectations) {
     this.#x = context;
     this.#expected = expected;
+    this.#brake = new TerminatingBrake(context.clock);
   }
 
   /** How many were created, and the error of the last batch, if one failed. */
@@ -39,7 +42,7 @@ export class PodControl {
       try {
         const { template, generateName } = draft(i);
         const object = podFrom(owner, template, { name: generatedName(generateName, this.#x.random), generateName });
-        const pod = await this.#limitWrites(() => createNamed(pods, object, owner.metadata.uid));
+        const pod = await this.#limitWrites(() => this.#brake.run(owner, () => createNamed(pods, object, owner.metadata.uid)));
         this.#x.events.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${pod.metadata.name}`);
       } catch (error) {
         this.#expected.added(key);

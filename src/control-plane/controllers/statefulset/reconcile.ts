@@ -20,6 +20,7 @@ import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
+import { TerminatingBrake } from "../shared/terminating.js";
 import { claimsOf, hasOtherController, isClaimOf, isClaimStale, isWanted, ordinalOf, podName, templateOf } from "./identity.js";
 import { type Action, type Observed, type Phase, plan, statusOf } from "./plan.js";
 import { Retention } from "./retention.js";
@@ -56,6 +57,7 @@ class StatefulSetController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #writes: OwnWrites;
+  readonly #brake: TerminatingBrake;
   readonly #limitWrites = pLimit(POD_WRITES_MAX);
 
   constructor(context: ControllerContext) {
@@ -66,6 +68,7 @@ class StatefulSetController implements RunningController {
     this.#pods = indexOwners(informers.of<Pod>(RESOURCES.pods));
     this.#claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
     this.#writes = new OwnWrites(this.#pods);
+    this.#brake = new TerminatingBrake(context.clock);
     this.watches = [
       watching(this.#sets, (set) => [keyOf(set)]),
       watching(this.#pods, (pod, { old }) => this.#ownersOf(pod, old)),
@@ -152,7 +155,7 @@ class StatefulSetController implements RunningController {
         return;
       case "create": {
         const revision = revisions[action.revision];
-        const pod = await this.#create(pass, action.ordinal, revision);
+        const pod = await this.#brake.run(set, () => this.#create(pass, action.ordinal, revision));
         if (pod === undefined) return;
         created.push({ revision: revision.metadata.name });
         // The claims that are cached get their owners now, because the set may be deleted before its next pass.
