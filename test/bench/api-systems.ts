@@ -23,6 +23,15 @@ export interface ApiSystem {
 const READY_MS_MAX = 60_000;
 const ALL_ROLES = "store,apiserver,scheduler,controllers,registry";
 
+export async function within<T>(start: () => Promise<ApiSystem>, run: (side: ApiSystem) => Promise<T>): Promise<T> {
+  const side = await start();
+  try {
+    return await run(side);
+  } finally {
+    await side.stop();
+  }
+}
+
 const AGENT = new Agent({ keepAlive: true });
 export interface Called {
   readonly code: number;
@@ -63,9 +72,9 @@ async function account(ask: (method: string, path: string, body: object) => Prom
 }
 
 /** `whole`: what a plain `trimast up` starts, at the address that all masters share. `api`: no controllers or nodes, at one master's address. */
-export async function startOurs(what: "whole" | "api"): Promise<ApiSystem> {
+export async function startOurs(what: "whole" | "api", masters: 1 | 3 = 3): Promise<ApiSystem> {
   const startedMs = performance.now();
-  const api = await TestApi.start(3, what === "whole" ? { nodes: 3, up: ["--roles", ALL_ROLES] } : {});
+  const api = await TestApi.start(masters, what === "whole" ? { nodes: 3, up: ["--roles", ALL_ROLES] } : {});
   const readyMs = performance.now();
   const token = await account((method, path, body) => api.request(method, path, body));
   const server = what === "whole" ? api.access.server : (api.servers[0] ?? "");
@@ -86,8 +95,8 @@ export function assertRunning(processes: readonly ChildProcess[], logOf?: (child
     throw new Error(`${ended.spawnfile} ended with ${ended.signalCode ?? `code ${ended.exitCode}`}\n${logOf?.(ended) ?? ""}`.trim());
 }
 
-/** Starts a kube-apiserver on three etcd members, so that an acknowledged write is on two of three disks, as in Trimast. */
-export async function startPeer(binary: string, etcdBinary: string): Promise<PeerSystem> {
+/** Starts a kube-apiserver on three etcd members by default, so that an acknowledged write is on two of three disks, as in Trimast. */
+export async function startPeer(binary: string, etcdBinary: string, members = 3): Promise<PeerSystem> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
   const administrator = "administrator";
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -95,7 +104,7 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Pee
   writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
   writeFileSync(join(directory, "tokens.csv"), `${administrator},admin,admin,"system:masters"\n`);
   const startedMs = performance.now();
-  const etcd = await startEtcd(etcdBinary);
+  const etcd = await startEtcd(etcdBinary, { members });
   const [port] = (await freePorts(1)) as [number];
   const flags = {
     "etcd-servers": etcd.members.map((m) => m.endpoint).join(","),

@@ -1,6 +1,7 @@
-import { type ApiSystem, type Called, call, made, startOurs, startPeer } from "./api-systems.js";
+import { type ApiSystem, type Called, call, made, startOurs, startPeer, within } from "./api-systems.js";
 import { type Heard, openWatchers } from "./api-watchers.js";
 import { loadHttp, type Shape } from "./h2load.js";
+import { listsBench } from "./lists.js";
 import { alternate, type BenchOptions, warmUp } from "./options.js";
 import { median, type Percentiles, percentiles, type Row } from "./table.js";
 
@@ -23,23 +24,16 @@ const map = (name: Record<string, string>): object => ({
 export async function apiBench(options: BenchOptions): Promise<Row[]> {
   const { apiPeerBinary, peerBinary } = options;
   const startOther = apiPeerBinary && peerBinary ? () => startPeer(apiPeerBinary, peerBinary) : undefined;
+  const lists = await listsBench(options);
   const first = await newClusters({ ours: () => startOurs("whole"), peer: startOther }, options);
   const rows = await within(
     () => startOurs("api"),
     (ours) => (startOther ? within(startOther, (peer) => measured({ ours, peer }, options)) : measured({ ours, peer: undefined }, options)),
   );
-  return [...first, ...rows];
+  return [...first, ...rows, ...lists];
 }
 
 type Start = () => Promise<ApiSystem>;
-async function within<T>(start: Start, run: (side: ApiSystem) => Promise<T>): Promise<T> {
-  const side = await start();
-  try {
-    return await run(side);
-  } finally {
-    await side.stop();
-  }
-}
 
 /** Creations in a new cluster: in rounds, on one connection each. */
 const ROUND = { shape: { connections: 1, streams: 50 }, requests: 1_000, seconds: 30 } as const;

@@ -2,9 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { leaseId, utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
+import { join, resolve } from "node:path";
+import { bundledScriptPath } from "../../src/cluster/processes/index.js";
+import { leaseId, revision, utf8 } from "../../src/lib/base/index.js";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import type { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { alternate, type BenchOptions } from "./options.js";
 import { inTime, type Member, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd, withApi } from "./systems.js";
@@ -27,6 +28,8 @@ class Client {
   readonly system: System;
   readonly size: DataSize;
   readonly #peers: string;
+  /** For snapshots, and for what is restored from them. */
+  readonly folder = mkdtempSync(join(tmpdir(), "trimast-bench-"));
 
   constructor(system: System, size: DataSize, peers: string) {
     this.system = system;
@@ -40,7 +43,7 @@ class Client {
   /** In `command`, `''` is an empty argument. If `read` returns true, the program has done its work, and is stopped. */
   async #run(program: string, command: string, { input = "", read }: Streams): Promise<void> {
     const words = command.split(" ").map((word) => (word === "''" ? "" : word));
-    const child = spawn(join(this.#peers, program), words, { stdio: ["pipe", read ? "pipe" : "ignore", "pipe"], timeout: RUN_MS_MAX });
+    const child = spawn(resolve(this.#peers, program), words, { stdio: ["pipe", read ? "pipe" : "ignore", "pipe"], timeout: RUN_MS_MAX });
     let [errors, isDone] = ["", false];
     child.stdin?.on("error", () => {}).end(input);
     child.stderr?.on("data", (text) => {
@@ -56,6 +59,12 @@ class Client {
   async etcdctl(command: string, { times = 1, ...streams }: Streams & { readonly times?: number } = {}): Promise<void> {
     const flags = `--endpoints=${this.first.endpoint} --command-timeout=${RUN_MS_MAX}ms`;
     for (let i = 0; i < times; i++) await this.#run("etcdctl", `${command} ${flags}`, streams);
+  }
+
+  /** Runs Trimast's own command for Trimast, and this program of etcd for etcd. */
+  snapshot(program: "etcdctl" | "etcdutl", command: string, ourFlags = ""): Promise<void> {
+    if (this.system.name === "etcd") return this.#run(program, `snapshot ${command}`, {});
+    return this.#run(process.execPath, `${bundledScriptPath("trimast.js")} snapshot ${command} ${ourFlags}`.trim(), {});
   }
 
   async benchmark(command: string): Promise<void> {
@@ -89,6 +98,8 @@ interface Call {
   readonly run: Action;
   /** This runs before each measurement, and is not timed. */
   readonly before?: Action;
+  /** No server takes part. */
+  readonly isOffline?: true;
 }
 /** The calls of a group share new clusters, which `setup` fills once. */
 interface Group {
@@ -129,9 +140,29 @@ const replay: Action = (client) => {
   return client.etcdctl("watch '' --prefix --rev=1 --hex", { read });
 };
 
-const saveSnapshot: Action = async (client) => {
-  const directory = mkdtempSync(join(tmpdir(), "trimast-bench-"));
-  await client.etcdctl(`snapshot save ${directory}/saved.db`).finally(() => rmSync(directory, { recursive: true }));
+const remove =
+  (name: string): Action =>
+  async ({ folder }) =>
+    rmSync(join(folder, name), { recursive: true, force: true });
+const save: Action = (client) =>
+  client.snapshot("etcdctl", `save ${client.folder}/saved.db --endpoints=${client.first.endpoint}`, `--timeout=${RUN_MS_MAX}ms`);
+const saveOnce: Action = async (client) => existsSync(join(client.folder, "saved.db")) || save(client);
+const restore: Action = (client) =>
+  client.snapshot("etcdutl", `restore ${client.folder}/saved.db --data-dir=${client.folder}/restored`, "--masters=1");
+
+const OLD_READS = 2_000;
+const VERSIONED = utf8("versioned");
+/** Each run reads versions that no earlier run has looked for. */
+const addVersions: Action = (client) => {
+  const value = Buffer.alloc(client.size.valueBytes, "v");
+  return client.inParallel(client.size.keys, (api) => api.put(inTime(RUN_MS_MAX), putRequest({ key: VERSIONED, value })));
+};
+const readOldVersions: Action = async (client) => {
+  const { header } = await withApi(client.first, (api) => api.range(inTime(RUN_MS_MAX), rangeRequest({ key: VERSIONED })));
+  const oldest = header.revision - client.size.keys + 1;
+  await client.inParallel(OLD_READS, (api, n) =>
+    api.range(inTime(RUN_MS_MAX), rangeRequest({ key: VERSIONED, revision: revision(oldest + (n % 100)) })),
+  );
 };
 
 const rangeOverHttp: Action = async ({ first }) => {
@@ -168,7 +199,7 @@ const GROUPS: readonly Group[] = [
     calls: [
       { name: "RangeStream", run: (client) => client.benchmark("range '' --prefix --stream --conns 3 --clients 3 --total 3") },
       { name: "all keys, without values", run: get("--keys-only") },
-      { name: "snapshot save", run: saveSnapshot },
+      { name: "snapshot save", before: remove("saved.db"), run: (client) => client.etcdctl(`snapshot save ${client.folder}/saved.db`) },
       { name: "hashkv", run: (client) => client.etcdctl("endpoint hashkv", { times: 3 }) },
       { name: "Hash", run: (client) => client.inParallel(1, (api) => api.hash(inTime(RUN_MS_MAX))) },
       { name: "the count of all keys", run: (client) => client.etcdctl("get '' --prefix --count-only -w fields", { times: 3 }) },
@@ -179,6 +210,25 @@ const GROUPS: readonly Group[] = [
       { name: "a put and all keys in one transaction", run: (client) => client.etcdctl("txn -w protobuf", { input: WRITE_AND_READ }) },
     ],
   },
+  {
+    setup: fill,
+    calls: [
+      { name: "own command: snapshot save", before: remove("saved.db"), run: save },
+      {
+        name: "own command: snapshot status",
+        isOffline: true,
+        before: saveOnce,
+        run: (c) => c.snapshot("etcdutl", `status ${c.folder}/saved.db`),
+      },
+      {
+        name: "own command: snapshot restore for one member",
+        isOffline: true,
+        before: (c) => saveOnce(c).then(() => remove("restored")(c)),
+        run: restore,
+      },
+    ],
+  },
+  { calls: [{ name: "2,000 reads at old revisions of one key", before: addVersions, run: readOldVersions }] },
   { calls: [{ name: "delete all, with previous values", before: fill, run: (c) => c.etcdctl("del '' --prefix --prev-kv -w protobuf") }] },
   { calls: [{ name: "delete all keys", before: fill, run: (client) => client.etcdctl("del '' --prefix -w protobuf") }] },
   {
@@ -208,8 +258,10 @@ function parseSize(text = "50000x1024"): DataSize {
 
 export async function largeCallsBench(options: BenchOptions): Promise<Row[]> {
   const { peers, only } = options;
-  if (peers === undefined || !["benchmark", "etcdctl"].every((name) => existsSync(join(peers, name))))
-    throw new Error("--peers must name a folder with etcdctl and etcd's benchmark program: build go.etcd.io/etcd/v3/tools/benchmark");
+  if (peers === undefined || !["benchmark", "etcdctl", "etcdutl"].every((name) => existsSync(join(peers, name))))
+    throw new Error(
+      "--peers must name a folder with etcdctl, etcdutl and etcd's benchmark program: build go.etcd.io/etcd/v3/tools/benchmark",
+    );
   const size = parseSize(options.size);
   const chosen = GROUPS.map((group) => ({ ...group, calls: group.calls.filter(({ name }) => only?.test(name) ?? true) }));
   const groups = chosen.filter(({ calls }) => calls.length > 0);
@@ -241,13 +293,14 @@ async function play({ setup, calls }: Group, clientOf: (system: System) => Clien
         return { name, unit, better: "lower", ours, peer };
       };
       const memory: Row = { ...row("- peak memory of the first member", "MiB", "peakMib"), figure: "worst" };
-      const measured = [row(call.name, "s", "seconds"), row("- CPU time of the servers", "s", "cpu"), memory];
+      const measured = [row(call.name, "s", "seconds"), ...(call.isOffline ? [] : [row("- CPU time of the servers", "s", "cpu"), memory])];
       options.progress(tableText(measured.map(summarise), call.name));
       rows.push(...measured);
     }
     return rows;
   } finally {
     await Promise.all([ours.stop(), peer?.stop()]);
+    await alternate(field, 1, remove(""));
   }
 }
 

@@ -8,7 +8,7 @@ import { versionOf, whereIs } from "./systems.js";
 import { summarise, tableText } from "./table.js";
 
 const HELP = `npm run bench -- NAME [NAME...] [--pairs 5] [--seconds 4 | --requests N] [--kills 20] [--settle 60] [--idle 20] [--keys 1000000] [--watchers 10000]
-                     [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER] [--members 3] [--only PATTERN] [--size 50000x1024]
+                     [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER] [--members 3] [--only PATTERN] [--size 50000x1024] [--scale 1]
                      [--peer PATH-OF-ETCD] [--api-peer PATH-OF-KUBE-APISERVER] [--node-peer KUBECONFIG] [--proxy-peer PATH-OF-KUBE-PROXY]
                      [--dns-peer PATH-OF-COREDNS] [--tls] [--grpc-server wire|grpc-js] [--json] [--short]
 
@@ -17,7 +17,7 @@ ${Object.entries(BENCHES)
   .join("\n")}
 
 Both systems are up at once, three members each, and are loaded in turn; the ratio is trimast over etcd, pair by pair, its median and its
-spread. h2load is in Debian's nghttp2-client, etcd in etcd-server. The folder of --peers has etcd, etcdctl, its benchmark, kube-apiserver,
+spread. h2load is in Debian's nghttp2-client, etcd in etcd-server. The folder of --peers has etcd, etcdctl, etcdutl, its benchmark, kube-apiserver,
 kube-controller-manager, kube-scheduler and kwok.`;
 
 const text = { type: "string" } as const;
@@ -31,6 +31,7 @@ const { values, positionals } = parseArgs({
     members: text,
     only: text,
     size: text,
+    scale: text,
     kills: text,
     settle: text,
     idle: text,
@@ -71,6 +72,7 @@ async function main(): Promise<number> {
     members: values.members === undefined ? undefined : Number(values.members),
     only: values.only === undefined ? undefined : new RegExp(values.only),
     size: values.size,
+    scale: number(values.scale, 1, 0.01),
     kills: number(values.kills, 20, 1),
     settleSeconds: number(values.settle, 60, 1),
     idleSeconds: number(values.idle, 20, 1),
@@ -96,6 +98,7 @@ async function main(): Promise<number> {
   for (const name of positionals) results.push({ bench: name, rows: (await runBench(name, options)).map(summarise) });
   const peers: Readonly<Record<string, readonly [string, string]>> = {
     api: ["kube", "kube-apiserver"],
+    lists: ["kube", "kube-apiserver"],
     rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],

@@ -9,11 +9,13 @@ export interface BenchOptions {
   readonly requests: number | undefined;
   /** Unmeasured, before the pairs: as many as there is something to gain by, and no more than this. */
   readonly warmRunsMax: number;
-  /** These two are for `etcd-tool` and `large-calls`. */
+  /** These two are for `etcd-tool` and `large-calls`, and `members` is for `lists` too. */
   readonly members: number | undefined;
   readonly only: RegExp | undefined;
   /** The data of `large-calls`, as KEYSxBYTES. */
   readonly size?: string | undefined;
+  /** Multiplies the number of objects of `lists`, and the size of its Secrets. */
+  readonly scale?: number | undefined;
   readonly kills: number;
   readonly settleSeconds: number;
   readonly idleSeconds: number;

@@ -7,6 +7,7 @@ import { ingressBench } from "./front.js";
 import { heldBench, idleNodesBench } from "./held.js";
 import { largeCallsBench } from "./large-calls.js";
 import { largeRangeBench } from "./large-range.js";
+import { listsBench } from "./lists.js";
 import { hollowBench, schedulerBench } from "./loops.js";
 import { namesBench } from "./names.js";
 import type { BenchOptions, Field } from "./options.js";
@@ -53,7 +54,8 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   idle: { what: "processor time with nothing to do", needsH2load: false, run: idle },
   million: { what: "a million keys: memory, restart", needsH2load: false, run: million },
   "large-range": { what: "puts beside one request for all keys", needsH2load: false, own: largeRangeBench },
-  api: { what: "config maps: got, created, and a list of many", needsH2load: true, own: apiBench },
+  api: { what: "ConfigMaps got, created and watched, and all rows of lists", needsH2load: true, own: apiBench },
+  lists: { what: "lists as protobuf and metadata, and client-go's informers", needsH2load: false, own: listsBench },
   "busy-api": {
     what: "puts and their events while the API reads large objects",
     needsH2load: false,
@@ -81,8 +83,9 @@ const WITHIN_TLS: ReadonlySet<string> = new Set(["etcd-tool", "put", "range", "l
 
 export async function runBench(name: string, options: BenchOptions): Promise<Row[]> {
   if (options.tls && !WITHIN_TLS.has(name)) throw new Error(`--tls is for ${[...WITHIN_TLS].join(", ")}`);
-  if ((options.members ?? options.only) !== undefined && name !== "etcd-tool" && name !== "large-calls")
-    throw new Error("--members and --only are for etcd-tool and large-calls");
+  const isOfStore = name === "etcd-tool" || name === "large-calls";
+  if (options.only !== undefined && !isOfStore) throw new Error("--only is for etcd-tool and large-calls");
+  if (options.members !== undefined && !isOfStore && name !== "lists") throw new Error("--members is for etcd-tool, large-calls and lists");
   if (options.size !== undefined && name !== "large-calls") throw new Error("--size is for large-calls");
   const bench = BENCHES[name];
   if (bench === undefined) throw new Error(`no bench ${name}; there are: ${Object.keys(BENCHES).join(", ")}`);
