@@ -69,7 +69,7 @@ describe("writing them", () => {
 
   test("who is busy writes them when the work is done", async () => {
     const { clock, writer, written, busy } = begin();
-    for (const name of ["a", "b"]) writer.offer(name, async () => void written.push(name));
+    for (const name of ["a", "b"]) writer.offer(name, "default", async () => void written.push(name));
     await clock.advance(EVENT_HELD_LOOK_MS * 3);
     expect(written).toEqual([]);
     busy.now = false;
@@ -79,7 +79,7 @@ describe("writing them", () => {
 
   test("a burst of them waits until what they tell of has come to rest", async () => {
     const { clock, writer, written, busy } = begin();
-    for (let i = 0; i <= EVENTS_FEW; i++) writer.offer(`${i}`, async () => void written.push(`${i}`));
+    for (let i = 0; i <= EVENTS_FEW; i++) writer.offer(`${i}`, "default", async () => void written.push(`${i}`));
     busy.now = false;
     await clock.advance(EVENT_CALM_MS - EVENT_HELD_LOOK_MS);
     expect(written).toEqual([]);
@@ -89,14 +89,14 @@ describe("writing them", () => {
 
   test("work without an end holds them up only for a while", async () => {
     const { clock, writer, written } = begin();
-    writer.offer("old", async () => void written.push("old"));
+    writer.offer("old", "default", async () => void written.push("old"));
     await clock.advance(EVENT_HELD_MS_MAX + EVENT_HELD_LOOK_MS);
     expect(written).toEqual(["old"]);
   });
 
   test("new events are dropped while the queue is full, and accepted again afterwards", async () => {
     const { clock, writer, written, busy } = begin();
-    const offer = (name: string): boolean => writer.offer(name, async () => void written.push(name));
+    const offer = (name: string): boolean => writer.offer(name, "default", async () => void written.push(name));
     const names = Array.from({ length: EVENT_QUEUE_MAX }, (_, i) => `${i}`);
     expect(names.every(offer)).toBe(true);
     expect(offer("dropped")).toBe(false);
@@ -110,7 +110,7 @@ describe("writing them", () => {
 
   test("while the work goes on, those that waited for long go one at each look; after it one right after another", async () => {
     const { clock, writer, written, busy } = begin();
-    for (let i = 0; i < 100; i++) writer.offer(`${i}`, async () => void written.push(`${i}`));
+    for (let i = 0; i < 100; i++) writer.offer(`${i}`, "default", async () => void written.push(`${i}`));
     await clock.advance(EVENT_HELD_MS_MAX);
     const before = written.length;
     await clock.advance(EVENT_HELD_LOOK_MS * 5);
@@ -124,9 +124,9 @@ describe("writing them", () => {
     const { writer, written, busy } = begin();
     busy.now = false;
     let release = (): void => {};
-    writer.offer("k", () => new Promise((done) => (release = done)));
-    writer.offer("k", async () => void written.push("second"));
-    writer.offer("other", async () => void written.push("other"));
+    writer.offer("k", "default", () => new Promise((done) => (release = done)));
+    writer.offer("k", "default", async () => void written.push("second"));
+    writer.offer("other", "default", async () => void written.push("other"));
     await settle();
     expect(written).toEqual(["other"]);
     release();
@@ -136,18 +136,18 @@ describe("writing them", () => {
 
   test("who stops writes what waits, however busy it was", async () => {
     const { writer, written } = begin();
-    for (let i = 0; i < 100; i++) writer.offer(`${i}`, async () => void written.push(`${i}`));
+    for (let i = 0; i < 100; i++) writer.offer(`${i}`, "default", async () => void written.push(`${i}`));
     expect(written).toEqual([]);
     await writer.stop();
     expect(written).toHaveLength(100);
-    writer.offer("late", async () => void written.push("late"));
+    writer.offer("late", "default", async () => void written.push("late"));
     await settle();
     expect(written).toHaveLength(100);
   });
 
   test("a server that does not answer holds up a stop only for so long", async () => {
     const { clock, writer } = begin();
-    writer.offer("lost", () => new Promise(() => {}));
+    writer.offer("lost", "default", () => new Promise(() => {}));
     let isOver = false;
     const over = writer.stop().then(() => (isOver = true));
     await clock.advance(EVENT_STOP_MS - 1);

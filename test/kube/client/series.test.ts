@@ -1,28 +1,44 @@
 import { expect, test } from "vitest";
 import { RestClient, SeriesEventRecorder, type TransportRequest } from "../../../src/kube/client/index.js";
-import { EVENT_QUEUE_MAX } from "../../../src/kube/client/limits.js";
+import { EVENT_QUEUE_MAX, EVENT_WRITES_MAX } from "../../../src/kube/client/limits.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { ManualClock, settle } from "./manual-clock.js";
 
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => silent };
 const MINUTE = 60_000;
+const TERMINATING = {
+  kind: "Status",
+  apiVersion: "v1",
+  status: "Failure",
+  code: 403,
+  reason: "Forbidden",
+  message: "it is being terminated",
+  details: { causes: [{ reason: "NamespaceTerminating" }] },
+};
 interface Sent {
   readonly method: string;
   readonly path: string;
   readonly body: { readonly series?: { readonly count: number }; readonly metadata?: { readonly name: string } };
 }
-function begin(): { clock: ManualClock; recorder: SeriesEventRecorder; sent: Sent[]; tell: (name: string) => void } {
+function begin(): { clock: ManualClock; recorder: SeriesEventRecorder; sent: Sent[]; tell: (name: string, namespace?: string) => void } {
   const clock = new ManualClock();
   const sent: Sent[] = [];
   const request = async (r: TransportRequest) => {
     const body = r.value ?? JSON.parse(Buffer.from(r.body ?? []).toString());
     sent.push({ method: r.method, path: r.path, body });
+    if (r.path.includes("/terminating/"))
+      return {
+        status: 403,
+        header: () => undefined,
+        bytes: async () => Buffer.from(JSON.stringify(TERMINATING)),
+        chunks: async function* () {},
+      };
     return { status: 200, header: () => undefined, bytes: async () => Buffer.from("{}"), chunks: async function* () {} };
   };
   const client = new RestClient({ transport: { request, close: () => {} }, clock, userAgent: "test" });
   const recorder = new SeriesEventRecorder({ client, clock, random: seededRandom(1), log: silent, component: "c" });
-  const tell = (name: string): void => {
-    const regarding = { apiVersion: "v1", kind: "Pod", namespace: "default", name, uid: name };
+  const tell = (name: string, namespace = "default"): void => {
+    const regarding = { apiVersion: "v1", kind: "Pod", namespace, name, uid: name };
     recorder.event({ regarding, type: "Normal", reason: "Scheduled", action: "Binding", note: `${name} is where it should be` });
   };
   return { clock, recorder, sent, tell };
@@ -64,4 +80,14 @@ test("an event that was dropped starts no series", async () => {
   tell("dropped");
   await recorder.flush();
   expect(sent.filter(({ body }) => JSON.stringify(body).includes("dropped")).map(({ method }) => method)).toEqual(["POST"]);
+});
+
+test("the waiting events of a terminating namespace are dropped at its first refusal, and those of others are not", async () => {
+  const { recorder, sent, tell } = begin();
+  for (let i = 0; i < 300; i++) for (const namespace of ["terminating", "default"]) tell(`${namespace}-${i}`, namespace);
+  await recorder.flush();
+  const countIn = (namespace: string) => sent.filter(({ path }) => path.includes(`/${namespace}/`)).length;
+  expect(countIn("terminating")).toBeLessThanOrEqual(EVENT_WRITES_MAX);
+  expect(countIn("default")).toBe(300);
+  await recorder.stop();
 });

@@ -73,7 +73,7 @@ export class CoreEventRecorder implements EventRecorder {
     };
     const verdict = this.#correlator.correlate(event, nowMs);
     if (verdict.kind === "dropped") return;
-    this.#writer.offer(verdict.key, async () => {
+    this.#writer.offer(verdict.key, verdict.event.metadata.namespace, async () => {
       const events = this.#o.client.resource(RESOURCES.events, verdict.event.metadata.namespace).unread;
       if (verdict.kind === "create") {
         await events.create(verdict.event);
@@ -131,7 +131,7 @@ export class SeriesEventRecorder implements GroupEventRecorder {
     }
     const series: Series = { name: eventName(regarding, nowMs, random), firstMs: nowMs, lastMs: nowMs, writtenMs: nowMs, event: undefined };
     const event = this.#eventOf(e, regarding, series);
-    const isQueued = this.#writer.offer(event.metadata.name, async () => {
+    const isQueued = this.#writer.offer(event.metadata.name, event.metadata.namespace, async () => {
       await this.#o.client.resource(RESOURCES.groupEvents, event.metadata.namespace).unread.create(event);
     });
     // A dropped event starts no series, so its next occurrence is written as a new one.
@@ -166,7 +166,7 @@ export class SeriesEventRecorder implements GroupEventRecorder {
     this.#write(series.event);
   }
   #write(event: GroupEvent): void {
-    this.#writer.offer(event.metadata.name, async () => {
+    this.#writer.offer(event.metadata.name, event.metadata.namespace, async () => {
       const events = this.#o.client.resource(RESOURCES.groupEvents, event.metadata.namespace).unread;
       try {
         await events.patch(event.metadata.name, "strategic", { series: event.series });

@@ -17,6 +17,7 @@ const TRY_AGAIN_MS = 10_000;
 
 interface Queued {
   readonly key: string;
+  readonly namespace: string | undefined;
   readonly sinceMs: number;
   readonly write: () => Promise<void>;
 }
@@ -51,14 +52,14 @@ export class EventWriter {
     this.#o = options;
   }
   /** Returns false if the event was dropped. */
-  offer(key: string, write: () => Promise<void>): boolean {
+  offer(key: string, namespace: string | undefined, write: () => Promise<void>): boolean {
     if (this.#isStopping) return false;
     if (this.#waiting >= EVENT_QUEUE_MAX) {
       if (this.#dropped === 0) this.#o.log.warn("dropping new events: too many are queued", { queued: this.#waiting });
       this.#dropped++;
       return false;
     }
-    this.#queue.push({ key, write, sinceMs: this.#o.clock.monotonicMs() });
+    this.#queue.push({ key, namespace, write, sinceMs: this.#o.clock.monotonicMs() });
     this.#waiting++;
     this.#next();
     return true;
@@ -104,12 +105,12 @@ export class EventWriter {
     this.#busy.set(first.key, behind);
     for (let next: Queued | undefined = first; next !== undefined; next = behind.shift()) {
       this.#waiting--;
-      await this.#attempt(next.write);
+      await this.#attempt(next);
     }
     this.#busy.delete(first.key);
     this.#next();
   }
-  async #attempt(write: () => Promise<void>): Promise<void> {
+  async #attempt({ write, namespace }: Queued): Promise<void> {
     for (let tries = 0; tries < TRIES_MAX && !this.#end.signal.aborted; tries++) {
       try {
         await write();
@@ -117,12 +118,19 @@ export class EventWriter {
       } catch (error) {
         // A refusal stays one; a lost connection does not.
         if (error instanceof StatusError) {
-          if (!isNamespaceTerminating(error) && !isAlreadyExists(error)) this.#o.log.debug("event refused", { why: error.message });
+          if (isNamespaceTerminating(error)) this.#dropQueued(namespace);
+          else if (!isAlreadyExists(error)) this.#o.log.debug("event refused", { why: error.message });
           return;
         }
         await pause(this.#o.clock, TRY_AGAIN_MS * (tries === 0 ? 0.05 : 1), this.#end.signal);
       }
     }
+  }
+  /** A terminating namespace would refuse each of its events, and a rollout may have left a thousand of them here. */
+  #dropQueued(namespace: string | undefined): void {
+    const others = this.#queue.filter((queued) => queued.namespace !== namespace);
+    this.#waiting -= this.#queue.length - others.length;
+    this.#queue = others;
   }
   /** Resolves when all running writes are done, if the server answers now. */
   flush(): Promise<void> {
