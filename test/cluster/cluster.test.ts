@@ -1,9 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { ControlRefused, ControlUnreachable, controlGet, controlPost, serveControl } from "../../src/cluster/control/index.js";
 import {
@@ -192,5 +194,21 @@ describe.skipIf(IS_WINDOWS)("control channel", () => {
       await server.close();
     }
     await expect(controlGet(socket, "/status")).rejects.toThrow(ControlUnreachable);
+  });
+
+  test("heartbeats keep a client waiting, and without them the route learns that it has left", async () => {
+    const [beating, silent] = [join(directory(), "beating"), join(directory(), "silent")];
+    let hasLeft = false;
+    const servers = [
+      await serveControl(beating, { "GET /late": () => sleep(2_500, "done") }, { heartbeatMs: 50 }),
+      await serveControl(silent, { "GET /never": (_, left) => once(left, "abort").then(() => (hasLeft = true)) }),
+    ];
+    try {
+      expect(await controlGet(beating, "/late", { timeoutMs: 1_000 })).toBe("done");
+      await expect(controlGet(silent, "/never", { timeoutMs: 500 })).rejects.toThrow(ControlUnreachable);
+      await expect.poll(() => hasLeft).toBe(true);
+    } finally {
+      await Promise.all(servers.map((server) => server.close()));
+    }
   });
 });

@@ -51,7 +51,7 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     const steps = [
       "kv get greeting",
       "kill used",
-      "start --all",
+      "start used",
       "wait --for ready --timeout 60s",
       "stop worker",
       "start worker",
@@ -73,12 +73,32 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     expect(report.application?.checkedFaults, stderr).toBe(3);
   });
 
-  test("starts nothing and gives no verdict if the setup fails", async () => {
-    const { code, stderr } = await run(["--setup", "echo no schema; exit 4", "--service", "a=echo started"], "echo started");
+  test("lets holder name the same replica in a repair, cuts off only that service, and heals a disk that was left hanging", {
+    timeout: 300_000,
+  }, async () => {
+    const script = `trimast() { ${TRIMAST} "$@"; }
+      leaders() { trimast kv get terms/ --prefix | grep -o 'terms/[0-9]*-[0-9]*' | cut -d- -f2 | sort -u | wc -l; }
+      trimast pause holder
+      until [ "$(leaders)" -ge 2 ]; do sleep 1; done
+      trimast start holder || true
+      trimast resume holder
+      trimast start worker
+      trimast cut dispatcher-1
+      ${queue("check")} || ${queue("check")} || ${queue("check")} || ${queue("check")}
+      trimast disk m1 --hang`;
+    const { code, stderr, report } = await run([...SYSTEM, "--faults", "none", "--check", queue("check")], script);
+    const [paused] = report.faults[0]?.services ?? [];
+    expect([code, report.application?.checkedFaults], stderr).toEqual([0, 3]);
+    expect(stderr).toMatch(new RegExp(`TE0203 ${paused} is paused.*fix: +(npx )?trimast resume ${paused}.*${paused} runs again`, "s"));
+    expect(report.faults.map(({ name }) => name)).toEqual([`own-pause@${paused}`, "own-cut@dispatcher-1", "own-cut@dispatcher-1+disk"]);
+  });
+
+  test("starts nothing and gives no verdict if the setup fails, which may inject no fault", async () => {
+    const { code, stderr } = await run(["--setup", `${TRIMAST} kill m1 || exit 4`, "--service", "a=echo started"], "echo started");
     expect([code, stderr.includes("started\n"), stderr]).toEqual([
       3,
       false,
-      expect.stringMatching(/--setup exited with 4\n +\| no schema/),
+      expect.stringMatching(/--setup exited with 4\n +\|.* --setup cannot inject faults/),
     ]);
   });
 

@@ -1,10 +1,11 @@
 import {
   type BeginRequest,
-  ControlRefused,
   ControlUnreachable,
   controlPost,
   type EndRequest,
   type ResolvedVictims,
+  type ResolveRequest,
+  type RunRefusal,
 } from "../../cluster/control/index.js";
 import { chaosSocketPath } from "../../cluster/directory/index.js";
 import { VERBS } from "../../faults/table/index.js";
@@ -14,24 +15,29 @@ import { ok } from "../style.js";
 
 // Lets the commands that inject faults talk to `trimast run --chaos`, if their cluster belongs to one.
 
-/** The run responds only when its application is ready, and its `--patience` for that has no upper limit. */
-const RESPONSE_MS_MAX = 24 * 3_600_000;
+/** A run that waits for its application sends heartbeats, so only one that is suspended or stuck is silent for this long. */
+const SILENCE_MS_MAX = 30_000;
 
 /** Returns undefined if the cluster belongs to no chaos run. */
-async function post<T>(dataDir: string, path: string, body: object): Promise<T | undefined> {
+async function post<T extends object>(dataDir: string, path: string, body: object): Promise<T | undefined> {
   try {
-    return await controlPost<T>(chaosSocketPath(dataDir), path, body, { timeoutMs: RESPONSE_MS_MAX });
+    const response = await controlPost<T | RunRefusal>(chaosSocketPath(dataDir), path, body, { timeoutMs: SILENCE_MS_MAX });
+    if ("refusal" in response) throw new CliError("TE0203", response.refusal.text, { fix: response.refusal.fix });
+    return response;
   } catch (error) {
-    if (error instanceof ControlRefused) throw new CliError("TE0203", error.message, { fix: "name a master, or a service of the run" });
-    if (error instanceof ControlUnreachable && (error.isClosed || (error.cause as NodeJS.ErrnoException)?.code === "ENOTDIR"))
-      return undefined;
-    throw error;
+    if (!(error instanceof ControlUnreachable)) throw error;
+    if (error.isClosed || (error.cause as NodeJS.ErrnoException)?.code === "ENOTDIR") return undefined;
+    throw new CliError("TE0204", `the chaos run of this cluster did not respond: ${error.message}`, {
+      fix: "if trimast run is suspended, resume it and repeat this command",
+      cause: error,
+    });
   }
 }
 
 /** Separates a run's services from the masters, and replaces `used`, `unused` and `holder`. Outside a run, the names stay as they are. */
-export async function resolveVictims(dataDir: string, names: readonly string[]): Promise<ResolvedVictims> {
-  const victims = (await post<ResolvedVictims>(dataDir, "/resolve", { names })) ?? { masters: names, services: [] };
+export async function resolveVictims(dataDir: string, names: readonly string[], { isRepair = false } = {}): Promise<ResolvedVictims> {
+  const request: ResolveRequest = { names, isRepair };
+  const victims = (await post<ResolvedVictims>(dataDir, "/resolve", request)) ?? { masters: names, services: [] };
   if (victims.masters.length > 0 && victims.services.length > 0)
     throw new CliError("TE0002", `${names.join(" ")} mixes masters and services`, { fix: "use one command for each" });
   return victims;

@@ -110,7 +110,7 @@ interface Move {
 async function signalMaster(names: readonly string[], flags: KillFlags, out: Out, move: Move): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const isPause = move.to === "paused";
-  const victims = await resolveVictims(dataDir, names);
+  const victims = await resolveVictims(dataDir, names, { isRepair: !isPause });
   if (victims.services.length > 0 && isPause) return disturbServices(dataDir, { verb: "pause", services: victims.services }, out);
   if (victims.services.length > 0) return endFaults(dataDir, { verbs: ["pause"], victims }).then(() => reportRestored(victims, out));
   const view = await observeLocalCluster(dataDir);

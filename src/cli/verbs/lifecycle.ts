@@ -25,11 +25,11 @@ const dataDirIn = (flags: LifecycleFlags): string => resolveNonServiceDataDir(fl
 export async function start(names: readonly string[], flags: LifecycleFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
   const all = flags.all === true;
-  const victims = await resolveVictims(dataDir, names);
+  const victims = await resolveVictims(dataDir, names, { isRepair: true });
   // `startCluster` refuses both names and `--all`, and neither of them.
   if (all !== names.length > 0) await endFaults(dataDir, { verbs: listVerbsEndedBy("start"), ...(!all && { victims }) });
   if (victims.services.length > 0 && !all) return reportRestored(victims, out);
-  await startCluster({ dataDir, names, all, report: printStartEvents(dataDir, out) });
+  await startCluster({ dataDir, names: all ? names : victims.masters, all, report: printStartEvents(dataDir, out) });
   return EXIT.done;
 }
 

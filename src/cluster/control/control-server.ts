@@ -8,8 +8,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
 import { removeControlSocket, toTemporarySocketPath } from "./socket-link.js";
 
-/** One row a request: method and path to what answers it. A thrown error is a refusal with its text. */
-export type ControlRoutes = Readonly<Record<string, (body: unknown) => Promise<unknown> | unknown>>;
+/** One row a request: method and path to what answers it. A thrown error is a refusal with its text. `signal` is aborted when the client has left. */
+export type ControlRoutes = Readonly<Record<string, (body: unknown, signal: AbortSignal) => Promise<unknown> | unknown>>;
+
+interface ServeOptions {
+  /** While a request waits, its client gets "102 Processing" at this interval, so its timeout only ends the wait for a silent process. */
+  readonly heartbeatMs?: number;
+}
 
 export interface ControlServer {
   /** Keeps listening, but refuses every later request with this reason. */
@@ -18,10 +23,10 @@ export interface ControlServer {
 }
 
 /** Listens on a Unix socket (a named pipe on Windows). A socket file that a dead process left behind is replaced. */
-export async function serveControl(socket: string, routes: ControlRoutes): Promise<ControlServer> {
+export async function serveControl(socket: string, routes: ControlRoutes, { heartbeatMs }: ServeOptions = {}): Promise<ControlServer> {
   let refusal: string | undefined;
   const server = createServer((request, response) =>
-    refusal === undefined ? void answer(routes, request, response) : end(response, 503, `${refusal}\n`),
+    refusal === undefined ? void answer(routes, request, response, heartbeatMs) : end(response, 503, `${refusal}\n`),
   );
   const boundPath = await listen(server, socket);
   // The temporary directory may be cleaned at any time. Without its socket, a healthy master would count as unreachable.
@@ -106,13 +111,18 @@ function isListening(socket: string): Promise<boolean> {
   }).finally(() => connection.destroy());
 }
 
-async function answer(routes: ControlRoutes, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(routes: ControlRoutes, request: IncomingMessage, response: ServerResponse, heartbeatMs?: number): Promise<void> {
   const run = routes[`${request.method} ${request.url}`];
   if (!run) return end(response, 404, `no ${request.method} ${request.url}\n`);
+  const left = new AbortController();
+  response.once("close", () => response.writableEnded || left.abort());
+  const heartbeat = heartbeatMs === undefined ? undefined : setInterval(() => response.writeProcessing(), heartbeatMs).unref();
   try {
-    end(response, 200, JSON.stringify((await run(await bodyOf(request))) ?? {}));
+    end(response, 200, JSON.stringify((await run(await bodyOf(request), left.signal)) ?? {}));
   } catch (error) {
     end(response, 400, `${error instanceof Error ? error.message : String(error)}\n`);
+  } finally {
+    clearInterval(heartbeat);
   }
 }
 

@@ -29,5 +29,5 @@ export {
 } from "./control-protocol.js";
 export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.js";
 export { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets, isInImage, serveHealth } from "./health-socket.js";
-export type { BeginRequest, EndRequest, ResolvedVictims } from "./run-protocol.js";
+export type { BeginRequest, EndRequest, ResolvedVictims, ResolveRequest, RunRefusal } from "./run-protocol.js";
 export { removeControlSocket, toShortSocketName, toTemporarySocketPath } from "./socket-link.js";

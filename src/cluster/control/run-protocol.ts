@@ -3,6 +3,17 @@ import type { FaultVerb } from "../../faults/table/index.js";
 // `trimast run --chaos` serves these requests on a socket in its cluster's directory. Through them, a command such as `trimast kill`
 // reaches the run's services, and has its fault recorded in the report.
 
+/** The run responds to any of them with this if it does not do what was asked. */
+export interface RunRefusal {
+  readonly refusal: { readonly text: string; readonly fix: string };
+}
+
+/** POST /resolve. In a repair, `used`, `unused` and `holder` stand for the victims that they last named, whose role has passed on since. */
+export interface ResolveRequest {
+  readonly names: readonly string[];
+  readonly isRepair: boolean;
+}
+
 /** POST /resolve responds with this. It replaces the names that only the run knows, and keeps all others in their order. */
 export interface ResolvedVictims {
   readonly masters: readonly string[];

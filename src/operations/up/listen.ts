@@ -49,7 +49,7 @@ function throwIfNotLocal(address: string, source: string, flag: string): void {
     "wrongValue",
     `${source} ${address}: must be an address of this machine: ${[...routable, "0.0.0.0"].join(", ")}`,
     {
-      fix: `trimast up ${flag} ${routable[0] ?? "127.0.0.1"}`,
+      fix: `use ${flag} ${routable[0] ?? "127.0.0.1"}; for the address of a bridge, first start a container on it`,
     },
   );
 }

@@ -87,6 +87,7 @@ export class Application {
   onExit: ((instance: string) => void) | undefined;
   /** This is awaited when the load has ended with 0, while the services still run. */
   afterLoad: (() => Promise<void>) | undefined;
+  isSettingUp = false;
   readonly processes: readonly SupervisedProcess[];
   readonly #options: ApplicationOptions;
   readonly #ending = new AbortController();
@@ -120,7 +121,9 @@ export class Application {
   }
 
   async start(): Promise<void> {
+    this.isSettingUp = true;
     await this.#runSetup();
+    this.isSettingUp = false;
     for (const process of this.processes) {
       if (this.#ending.signal.aborted) return;
       await process.spawn();

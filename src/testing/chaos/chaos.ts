@@ -153,7 +153,8 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
   });
   const describeWait = (): string | undefined =>
     [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
-  if (announce) void announceWaits({ faults, countRemaining: () => nemesis.remaining, describeWait }, announce, stage.signal);
+  const countRemaining = (): number | undefined => (attacks.length === 0 ? undefined : nemesis.remaining);
+  if (announce) void announceWaits({ faults, countRemaining, describeWait }, announce, stage.signal);
   return { nemesis, attacks, scenario, schedule };
 }
 
@@ -194,7 +195,8 @@ async function followJournals(read: (beforeMs: number) => boolean, { signal, wai
 
 function describeDefaultWait(fault: FaultRecord | undefined): string | undefined {
   if (fault === undefined || Number.isFinite(fault.healedMs)) return undefined;
-  return Number.isFinite(fault.endMs) ? "the masters to recover" : "its planned end";
+  if (Number.isFinite(fault.endMs)) return "the masters to recover";
+  return fault.ownEffect === undefined ? "its planned end" : "the command to end it";
 }
 
 /** Resolves when the command has exited. `nemesisRun` may still be healing its last fault then. */

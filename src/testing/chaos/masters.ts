@@ -9,7 +9,7 @@ import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/ind
 import type { StoreState } from "../../faults/findings/index.js";
 import { createSetRequest, type InjectorRequest } from "../../faults/injector/index.js";
 import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
-import type { ClientFault } from "../../faults/table/index.js";
+import { type ClientFault, type FaultVerb, VERBS } from "../../faults/table/index.js";
 import { requireApiReady } from "./api-ready.js";
 
 const RESPONSE_MS_MAX = 30_000;
@@ -61,9 +61,12 @@ export class ClusterMasters implements Masters {
     return results.every(({ status }) => status === "fulfilled");
   }
 
-  /** The user's command is about to kill these masters. */
-  expectDown(names: readonly string[]): void {
-    for (const name of names) this.#killed.add(name);
+  /** The user's command is about to inject this fault, which `heal` must then end like one of the run. */
+  expectFault(verb: FaultVerb, names: readonly string[]): void {
+    for (const name of names) {
+      if (VERBS[verb].endedBy === "start") this.#killed.add(name);
+      if (verb === "disk" || verb === "clock") this.#disturbed.push({ name, part: verb });
+    }
   }
 
   async disturb(name: string, part: "disk" | "clock"): Promise<void> {

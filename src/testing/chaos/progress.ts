@@ -11,8 +11,8 @@ const REPEAT_MS = 15_000;
 
 export interface ProgressSource {
   readonly faults: readonly FaultRecord[];
-  /** Counts the faults that have not been played yet. */
-  countRemaining(): number;
+  /** Counts the faults that have not been played yet, or returns undefined if only the command injects faults. */
+  countRemaining(): number | undefined;
   /** Describes what the run waits for, or returns undefined. */
   describeWait(): string | undefined;
 }
@@ -30,7 +30,8 @@ export async function announceWaits(source: ProgressSource, announce: (text: str
     const wait = source.describeWait();
     if (wait === undefined || Date.now() < last.dueMs || signal.aborted) continue;
     last = { ...last, dueMs: Date.now() + REPEAT_MS };
-    announce(`  ${describeFault(fault)}: waiting for ${wait}; ${formatRemaining(source.countRemaining())}`);
+    const remaining = source.countRemaining();
+    announce(`  ${describeFault(fault)}: waiting for ${wait}${remaining === undefined ? "" : `; ${formatRemaining(remaining)}`}`);
   }
 }
 

@@ -1,8 +1,17 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { type BeginRequest, type ControlServer, type EndRequest, type ResolvedVictims, serveControl } from "../../cluster/control/index.js";
+import {
+  type BeginRequest,
+  type ControlRoutes,
+  type ControlServer,
+  type EndRequest,
+  type ResolvedVictims,
+  type ResolveRequest,
+  type RunRefusal,
+  serveControl,
+} from "../../cluster/control/index.js";
 import { chaosSocketPath } from "../../cluster/directory/index.js";
-import { pause, pollUntil } from "../../cluster/members/index.js";
+import { FaultRefused, pause, pollUntil } from "../../cluster/members/index.js";
 import { chooseNamedVictims, type FaultRecord, findProcesses, HOLDER, ServiceCheck, type Stage } from "../../faults/chaos/index.js";
 import { SERVICE_VERBS, toProcessName, VERBS } from "../../faults/table/index.js";
 import type { Application } from "./application.js";
@@ -12,6 +21,7 @@ import { type Harm, isInForce, OwnFault } from "./own-fault.js";
 // Records the faults that the user's command injects with `trimast kill` and its siblings, and carries out those that aim at services.
 
 const POLL_MS = 250;
+const HEARTBEAT_MS = 1_000;
 /** A service that is named may still be starting. */
 const VICTIM_WAIT_MS = 20_000;
 /** A master that does not show a fault this long after the command announced it has never had it. */
@@ -20,6 +30,8 @@ const INJECTION_MS_MAX = 5_000;
 const EXPIRY_MARGIN_MS = 200;
 const RECOVERY_MS_MAX = 60_000;
 const FAULTS_MAX = 10_000;
+/** Only the run knows whom these names stand for. */
+const ROLES: readonly string[] = ["used", "unused", HOLDER];
 
 export interface ScenarioOptions {
   readonly stage: Stage;
@@ -33,12 +45,25 @@ export interface ScenarioOptions {
 }
 
 const toServiceVerb = ({ verb }: Pick<Harm, "verb">) => SERVICE_VERBS.find((each) => each === verb);
+const isOfLink = (verb: Harm["verb"]): boolean => verb === "cut" || verb === "slow";
+
+function refuseBecauseOf({ victim, verb }: Harm): FaultRefused {
+  const [name, { participle, endedBy }] = [toProcessName(victim), VERBS[verb]];
+  return new FaultRefused(`${name} is ${participle}`, `trimast ${endedBy === "heal" ? endedBy : `${endedBy} ${name}`}`);
+}
+
+function toRefusal(error: unknown): RunRefusal {
+  if (error instanceof FaultRefused) return { refusal: { text: error.message, fix: error.fix } };
+  throw error;
+}
 
 export class Scenario {
   readonly #options: ScenarioOptions;
   #harms: readonly Harm[] = [];
   /** This is the latest fault, which may have ended. */
   #fault: OwnFault | undefined;
+  /** This has the victims that `used`, `unused` and `holder` last stood for. */
+  readonly #lastVictims = new Map<string, ResolvedVictims>();
   #lastStep: Promise<unknown> = Promise.resolve();
   #conclusions: Promise<unknown> = Promise.resolve();
 
@@ -50,14 +75,12 @@ export class Scenario {
     const socket = chaosSocketPath(dataDir);
     mkdirSync(dirname(socket), { recursive: true });
     void this.#follow();
-    return serveControl(socket, {
-      "POST /resolve": (body) => this.#resolve((body as { readonly names: readonly string[] }).names),
-      "POST /begin": async (body) => {
-        await this.#options.waitForStart();
-        await this.#inTurn(() => this.#begin(body as BeginRequest));
-      },
-      "POST /end": (body) => this.#inTurn(() => this.#endRequested(body as EndRequest)),
-    });
+    const routes: ControlRoutes = {
+      "POST /resolve": (body) => this.#resolve(body as ResolveRequest).catch(toRefusal),
+      "POST /begin": (body, signal) => this.#beginWhenReady(body as BeginRequest, signal).catch(toRefusal),
+      "POST /end": (body) => this.#inTurn(() => this.#endRequested(body as EndRequest)).catch(toRefusal),
+    };
+    return serveControl(socket, routes, { heartbeatMs: HEARTBEAT_MS });
   }
 
   /** Ends all faults in the record, and those of services in fact. The caller heals the masters. */
@@ -77,19 +100,25 @@ export class Scenario {
     return done;
   }
 
-  async #resolve(names: readonly string[]): Promise<ResolvedVictims> {
-    const { stage, masters } = this.#options;
-    const resolved = { masters: [] as string[], services: [] as string[] };
+  async #resolve({ names, isRepair }: ResolveRequest): Promise<ResolvedVictims> {
+    const resolved: ResolvedVictims[] = [];
     for (const name of names) {
-      if (masters.names.includes(name)) resolved.masters.push(name);
-      else if (name === "used" || name === "unused") {
-        await stage.waitUntil(() => stage.observer.activity.uses(stage.nowMs()).length > 0, VICTIM_WAIT_MS);
-        if (stage.observer.activity.uses(stage.nowMs()).length === 0) throw new Error("no client of the run uses a master now");
-        resolved.masters.push(...(await chooseNamedVictims(name, stage)({ masters })));
-      } else if (name === HOLDER || findProcesses(stage, name).length > 0) resolved.services.push(...(await this.#resolveService(name)));
-      else resolved.masters.push(name);
+      const victims = (isRepair ? this.#lastVictims.get(name) : undefined) ?? (await this.#resolveName(name));
+      if (!isRepair && ROLES.includes(name)) this.#lastVictims.set(name, victims);
+      resolved.push(victims);
     }
-    return { masters: resolved.masters, services: [...new Set(resolved.services)] };
+    return { masters: resolved.flatMap(({ masters }) => masters), services: [...new Set(resolved.flatMap(({ services }) => services))] };
+  }
+
+  async #resolveName(name: string): Promise<ResolvedVictims> {
+    const { stage, masters } = this.#options;
+    const isKnown = ROLES.includes(name) || findProcesses(stage, name).length > 0;
+    if (masters.names.includes(name) || !isKnown) return { masters: [name], services: [] };
+    if (name !== "used" && name !== "unused") return { masters: [], services: await this.#resolveService(name) };
+    const isUsed = (): boolean => stage.observer.activity.uses(stage.nowMs()).length > 0;
+    await stage.waitUntil(isUsed, VICTIM_WAIT_MS);
+    if (!isUsed()) throw new FaultRefused("no client of the run uses a master now", "name a master, or leader");
+    return { masters: await chooseNamedVictims(name, stage)({ masters }), services: [] };
   }
 
   async #resolveService(name: string): Promise<readonly string[]> {
@@ -99,8 +128,8 @@ export class Scenario {
     const hasStarted = (instance: string): boolean => isHarmed(instance) || stage.observer.lastRequestMsOf(instance) > 0;
     await stage.waitUntil(() => list().length > 0 && list().every(hasStarted), VICTIM_WAIT_MS);
     const names = list().map(toProcessName);
-    if (names.length === 0) throw new Error("no service of the run holds a lock, an election or a Lease");
-    if (name === HOLDER && names.length > 1) throw new Error(`there are several holders: ${names.join(", ")}`);
+    if (names.length === 0) throw new FaultRefused("no service of the run holds a lock, an election or a Lease", "name a service");
+    if (name === HOLDER && names.length > 1) throw new FaultRefused(`there are several holders: ${names.join(", ")}`, "name one of them");
     return names;
   }
 
@@ -111,9 +140,8 @@ export class Scenario {
     const ofServices = services
       .flatMap((name) => findProcesses(stage, name))
       .flatMap((process) => {
-        const isLink = (each: Harm["verb"]): boolean => each === "cut" || each === "slow";
-        const conflict = this.#harms.find((harm) => harm.victim === process.instance && isLink(harm.verb) === isLink(verb));
-        if (conflict !== undefined) throw new Error(`${toProcessName(process.instance)} already has the fault ${conflict.verb}`);
+        const conflict = this.#harms.find((harm) => harm.victim === process.instance && isOfLink(harm.verb) === isOfLink(verb));
+        if (conflict !== undefined) throw refuseBecauseOf(conflict);
         return serviceVerb === undefined
           ? []
           : { ...common, victim: process.instance, check: new ServiceCheck(stage, process, serviceVerb) };
@@ -121,19 +149,28 @@ export class Scenario {
     return [...masters.map((victim) => ({ ...common, victim })), ...ofServices];
   }
 
-  async #begin(request: BeginRequest): Promise<void> {
+  async #beginWhenReady(request: BeginRequest, signal: AbortSignal): Promise<void> {
+    const { application, waitForStart } = this.#options;
+    if (application?.isSettingUp) throw new FaultRefused("--setup cannot inject faults", "inject them in the command after --");
+    await waitForStart();
+    await this.#inTurn(() => this.#begin(request, signal));
+  }
+
+  async #begin(request: BeginRequest, signal: AbortSignal): Promise<void> {
     const { stage, masters, faults, application, isAlone, onFault } = this.#options;
     await application?.checked;
     if (stage.isOver()) throw new Error("the run has ended");
     if (faults.length >= FAULTS_MAX) throw new Error(`a run records at most ${FAULTS_MAX} faults`);
     const leader = await masters.leader().catch(() => undefined);
+    // A command that was ended while it waited injects nothing.
+    signal.throwIfAborted();
     const added = this.#toHarms(request);
     await this.#closeForNextFault();
     this.#harms = [...this.#harms, ...added];
     this.#fault = new OwnFault(stage, this.#harms, { masters: masters.names, leader, isAlone });
     faults.push(this.#fault.record);
     onFault(this.#fault.record.name);
-    if (VERBS[request.verb].endedBy === "start") masters.expectDown(request.masters);
+    masters.expectFault(request.verb, request.masters);
     for (const harm of added) {
       const verb = toServiceVerb(harm);
       if (harm.check !== undefined && verb !== undefined) await stage.services.disturb(harm.victim, verb, request.delayMs);
@@ -158,8 +195,11 @@ export class Scenario {
   async #endRequested({ verbs, victims }: EndRequest): Promise<void> {
     const names = victims && [...victims.masters, ...victims.services];
     const harms = this.#harms.filter(({ verb, victim }) => verbs.includes(verb) && (names?.includes(toProcessName(victim)) ?? true));
-    if (victims?.services.length && harms.length === 0)
-      throw new Error(`${victims.services.join(", ")} has no fault ${verbs.join(" or ")}`);
+    // A service without a fault is no error, because the run may have repaired it before its own next fault.
+    const other = this.#harms.find(
+      ({ verb, victim }) => victims?.services.includes(toProcessName(victim)) && !isOfLink(verb) && !verbs.includes(verb),
+    );
+    if (other !== undefined) throw refuseBecauseOf(other);
     await this.#end(harms, true);
   }
 
@@ -187,7 +227,12 @@ export class Scenario {
     await pollUntil(RECOVERY_MS_MAX, isSettled, POLL_MS);
     record.healedMs = Math.min(record.healedMs, stage.nowMs());
     await fault.conclude([]);
-    if (faults.at(-1) === record) await application?.check();
+    // A fault that is just beginning has already looked for a running check, so the check takes its turn after that.
+    let check: Promise<void> | undefined;
+    await this.#inTurn(async () => {
+      if (faults.at(-1) === record) check = application?.check();
+    });
+    await check;
   }
 
   /** A fault of a master can also end without a command that notifies the run, as through `trimast restart`. */
