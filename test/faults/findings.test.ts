@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Call } from "../../src/faults/calls/index.js";
-import { createAttacks, type Masters, Nemesis, type Stage } from "../../src/faults/chaos/index.js";
+import { createAttacks, type Masters, Nemesis, ServiceCheck, type Stage } from "../../src/faults/chaos/index.js";
 import type { Entry } from "../../src/faults/findings/entries.js";
 import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
 import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.js";
@@ -349,6 +349,52 @@ describe("a client that", () => {
       expect(observe([...RENEWED, store(25)], options)).toBe("warning: keep-alive not reopened");
     },
   );
+});
+
+describe("a holder that is paused from second 10 to 60, and loses its lease at second 20", () => {
+  const claim = (second: number, replica: number) =>
+    asReplica(replica, [
+      grant(second, `0${replica}`),
+      store(second, { resource: `job/${replica}`, lease: `0${replica}`, isGuarded: true }),
+    ]);
+  const release = (second: number) => asReplica(1, [call(second, "m1"), at(second, "m1", { kind: "lease revocation", lease: "01" })]);
+
+  /** The masters are healed, and the check is concluded, only at second 62. */
+  async function pauseHolder(journal: readonly Entry[]) {
+    const observer = new ClientObserver(() => Number.POSITIVE_INFINITY);
+    const renewal = at(9, "m1", { kind: "lease renewal", lease: "01" });
+    const pending = [...claim(2, 1), ...asReplica(1, [...CALLS, renewal]), ...journal];
+    const processes = [1, 2].map((number) => ({ instance: `replica-${number}`, service: "replica" }));
+    let nowMs = 0;
+    const advance = (second: number): void => {
+      nowMs = second * 1_000;
+      while (pending[0] !== undefined && pending[0].atMs <= nowMs) observer.add(pending.shift() as Entry);
+    };
+    const stage = { observer, services: { processes }, nowMs: () => nowMs, waitUntil: async () => {} } as unknown as Stage;
+    advance(10);
+    const check = new ServiceCheck(stage, { instance: "replica-1", service: "replica" }, "pause");
+    check.begin();
+    advance(20);
+    observer.addStoreState({ revision: 20, leases: [] }, nowMs);
+    check.hasLostLeases();
+    advance(60);
+    check.end();
+    advance(62);
+    const { hadEffect, isInconclusive } = await check.conclude();
+    advance(120);
+    observer.finish(nowMs, () => [{ name: "pause@holder", preventsRenewal: false, stalledMasters: [], services: ["replica-1"] }]);
+    return hadEffect ? `${listFindings(observer)}${isInconclusive ? " (inconclusive)" : ""}` : "no effect";
+  }
+
+  test.each([
+    ["releases the lock as it wakes, and then waits", [claim(21, 2), release(60.5)], ""],
+    ["works on after it wakes", [claim(21, 2), asReplica(1, [call(61, "m1")]), release(70)], "warning: two holders"],
+    ["never calls again", [claim(21, 2)], "warning: lock not released,warning: gave up (inconclusive)"],
+    ["has a standby that does nothing", [release(60.5)], "warning: no takeover"],
+    ["goes on calling, because the signal has missed it", [asReplica(1, [call(15, "m1")]), claim(21, 2)], "no effect"],
+  ])("%s", async (_, journal, findings) => {
+    expect(await pauseHolder(journal.flat())).toBe(findings);
+  });
 });
 
 describe("a lock that expires at second 20", () => {

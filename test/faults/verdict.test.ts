@@ -148,3 +148,8 @@ test.each([
 ])("a run without a fault gets advice that its flags allow (--faults none: %s)", (hasOnlyOwnFaults, advice) => {
   expect(JSON.stringify(decide({ ...EVIDENCE, faults: [] }, { ...POLICY, hasOnlyOwnFaults }))).toContain(advice);
 });
+
+test("a fault that a failed check has prevented gets no advice to run for longer", () => {
+  const { gaps } = decide({ ...EVIDENCE, ...found({ kind: "check" }), checks: ["--check"] }, { ...POLICY, namedFaults: ["long-pause"] });
+  expect(gaps).toEqual([{ text: "long-pause: a failed check ended the run first", isRequired: true }]);
+});

@@ -35,6 +35,7 @@ export class ServiceCheck {
   readonly #locks: readonly LockHolder[];
   readonly #standbys: readonly string[];
   #effectMs = Number.POSITIVE_INFINITY;
+  #endMs = Number.POSITIVE_INFINITY;
   #leaseLostMs: number | undefined;
   #hasGoneOn = false;
   #wasTakeoverJudged = false;
@@ -91,7 +92,9 @@ export class ServiceCheck {
 
   /** Call this just before the fault ends. */
   end(): void {
+    this.#endMs = this.#stage.nowMs();
     this.#hasGoneOn = this.#isStillCalling;
+    if (this.#verb !== "slow") this.#stage.observer.addReturn(this.#instance, this.#endMs);
     if (!this.hasLostLeases() || this.#locks.length === 0) return;
     const vacantMs = this.#stage.nowMs() - (this.#leaseLostMs ?? 0);
     const [orphaned] = this.#orphanedLocks;
@@ -111,11 +114,12 @@ export class ServiceCheck {
 
   /** Call this after the repair. It waits for the process to use the cluster again. */
   async conclude(): Promise<FaultOutcome> {
-    const { observer, nowMs } = this.#stage;
+    const { observer } = this.#stage;
     const name = toProcessName(this.#instance);
     if (this.#hasGoneOn)
       return { hadEffect: false, whyNot: `the requests of ${name} went on, so the fault missed its processes`, targets: [] };
-    const healedMs = nowMs();
+    // A former holder may make all of its calls at once, before this method runs, and then wait as a standby.
+    const healedMs = this.#endMs;
     const hasCalled = (): boolean => observer.lastRequestMsOf(this.#instance) >= (this.#verb === "slow" ? this.#effectMs : healedMs);
     const wasBusy = this.#uses.length > 0 || this.#leaseIds.size > 0;
     observer.expectReturn(this.#uses, healedMs);

@@ -93,6 +93,10 @@ export class ClientObserver {
     this.#takeovers.addExit(instance, atMs);
     this.plans.addExit(instance, atMs);
   }
+  /** Call this at the end of a fault that has kept the instance from the cluster. */
+  addReturn(instance: string, atMs: number): void {
+    this.#takeovers.addReturn(instance, atMs);
+  }
 
   beginFailover(options: Omit<FailoverOptions, "activity"> & WaitOptions): { readonly failover: FailoverCheck; readonly waits: WaitCheck } {
     this.#fault = { failover: new FailoverCheck({ ...options, activity: this.activity }), waits: new WaitCheck(options) };

@@ -36,6 +36,8 @@ export class TakeoverCheck {
   #lostLocks: LostLock[] = [];
   /** This has the time at which the process that made a claim has exited. */
   readonly #exitsMs = new WeakMap<Claim, number>();
+  /** This has the end of the latest fault that kept each instance from the cluster. */
+  readonly #returnsMs = new Map<string, number>();
 
   constructor(report: Report) {
     this.#report = report;
@@ -56,6 +58,15 @@ export class TakeoverCheck {
       if (isReplicaUser(claim.user) && toInstance(claim.user) === instance && !this.#exitsMs.has(claim)) this.#exitsMs.set(claim, atMs);
   }
 
+  addReturn(instance: string, atMs: number): void {
+    this.#returnsMs.set(instance, atMs);
+  }
+
+  /** A replica cannot release its lock while it is paused or cut off, so that time says nothing about its work. */
+  #countFromMs({ user }: Claim, takeoverMs: number): number {
+    return Math.max(takeoverMs, this.#returnsMs.get(toInstance(user)) ?? 0);
+  }
+
   /** Returns whether a running replica has lost a lock to a rival, and has neither released it nor contended again. */
   mayStillWork(client: ClientId): boolean {
     return this.#unreleased.some(({ claim }) => toClientKey(claim) === toClientKey(client) && !this.#exitsMs.has(claim));
@@ -64,7 +75,7 @@ export class TakeoverCheck {
   /** Reports the former holders of which it is unknown when they stopped their work. Call it after the command has exited. */
   finish(endMs: number): void {
     for (const { claim, takeover } of this.#unreleased) {
-      const silenceMs = (this.#exitsMs.get(claim) ?? endMs) - (takeover?.atMs ?? endMs);
+      const silenceMs = (this.#exitsMs.get(claim) ?? endMs) - this.#countFromMs(claim, takeover?.atMs ?? endMs);
       if (takeover === undefined || silenceMs <= LEASE_GRACE_MS) continue;
       const loss = `lost the lock ${toLockName(claim)} to ${takeover.user}`;
       const text = `${loss}, and ran for ${formatShortDuration(silenceMs)} more without releasing it or asking for it again`;
@@ -149,8 +160,9 @@ export class TakeoverCheck {
   #release({ atMs }: Entry, matches: (claim: Claim) => boolean): void {
     const lost = this.#lostLocks.findLast(({ claim }) => matches(claim));
     this.#lostLocks = this.#lostLocks.filter(({ claim }) => !matches(claim));
-    if (lost?.takeover === undefined || lost.unconfirmedSinceMs !== undefined || atMs - lost.takeover.atMs <= LEASE_GRACE_MS) return;
+    if (lost?.takeover === undefined || lost.unconfirmedSinceMs !== undefined) return;
     const { claim, takeover } = lost;
+    if (atMs - this.#countFromMs(claim, takeover.atMs) <= LEASE_GRACE_MS) return;
     const text = `released its expired lock ${toLockName(claim)} ${formatShortDuration(atMs - takeover.atMs)} after ${takeover.user} had taken it`;
     this.#report({ kind: "two holders", level: "warning", client: claim, text });
   }

@@ -41,6 +41,7 @@ function findFaultGap(name: string, isNamed: boolean, { evidence, plays }: Run):
     return isNamed
       ? { text: "the command gave it no target", fix: "leave it out of --faults, or let the command use what it aims at" }
       : undefined;
+  if (coverage !== "met" && plays.some(({ row }) => row.checks.state === "failed")) return { text: "a failed check ended the run first" };
   if (own.length === 0) return { text: "the command ended first", fix: RUN_LONGER };
   if (coverage !== "met") return { text: "the command ended before it had met every client", fix: RUN_LONGER };
   if (own.some(isPlayJudged)) return undefined;
