@@ -26,7 +26,7 @@ async function dispatch(signal, leadership) {
       await kv.put(job.key.replace("new/", "ready/"), job.text, fence);
       await kv.delete(job.key, fence);
     }
-  } while (!signal.aborted);
+  } while (!signal.aborted || FAULTY === "unfenced");
 }
 
 async function finish({ key, text }) {
