@@ -16,17 +16,19 @@ const { kv } = store;
 const warn = (error) => console.error(`${process.argv[2]}: ${error.message}`);
 
 /** Moves each new job to the workers, and marks it with the number of this leadership. */
+async function dispatchOnce(leadership, fence) {
+  await sleep(200);
+  await kv.put(`terms/${Date.now()}-${process.pid}`, String(leadership.fence), fence);
+  for (const job of await kv.list("new/")) {
+    await kv.put(job.key.replace("new/", "ready/"), job.text, fence);
+    await kv.delete(job.key, fence);
+  }
+}
+
 async function dispatch(signal, leadership) {
+  while (FAULTY === "unfenced") await dispatchOnce(leadership, {}).catch(warn);
   // A paused leader wakes up believing that it still leads. Only the store can refuse its writes.
-  const fence = FAULTY === "unfenced" ? {} : { ifHeld: leadership };
-  do {
-    await sleep(200);
-    await kv.put(`terms/${Date.now()}-${process.pid}`, String(leadership.fence), fence);
-    for (const job of await kv.list("new/")) {
-      await kv.put(job.key.replace("new/", "ready/"), job.text, fence);
-      await kv.delete(job.key, fence);
-    }
-  } while (!signal.aborted || FAULTY === "unfenced");
+  while (!signal.aborted) await dispatchOnce(leadership, { ifHeld: leadership });
 }
 
 async function finish({ key, text }) {

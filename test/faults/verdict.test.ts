@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { adviceFor, FINDING_KINDS, type Finding } from "../../src/faults/findings/index.js";
 import { decide, type Evidence, type FaultEvidence, type Policy, SOURCES } from "../../src/faults/verdict/index.js";
+import { mergeEvidence } from "../../src/testing/chaos/merge.js";
 import { RUN_SEED } from "../kit/seeds.js";
 
 const WORKING = { records: 1, problems: [] };
@@ -152,4 +153,11 @@ test.each([
 test("a fault that a failed check has prevented gets no advice to run for longer", () => {
   const { gaps } = decide({ ...EVIDENCE, ...found({ kind: "check" }), checks: ["--check"] }, { ...POLICY, namedFaults: ["long-pause"] });
   expect(gaps).toEqual([{ text: "long-pause: a failed check ended the run first", isRequired: true }]);
+});
+
+test("with --jobs, a finding stays with its own fault, and no job's evidence stands in for another's", () => {
+  const { account } = decide(mergeEvidence([EVIDENCE, { ...EVIDENCE, faults: [DROP], ...found() }]), POLICY);
+  expect(account.map(({ data }) => data.state === "failed")).toEqual([false, true]);
+  const blind = { ...EVIDENCE, sources: { ...EVIDENCE.sources, relay: { records: 0, problems: [] } } };
+  expect(decide(mergeEvidence([EVIDENCE, blind]), POLICY).outcome).toBe("not judged");
 });

@@ -7,8 +7,8 @@ const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
 const PUT = { ...CLIENT, instance: "replica-1", method: "Put", key: "k", expects: "response", master: "m2", outcome: "answered" };
 const EVENT = { watch: { ...CLIENT, resource: "jobs/*" }, dueMs: 11_000, heldUntilMs: 19_000, sentMs: 19_000, isCertain: true };
 
-function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}) {
-  const faults = [{ name: faultName, victims: ["m1"], startMs: 10_000, endMs: 19_000, healedMs: 20_000 }] as never[];
+function measure(faultName: string, calls = [{ ...PUT, startMs: 12_000, endMs: 12_010 }], event = {}, fault = {}) {
+  const faults = [{ name: faultName, victims: ["m1"], startMs: 10_000, endMs: 19_000, healedMs: 20_000, ...fault }] as never[];
   const observer = new ClientObserver(() => 0);
   const relayed = new RelayedCalls(faults, observer, 5_000);
   relayed.addBatch({ atMs: 30_000, ended: calls, waiting: [], connections: [], notSeen: [], refusals: [] } as never);
@@ -25,6 +25,16 @@ test("a late event is the longest wait, is no call, and counts for --max-wait", 
 
 test.each(["watch-drop", "all-down"])("no client is blamed for an event that %s withheld from all", (faultName) => {
   expect(measure(faultName)).toMatchObject({ experience: { longestWait: { method: "an event", key: "jobs/*" } }, findings: [] });
+});
+
+test.each([
+  ["replica-1", 0],
+  ["replica-2", 2],
+])("a fault that is aimed at %s excuses only that replica's waits", (instance, count) => {
+  const calls = [{ ...PUT, startMs: 11_000, endMs: 18_000 }];
+  const fault = { victims: [], services: [instance] };
+  const findings = [measure("cut@replica", calls, { dueMs: 19_000 }, fault), measure("cut@replica", undefined, {}, fault)];
+  expect(findings.flatMap((each) => each.findings)).toHaveLength(count);
 });
 
 test("the waits of a client that bypasses the relay are not judged", () => {
