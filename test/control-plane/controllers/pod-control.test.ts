@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.js";
-import { POD_WRITES_MAX } from "../../../src/control-plane/controllers/framework/limits.js";
+import { POD_WRITES_MAX, RETRY_MS_MAX } from "../../../src/control-plane/controllers/framework/limits.js";
 import type { ControllerContext } from "../../../src/control-plane/controllers/framework/types.js";
 import { PodControl } from "../../../src/control-plane/controllers/shared/pod-control.js";
+import { TerminatingBrake } from "../../../src/control-plane/controllers/shared/terminating.js";
 import type { PodTemplateSpec } from "../../../src/kube/api/index.js";
 import { conflict, failure, notFound } from "../../../src/kube/meta/index.js";
 import { stored } from "../../kit/stored.js";
@@ -132,4 +133,15 @@ describe("pods that are deleted", () => {
     ]);
     expect(expected.satisfied(KEY)).toBe(false);
   });
+});
+
+test("a terminating namespace's refusal holds back neither an owner of the same name, nor the refused one for ever", async () => {
+  let nowMs = 0;
+  const brake = new TerminatingBrake({ monotonicMs: () => nowMs } as ControllerContext["clock"]);
+  const create = async (): Promise<string> => "created";
+  await expect(brake.run(OWNER, () => Promise.reject(terminating))).rejects.toBe(terminating);
+  await expect(brake.run(OWNER, create)).rejects.toBe(terminating);
+  expect(await brake.run({ ...OWNER, metadata: { ...OWNER.metadata, uid: "another" } }, create)).toBe("created");
+  nowMs = RETRY_MS_MAX;
+  expect(await brake.run(OWNER, create)).toBe("created");
 });

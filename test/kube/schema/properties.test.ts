@@ -118,3 +118,11 @@ test.each([0, 1, 47, 32_700, 40_000, 600_000])("protobuf keeps %i bytes and text
   expect(decodeProtobuf(bytes, kind)).toMatchObject({ data, binaryData: { blob: base64 } });
   expect(bytes.indexOf("first")).toBeLessThan(bytes.indexOf("second"));
 });
+
+test("a protobuf message that nearly fills the shared buffer is not changed by the next one", () => {
+  const kind = kindSchema({ group: "", version: "v1", kind: "ConfigMap" }) as KindSchema;
+  const encode = (letter: string) => encodeProtobuf({ metadata: { name: "c" }, data: { text: letter.repeat(32_000) } }, kind);
+  const first = encode("a");
+  encode("b");
+  expect(Buffer.from(first).includes("a".repeat(32_000))).toBe(true);
+});

@@ -222,3 +222,14 @@ test("a search in a long history finds what a walk finds, while records are adde
     expect(log.newestUpTo(heads[slot] as number, at), `${at} of ${main}`).toBe(walk(heads[slot] as number, at));
   }
 });
+
+test("a search in a long history starts at no removed record, even if no block was tidied", () => {
+  const log = new RevisionLog(() => {});
+  const positions: number[] = [];
+  for (let main = 1; main <= 200; main++)
+    positions.push(log.append({ main, sub: 0, tombstone: false, slot: 0, older: positions.at(-1) ?? NONE, bytes: 1, encodedBytes: 1 }));
+  const head = positions.at(-1) as number;
+  expect(log.newestUpTo(head, 1)).toBe(positions[0]);
+  for (const pos of positions.slice(1, 100).reverse()) log.remove(pos);
+  for (let main = 1; main <= 200; main++) expect(log.newestUpTo(head, main), `at ${main}`).toBe(positions[main <= 100 ? 0 : main - 1]);
+});

@@ -92,6 +92,13 @@ test.each([PROTOBUF, `${PROTOBUF}${as("PartialObjectMetadataList")}`])("a repeat
   expect(await list()).toContain(mark);
 });
 
+test("a watch's initial events as protobuf are not the items that a list has encoded", async () => {
+  const get = async (query: string) => (await ask(clientOf("HTTP/2"), { path: PATH + query, headers: { accept: PROTOBUF } })).body;
+  await get("");
+  const events = await get("?watch=true&timeoutSeconds=1");
+  expect(events.toString("latin1").match(/ADDED/g)).toHaveLength(30);
+});
+
 test("150,000 invalid labels are refused with the first errors", async () => {
   const labels = Object.fromEntries(Array.from({ length: 150_000 }, (_, i) => [`!${i.toString(36)}`, ""]));
   const body = JSON.stringify({ metadata: { name: "labels", labels } });
