@@ -4,7 +4,17 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 
 const SRC = resolve(import.meta.dirname, "../../src");
-const ROOMS = ["control-plane", "kube", "networking", "node/kubelet", "store/mvcc", "store/etcd/rpc", "store/etcd/member/requests"];
+const ROOMS = [
+  "control-plane",
+  "kube",
+  "master/faults",
+  "networking",
+  "node/images/format",
+  "node/kubelet",
+  "store/mvcc",
+  "store/etcd/rpc",
+  "store/etcd/member/requests",
+];
 const CALL = /\.(?:push|unshift|splice|max|min)\(/g;
 
 /** Returns whether the call whose arguments begin the text has a spread among them, and not only inside one of them. */

@@ -23,7 +23,8 @@ export function applyJsonPatch(document: Json, patch: Json): Json {
   let copied = 0;
   for (const operation of operations) {
     copied += apply(root, operation, limited);
-    if (copied > COPIED_BYTES_MAX) throw new PatchError("failed", "the copies of the patch are too large");
+    if (copied > COPIED_BYTES_MAX)
+      throw new PatchError("copiesTooLarge", `the copy operations of a JSON patch may add at most ${COPIED_BYTES_MAX} bytes`);
   }
   return limited(root[""] as Json);
 }

@@ -1,7 +1,7 @@
 import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../faults/chaos/index.js";
 import type { StoreState } from "../../faults/findings/index.js";
 import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faults/resumption/index.js";
-import { type Bytes, hexId, utf8Text } from "../../lib/base/index.js";
+import { type Bytes, hexId, maxOf, minOf, utf8Text } from "../../lib/base/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 
 // The fault-injection tools record what each client did in a journal. To judge whether a client missed events, they
@@ -43,8 +43,8 @@ export async function readChangedKeys(member: StoreMember, { from, to }: Revisio
  */
 export async function countMatchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
-  const earliestQueried = Math.min(...queries.map(({ after }) => after));
-  const latestQueried = Math.max(0, ...queries.map(({ through }) => through));
+  const earliestQueried = minOf(queries.map(({ after }) => after));
+  const latestQueried = Math.max(0, maxOf(queries.map(({ through }) => through)));
   const to = Math.min(latestQueried, member.mvcc.revision());
   const from = Math.max(earliestQueried, member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
 

@@ -1,6 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { request as httpRequest } from "node:http";
 import { type ClientHttp2Stream, connect, constants } from "node:http2";
+import { json } from "node:stream/consumers";
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { utf8, utf8Text } from "../../../src/lib/base/index.js";
@@ -118,6 +119,24 @@ test.each(["disconnect", "deadline"])("a %s drops a write of the gateway over HT
   closing.push(() => request.destroy());
   request.on("error", ignore).end(jsonPut(HELD));
   await expectDropped(end === "deadline" ? undefined : () => request.destroy());
+});
+
+describe("the gateway names its limit when it ends a request whose body is too large", () => {
+  const body = Buffer.alloc(BYTES_MAX + 1, " ");
+  const refusal = [413, { code: 8, message: `the request body is larger than the limit of ${BYTES_MAX} bytes` }];
+
+  test("over HTTP/1.1", async () => {
+    const response = await fetch(`${await serve("wire")}/v3/kv/put`, { method: "POST", body });
+    expect([response.status, await response.json()]).toEqual(refusal);
+  });
+
+  test("over HTTP/2", async () => {
+    const session = connect(await serve("wire"));
+    closing.push(() => session.destroy());
+    const stream = session.request({ ":method": "POST", ...GATEWAY.headers }).end(body);
+    const status = await new Promise((resolve) => stream.on("response", (headers) => resolve(headers[":status"])));
+    expect([status, await json(stream)]).toEqual(refusal);
+  });
 });
 
 const CARRIERS: Readonly<Record<string, () => Promise<EtcdApi>>> = {

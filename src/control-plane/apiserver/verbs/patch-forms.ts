@@ -128,6 +128,8 @@ function refused(error: PatchError, prefix: string): StatusError {
       return badRequest(`${prefix}${message}`);
     case "failed":
       return failure("Invalid", "the server rejected our request due to an error in our request", { details: {} });
+    case "copiesTooLarge":
+      return failure("Invalid", message, { details: {} });
     case "tooLarge":
       return failure("RequestEntityTooLarge", `Request entity too large: ${message}`);
     case "unmergeable":

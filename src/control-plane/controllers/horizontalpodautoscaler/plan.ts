@@ -26,7 +26,7 @@ function say(draft: Draft, now: string, said: Said): Draft {
   const conditions = old === undefined ? [...draft.conditions, condition] : draft.conditions.map((c) => (c === old ? condition : c));
   return { ...draft, conditions };
 }
-const tell = (draft: Draft, ...events: readonly PlannedEvent[]): Draft => ({ ...draft, events: [...draft.events, ...events] });
+const tell = (draft: Draft, events: readonly PlannedEvent[]): Draft => ({ ...draft, events: [...draft.events, ...events] });
 const warning = (reason: string, message: string): PlannedEvent => ({ type: "Warning", reason, message });
 const firstScale = (hpa: HorizontalPodAutoscaler): number => hpa.spec.minReplicas ?? 1;
 
@@ -34,7 +34,7 @@ const firstScale = (hpa: HorizontalPodAutoscaler): number => hpa.spec.minReplica
 export function scaleFailed(hpa: HorizontalPodAutoscaler, why: string, now: string): Draft {
   const message = `the HPA controller was unable to get the target's current scale: ${why}`;
   const draft = say(draftOf(hpa), now, { type: "AbleToScale", status: "False", reason: "FailedGetScale", message });
-  return tell(draft, warning("FailedGetScale", why));
+  return tell(draft, [warning("FailedGetScale", why)]);
 }
 
 /** What is to be done before metrics are asked for. */
@@ -112,7 +112,7 @@ function byMetrics(hpa: HorizontalPodAutoscaler, facts: PlanFacts, plain: Plan):
   const asked = ask(hpa, facts, measured, plain);
   if (asked.kind === "failed") {
     const failed = warning("FailedComputeMetricsReplicas", asked.why);
-    return { ...plain, desired: wasDesired, metrics: asked.metrics, draft: tell(asked.draft, failed) };
+    return { ...plain, desired: wasDesired, metrics: asked.metrics, draft: tell(asked.draft, [failed]) };
   }
   const { current } = plain;
   const bounds = { current, min: firstScale(hpa), max: hpa.spec.maxReplicas, nowMs };
@@ -134,7 +134,7 @@ function byMetrics(hpa: HorizontalPodAutoscaler, facts: PlanFacts, plain: Plan):
 function withProblem(draft: Draft, problem: SelectorProblem, now: string): Draft {
   const inactive = (reason: string, message: string): Draft => say(draft, now, { type: "ScalingActive", status: "False", reason, message });
   const all = (said: Draft, reason: string, why: string): Draft =>
-    tell(said, warning(reason, why), warning("FailedComputeMetricsReplicas", why));
+    tell(said, [warning(reason, why), warning("FailedComputeMetricsReplicas", why)]);
   if (problem.kind === "missing")
     return all(inactive("InvalidSelector", "the HPA target's scale is missing a selector"), "SelectorRequired", "selector is required");
   if (problem.kind === "invalid") {
@@ -175,7 +175,10 @@ function ask(
   const proposals = specs.map((spec, i) => propose(spec, measured.observed[i] ?? { kind: "failed", why: "" }, common));
   const metrics = proposals.map((p): MetricStatus => (p.kind === "replicas" ? p.status : { type: "" }));
   const failures = proposals.filter((p): p is Extract<Proposal, { kind: "failed" }> => p.kind === "failed");
-  const draftWithWarnings = tell(draft, ...failures.map((f) => warning(f.reason, f.why)));
+  const draftWithWarnings = tell(
+    draft,
+    failures.map((f) => warning(f.reason, f.why)),
+  );
   let most = { replicas: 0, name: "" };
   for (const p of proposals) if (p.kind === "replicas" && (most.replicas === 0 || p.replicas > most.replicas)) most = p;
   const worst = failures[0];
@@ -207,13 +210,13 @@ export function rescaled(
     const message = `the HPA controller was unable to update the target scale: ${why}`;
     const draft = say(done.draft, at.now, { type: "AbleToScale", status: "False", reason: "FailedUpdateScale", message });
     const event = warning("FailedRescale", `New size: ${to}; reason: ${reason}; error: ${why}`);
-    return { ...done, rescale: undefined, desired: hpa.status?.desiredReplicas ?? 0, draft: tell(draft, event) };
+    return { ...done, rescale: undefined, desired: hpa.status?.desiredReplicas ?? 0, draft: tell(draft, [event]) };
   }
   const message = `the HPA controller was able to update the target scale to ${to}`;
   const draft = say(done.draft, at.now, { type: "AbleToScale", status: "True", reason: "SucceededRescale", message });
   return {
     ...done,
-    draft: tell(draft, { type: "Normal", reason: "SuccessfulRescale", message: `New size: ${to}; reason: ${reason}` }),
+    draft: tell(draft, [{ type: "Normal", reason: "SuccessfulRescale", message: `New size: ${to}; reason: ${reason}` }]),
     history: remembered(hpa.spec.behavior, { from: done.current, to, nowMs: at.nowMs }, done.history),
   };
 }

@@ -1,4 +1,3 @@
 export * from "./backup-file.js";
 export * from "./backup-record.js";
-export { type BackupRecords, forEachRecord } from "./backup-record.js";
 export * from "./database-file.js";

@@ -113,7 +113,9 @@ function unsupported({ matches = [], filters = [], backendRefs = [] }: RouteRule
 type FindBackend = (ref: BackendRef) => RouteBackend | undefined;
 function changesOf(filters: readonly RouteFilter[] = [], find: FindBackend): Changes {
   const mirrors = filters.flatMap((filter) => mirrorsOf(filter, find));
-  return Object.assign({}, ...filters.map(changeOf), mirrors.length === 0 ? {} : { mirrors }) as Changes;
+  const changes: Changes = {};
+  for (const filter of filters) Object.assign(changes, changeOf(filter));
+  return mirrors.length === 0 ? changes : { ...changes, mirrors };
 }
 function mirrorsOf({ requestMirror }: RouteFilter, find: FindBackend): readonly Mirror[] {
   if (requestMirror === undefined) return [];

@@ -96,7 +96,7 @@ export class TarReader {
   }
 
   #finishPart(state: Exclude<State, { kind: "header" | "over" }>, events: TarEvent[]): void {
-    if (state.kind === "data") events.push(...(state.sparse?.finish() ?? []), { kind: "end" });
+    if (state.kind === "data") pushAll(events, [...(state.sparse?.finish() ?? []), { kind: "end" }]);
     if (state.kind === "extended") this.#readExtended(state.type, concatBytes(state.parts));
     const padding = state.kind === "padding" ? 0 : state.padding;
     this.#state = padding === 0 ? { kind: "header" } : { kind: "padding", left: padding };

@@ -2,11 +2,17 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { ByteCollector, type Bytes } from "../../../lib/base/index.js";
 import { type HttpExchange, WholeBody } from "../../../lib/wire/http/index.js";
 import { chargeConnectionMemory, chargeUntilSent, untilDrained, whenMemoryForBody } from "../../../lib/wire/socket/index.js";
+import { GRPC } from "../api/index.js";
 import { certificateNames } from "./certificate-names.js";
 import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
 import type { HttpService } from "./wire-server.js";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
+
+const JSON_TYPE = "application/json";
+/** The body of a 413 has the same form as the gateway's other errors. */
+const refusalBody = (message: string): string => JSON.stringify({ code: GRPC.resourceExhausted, message });
+const describeLimit = (bytesMax: number): string => `the request body is larger than the limit of ${bytesMax} bytes`;
 
 /** The gateway over HTTP/1.1 and over HTTP/2: what it does not know goes on to `other`. */
 
@@ -35,7 +41,7 @@ async function serve(
   await new Promise<void>((read) => whenMemoryForBody(response, at.bodyBytesMax, read));
   const body = await bodyOf(request, at.bodyBytesMax);
   if (body === "tooLarge") {
-    response.writeHead(413, { connection: "close" }).end();
+    response.writeHead(413, { connection: "close", "content-type": JSON_TYPE }).end(refusalBody(describeLimit(at.bodyBytesMax)));
     return;
   }
   const headers: Record<string, string | undefined> = {};
@@ -84,8 +90,14 @@ export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: numb
   return (exchange, _, certificateName) => {
     const abort = new AbortController();
     const waiting: { drained?: () => void } = {};
+    let receivedBytes = 0;
     const body = new WholeBody(exchange, bodyBytesMax, (whole) => {
-      if (whole === "tooLarge") return exchange.respond(413, [], true);
+      if (whole === "tooLarge") {
+        const why =
+          receivedBytes > bodyBytesMax ? describeLimit(bodyBytesMax) : "the request body exceeds the memory that is left for requests";
+        exchange.respond(413, [["content-type", JSON_TYPE]]);
+        return exchange.end(Buffer.from(refusalBody(why), "utf8"));
+      }
       const drained = (): Promise<void> =>
         new Promise((resolve) => {
           waiting.drained = resolve;
@@ -94,7 +106,10 @@ export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: numb
       void answerExchange({ gateway, other, exchange, certificateName, body: whole, signal: abort.signal, drained });
     });
     return {
-      data: (bytes, last) => body.data(bytes, last),
+      data: (bytes, last) => {
+        receivedBytes += bytes.length;
+        body.data(bytes, last);
+      },
       cancelled: () => {
         abort.abort();
         waiting.drained?.();

@@ -91,6 +91,16 @@ describe("a patch that is none", () => {
       text: "the server rejected our request due to an error in our request",
     },
     {
+      name: "copies that double the object again and again",
+      form: "json",
+      body: JSON.stringify([
+        { op: "add", path: "/x", value: ["x".repeat(100_000)] },
+        ...Array.from({ length: 10 }, () => ({ op: "copy", from: "/x", path: "/x/-" })),
+      ]),
+      code: 422,
+      text: "the copy operations of a JSON patch may add at most 3145728 bytes",
+    },
+    {
       name: "more operations than anybody needs",
       form: "json",
       body: `[${'{"op":"test","path":"/x","value":null},'.repeat(10_000)}{}]`,
