@@ -154,8 +154,14 @@ function createNemesis(options: ChaosOptions, { masters, audit, faults, clientSt
   const describeWait = (): string | undefined =>
     [...stage.waits].at(-1)?.() ?? options.application?.awaitedHook ?? describeDefaultWait(faults.at(-1));
   const countRemaining = (): number | undefined => (attacks.length === 0 ? undefined : nemesis.remaining);
-  if (announce) void announceWaits({ faults, countRemaining, describeWait }, announce, stage.signal);
-  return { nemesis, attacks, scenario, schedule };
+  const notices = new AbortController();
+  if (announce) void announceWaits({ faults, countRemaining, describeWait }, announce, AbortSignal.any([stage.signal, notices.signal]));
+  /** The run no longer waits for anything then, although its last fault may never have healed. */
+  const announceFailure = (text: string): void => {
+    notices.abort();
+    announce?.(text);
+  };
+  return { nemesis, attacks, scenario, schedule, announceFailure };
 }
 
 async function settleScenario(scenario: Scenario, masters: ClusterMasters): Promise<void> {
@@ -203,7 +209,7 @@ function describeDefaultWait(fault: FaultRecord | undefined): string | undefined
 async function playFaults(options: ChaosOptions, observers: ReturnType<typeof createObservers>, stopping: AbortController) {
   const { application } = options;
   const { stage, readJournals } = observers;
-  const { nemesis, attacks, scenario, schedule } = createNemesis(options, observers);
+  const { nemesis, attacks, scenario, schedule, announceFailure } = createNemesis(options, observers);
   const masterProblems: string[] = [];
   const leaders: LeaderChange[] = [];
   const commands = await scenario.listen(options.dataDir);
@@ -213,7 +219,11 @@ async function playFaults(options: ChaosOptions, observers: ReturnType<typeof cr
     await options.startCommand();
     const startMs = Date.now();
     if (attacks.length > 0)
-      nemesisRun = nemesis.run().catch((error: Error) => masterProblems.push(`fault injection stopped early: ${error.message}`));
+      nemesisRun = nemesis.run().catch((error: Error) => {
+        const problem = `fault injection stopped early: ${error.message}`;
+        masterProblems.push(problem);
+        announceFailure(problem);
+      });
     if (application?.endsWhenCovered) void nemesisRun.then(() => application.end(FAULTS_STOPPED));
     if (application?.hasLoad || (application && attacks.length === 0)) void schedule.waitForStart();
     void pollLeases(stage);

@@ -10,6 +10,7 @@ import { prepareSetup, type Setup } from "./setups.js";
 import { type Participant, scopeOf } from "./table.js";
 
 const ALL_MET = "chaos: each fault has met every client";
+const STOPPED_EARLY = "fault injection stopped early";
 /** A stall of this length has lasted for most of the shortest long fault. */
 const STALL_MS_MIN = 20_000;
 
@@ -60,9 +61,10 @@ export async function playUntilAllMet(
   const running = runDriver("test/libraries/bugs/driver.ts", plan, flags, signal);
   createInterface(running.child.stderr as Readable).on("line", (line) => {
     if (line.includes("chaos: ")) progress?.(`${setup}, seed ${seed}: ${line.trim()}`);
-    if (line.includes(ALL_MET)) running.child.stdin?.end();
+    if (line.includes(ALL_MET) || line.includes(STOPPED_EARLY)) running.child.stdin?.end();
   });
   const { json, result, report } = await running.ended.finally(() => rmSync(directory, { recursive: true }));
+  if (json.notes.some((note) => note.startsWith(STOPPED_EARLY))) throw new Error(report);
   const truths = result as readonly Truth[];
   const results = participants.map((participant, i): Result => {
     const truth = truths[i] as Truth;
