@@ -92,7 +92,7 @@ async function send(url: string, options: https.RequestOptions, body?: string): 
   if ((response.statusCode ?? 0) >= 300) throw new Error(`status ${response.statusCode}`);
 }
 
-/** A refused connection has carried no request, so the client moves on to the next endpoint. */
+/** A connection that was never established has carried no request, so the client moves on to the next endpoint. */
 function gatewayClient(endpoints: readonly string[], keepAlive: boolean): Client {
   const agent = new http.Agent({ keepAlive });
   let current = 0;
@@ -101,7 +101,7 @@ function gatewayClient(endpoints: readonly string[], keepAlive: boolean): Client
       try {
         return await send(`${endpoints[current % endpoints.length]}/v3/kv/put`, { agent, method: "POST" }, '{"key":"aHR0cA=="}');
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ECONNREFUSED" || refusals === endpoints.length) throw error;
+        if ((error as NodeJS.ErrnoException).syscall !== "connect" || refusals === endpoints.length) throw error;
       }
     }
   };
