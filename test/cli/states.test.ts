@@ -90,8 +90,8 @@ async function runHeal(before: readonly Condition[], failing?: number) {
     return true;
   });
   vi.mocked(controlPost).mockImplementation(async (socket) => {
-    // The cluster belongs to no chaos run.
-    if (socket === chaosSocketPath(dataDirOf("d", process.env))) return;
+    // A chaos run responds like this if it has no fault to end.
+    if (socket === chaosSocketPath(dataDirOf("d", process.env))) return {};
     if (Number(socket) === failing) throw new Error("ECONNRESET");
     after[Number(socket)] = "sound";
   });
