@@ -134,7 +134,8 @@ describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.
     for (const member of ALL)
       await until(`e${member} logs the advice`, () => logOf(member).includes("stop all masters and upgrade them together"));
     await until("the old majority takes a write", () => put(0, "missed"));
-    expect((await ask(2, (api) => api.status(soon()))).leader).toBe(0n);
+    // It may log the advice before its client port is open.
+    expect((await until("e2 responds", () => ask(2, (api) => api.status(soon())))).leader).toBe(0n);
 
     await startAll(NEW, 8);
     expect(await at.done("kv", "get", "--prefix", "", "--keys-only", "--endpoints", client(2))).toMatch(/kept\s+missed/);
