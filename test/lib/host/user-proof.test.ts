@@ -68,13 +68,21 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
 
   test("is replaced by a lookup if the listener gives none, and a refused listener gets no frame and is not believed", async () => {
     const frames: unknown[] = [];
-    const net = wireNet({ limits, calls: async (_, request) => request });
+    const net = wireNet({
+      limits,
+      calls: async (_, request) => {
+        frames.push(request);
+        return request;
+      },
+    });
     servers.push(
       await net.listen(`http://${host}:${port}`, (link) => ({ onFrame: (bytes) => frames.push(link.send(bytes)), onClose() {} })),
     );
     expect([await isServed(wireNet({ limits, admit: refuse })), frames]).toEqual([false, []]);
     const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10, admit: refuse };
     expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual({ why: expect.stringContaining("not trusted: another user") });
+    expect(frames).toEqual([]);
+    expect(await callPeerPort(`http://${host}:${port}`, { ...question, admit: async () => undefined })).toEqual(question.request);
     expect(await isServed(wireNet({ limits, admit: createLocalUserFilter([], SILENT) }))).toBe(true);
   });
 

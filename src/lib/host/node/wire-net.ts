@@ -224,10 +224,19 @@ export function callPeerPort(address: string, question: PeerQuestion): Promise<B
       message: (bytes) => done(Buffer.from(bytes)),
       ended: ({ message }) => done({ why: message }),
     });
-    // grpc-js handles a unary call only when its request has ended.
-    stream?.send(question.request, true);
+    let isSent = false;
+    const sendOnce = (): void => {
+      // grpc-js handles a unary call only when its request has ended.
+      if (!isSent) stream?.send(question.request, true);
+      isSent = true;
+    };
+    // The request may hold this member's status, so a listener whose user has to be checked gets it only afterwards.
+    if (endpoint.secure || question.admit === undefined) sendOnce();
     onHttp1Response(socket, (why) => done({ why }));
-    receiveFromAdmittedListener(socket, question.admit, (chunk) => session.connection.receive(chunk));
+    receiveFromAdmittedListener(socket, question.admit, (chunk) => {
+      sendOnce();
+      session.connection.receive(chunk);
+    });
     socket.on("error", (error) => done({ why: explainDialError(error) }));
     const hint = endpoint.secure ? ", perhaps because it refuses this member's certificate" : "";
     socket.on("close", () => done({ why: `the peer closed the connection${hint}` }));
