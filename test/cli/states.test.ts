@@ -94,6 +94,7 @@ async function runHeal(before: readonly Condition[], failing?: number) {
     if (socket === chaosSocketPath(dataDirOf("d", process.env))) return {};
     if (Number(socket) === failing) throw new Error("ECONNRESET");
     after[Number(socket)] = "sound";
+    return {};
   });
   const lines: string[] = [];
   await heal({ dataDir: "d" }, outTo(lines));
