@@ -8,7 +8,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
 import { removeControlSocket, toTemporarySocketPath } from "./socket-link.js";
 
-/** One row a request: method and path to what answers it. A thrown error is a refusal with its text. `signal` is aborted when the client has left. */
+/**
+ * Maps each method and path to its handler. If a handler throws, the request is refused with the error's message. `signal` is aborted when
+ * the client disconnects.
+ */
 export type ControlRoutes = Readonly<Record<string, (body: unknown, signal: AbortSignal) => Promise<unknown> | unknown>>;
 
 interface ServeOptions {

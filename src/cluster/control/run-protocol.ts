@@ -3,7 +3,7 @@ import type { FaultVerb } from "../../faults/table/index.js";
 // `trimast run --chaos` serves these requests on a socket in its cluster's directory. Through them, a command such as `trimast kill`
 // reaches the run's services, and has its fault recorded in the report.
 
-/** The run responds to any of them with this if it does not do what was asked. */
+/** The run sends this response when it refuses a request. */
 export interface RunRefusal {
   readonly refusal: { readonly text: string; readonly fix: string };
 }

@@ -27,7 +27,7 @@ export interface GatewayRequest {
   readonly path: string;
   readonly query?: string;
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** This names the client in faults and reports. As in etcd, it authenticates nobody at the gateway. */
+  /** This names the client in faults and reports. As in etcd, the gateway does not use it for authentication. */
   readonly certificateName?: string | undefined;
   readonly body: Bytes | LiveBody;
   readonly signal: AbortSignal;
