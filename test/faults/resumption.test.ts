@@ -36,6 +36,7 @@ const send = (second: number, master: string, revision: number, watch = 1) =>
 const end = (second: number, master: string, how: string, watch = 1) => at(second, master, { kind: "watch ended", watch, how });
 const read = (second: number, revision: number, more: object = {}) =>
   at(second, "m3", { kind: "read", shown: [], covers: { scope: SCOPE, revision, ...more } });
+const write = (second: number, more: object = {}) => at(second, "m3", { kind: "write", outcome: "stored", changed: [], ...more });
 const kill =
   (second: number, source: string): Step =>
   (ledger) =>
@@ -103,17 +104,34 @@ describe("after its master was killed, a client", () => {
     ["is refused, and outlasts a simulated compaction", [...REFUSED, open(20, "m2", { after: 10 })], "not judged"],
     [
       "starts its next test, as it later does without a fault",
-      [open(12, "m2", {}), send(39, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
+      [open(12, "m2", {}), write(39), send(39.5, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
       "not judged",
     ],
     [
+      "skips, and also reconnects after an idle timeout while it writes at other times",
+      [open(12, "m2", {}), write(30), send(30, "m2", 16), end(40, "m2", "by the client"), open(40.1, "m2", {})],
+      "skipped 3 from 13",
+    ],
+    [
+      "skips, and also reconnects at fixed times while another program writes",
+      [open(12, "m2", {}), write(39, { agent: "writer" }), send(39.5, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
+      "skipped 3 from 13",
+    ],
+    [
       "skips, and has short watches of other keys",
-      [open(12, "m2", {}), open(30, "m3", OTHER_KEY), send(30, "m3", 16), end(31, "m3", "by the client"), open(32, "m3", OTHER_KEY)],
+      [
+        open(12, "m2", {}),
+        open(30, "m3", OTHER_KEY),
+        write(30),
+        send(30.5, "m3", 16),
+        end(31, "m3", "by the client"),
+        open(32, "m3", OTHER_KEY),
+      ],
       "skipped 3 from 13",
     ],
     [
       "starts its next test, and its tests expect no event",
-      [open(12, "m2", {}), end(40, "m2", "by the client"), open(41, "m2", {})],
+      [open(12, "m2", {}), end(40, "m2", "by the client"), write(40.5), open(41, "m2", {})],
       "not judged",
     ],
     [
@@ -139,7 +157,7 @@ describe("after its master was killed, a client", () => {
   });
   test("is not excused for several gaps by one fresh start", () => {
     const gaps = [open(12, "m2", { present: 13 }), end(13, "m2", "reset"), open(14, "m3", {})];
-    const freshStart = [send(39, "m3", 16), end(40, "m3", "by the client"), open(41, "m3", {})];
+    const freshStart = [write(39), send(39.5, "m3", 16), end(40, "m3", "by the client"), open(41, "m3", {})];
     expect(judge([...KILLED, ...gaps, ...freshStart]).verdicts).toEqual(["skipped 1 from 13", "skipped 2 from 14"]);
   });
   test("is not called deaf for the time of an outage", () => {
@@ -301,6 +319,6 @@ test("a resumption is awaited until the watch counts as never reopened", () => {
 });
 
 test("the watch of a suite's next test is not taken for a resumption that would skip events", () => {
-  const nextTests = [open(12, "m2", { present: 12 }), end(30, "m2", "by the client"), open(40, "m2", {}, 2)];
+  const nextTests = [open(12, "m2", { present: 12 }), end(30, "m2", "by the client"), write(30.5), open(40, "m2", {}, 2)];
   expect(judge([...KILLED, ...nextTests]).verdicts).toEqual(["not judged"]);
 });

@@ -1,8 +1,9 @@
-import { UNUSED_WATCH_MS } from "./limits.js";
+import type { ClientEvent } from "../table/index.js";
+import { CLOSE_DELAY_MS, PROMPT_CLOSE_MS } from "./limits.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
-const toClientKey = ({ side, user, agent }: WatchOpening): string => JSON.stringify([side, user, agent]);
+const toClientKey = ({ side, user, agent }: ClientEvent): string => JSON.stringify([side, user, agent]);
 const toScopeKey = (opening: WatchOpening): string => JSON.stringify([toClientKey(opening), opening.resource, opening.selection]);
 const increment = (counts: Map<string, number>, key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
 
@@ -12,26 +13,47 @@ interface Gap {
   readonly events: MatchingEvents;
 }
 
+interface VoluntaryClose {
+  /** The revision that the watch had reached. */
+  readonly revision: number;
+  /** The close is the end of a test only if the client has written since this time. */
+  readonly writtenSinceMs: number;
+}
+
 /**
  * Recognizes clients that use watches as a test suite does: they close a healthy watch, and later start a new one that does not continue
  * it. If a fault ends such a watch, its test may finish before the watch is resumed, and the missed events then belong to no test.
+ *
+ * A watcher that reconnects after a timeout of its own does the same, but it does not write as tests do. A test either causes the event
+ * that it awaits and then closes its watch, or it cleans up before the next test begins.
  */
 export class WatchHabits {
-  /** Maps each client, and each of its scopes, to the revision that its last closed watch had reached. */
-  readonly #closedAtRevision = new Map<string, number>();
+  /** Maps each client, and each of its scopes, to the last watch that it closed. */
+  readonly #lastCloses = new Map<string, VoluntaryClose>();
+  readonly #lastWriteMs = new Map<string, number>();
   readonly #freshStartCounts = new Map<string, number>();
 
+  addWrite(write: ClientEvent): void {
+    this.#lastWriteMs.set(toClientKey(write), write.atMs);
+  }
+
   addVoluntaryClose(watch: EndedWatch): void {
-    if (watch.firstEvent === undefined && watch.end.atMs - watch.opening.atMs < UNUSED_WATCH_MS) return;
-    const { caughtUpRevision } = watch.progressAt(watch.end.atMs);
-    for (const key of [toClientKey(watch.opening), toScopeKey(watch.opening)]) this.#closedAtRevision.set(key, caughtUpRevision);
+    const { opening, end, firstEvent, lastDeliveryMs } = watch;
+    const followsEvent = firstEvent !== undefined && end.atMs - lastDeliveryMs < PROMPT_CLOSE_MS;
+    const close = {
+      revision: watch.progressAt(end.atMs).caughtUpRevision,
+      writtenSinceMs: followsEvent ? opening.atMs : end.atMs - CLOSE_DELAY_MS,
+    };
+    for (const key of [toClientKey(opening), toScopeKey(opening)]) this.#lastCloses.set(key, close);
   }
 
   addOpening(opening: WatchOpening): void {
+    const lastWriteMs = this.#lastWriteMs.get(toClientKey(opening)) ?? Number.NEGATIVE_INFINITY;
     for (const key of [toClientKey(opening), toScopeKey(opening)]) {
-      const revision = this.#closedAtRevision.get(key);
-      this.#closedAtRevision.delete(key);
-      if (revision !== undefined && (opening.after === undefined || opening.after > revision)) increment(this.#freshStartCounts, key);
+      const close = this.#lastCloses.get(key);
+      this.#lastCloses.delete(key);
+      if (close === undefined || lastWriteMs < close.writtenSinceMs) continue;
+      if (opening.after === undefined || opening.after > close.revision) increment(this.#freshStartCounts, key);
     }
   }
 
