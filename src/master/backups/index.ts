@@ -14,6 +14,7 @@ export {
 } from "./cluster-backup.js";
 export { BackupFailed } from "./failure.js";
 export { listBackups, readBackupReason } from "./folder.js";
+export { READ_BYTES } from "./limits.js";
 export type { Backup, BackupReason } from "./plan.js";
 export { type SaveBackupOptions, saveBackup } from "./save.js";
 export { BackupScheduler, type BackupSource } from "./scheduler.js";

@@ -21,3 +21,5 @@ export const RESERVE_BYTES = 256 * MEGABYTE;
 export const SYNC_INTERVAL_BYTES = 8 * MEGABYTE;
 /** How long a stopping master waits for a running backup to remove its files. The next start removes any that remain. */
 export const STOP_TIMEOUT_MS = 500;
+/** A backup is hashed in pieces of this size. */
+export const READ_BYTES = 1024 * 1024;

@@ -4,7 +4,7 @@ import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
-import { SYNC_INTERVAL_BYTES } from "./limits.js";
+import { READ_BYTES, SYNC_INTERVAL_BYTES } from "./limits.js";
 
 // This module writes a store snapshot, and optionally its companion `.cluster` file (settings and keys), so that a
 // crash never leaves an incomplete file under the final name.
@@ -104,7 +104,7 @@ async function verifySnapshot(path: string, { bytes, checksum }: WrittenSnapshot
   const bodyBytes = bytes - checksum.length;
   const storedChecksum: Buffer[] = [];
   let offset = 0;
-  for await (const piece of createReadStream(path) as AsyncIterable<Buffer>) {
+  for await (const piece of createReadStream(path, { highWaterMark: READ_BYTES }) as AsyncIterable<Buffer>) {
     const body = piece.subarray(0, Math.max(0, bodyBytes - offset));
     hash.update(body);
     if (body.length < piece.length) storedChecksum.push(piece.subarray(body.length));

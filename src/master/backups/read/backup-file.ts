@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { utf8 } from "../../../lib/base/index.js";
 import { looksLikeDatabase, PAGE_BYTES_MIN } from "../../../store/bbolt/index.js";
-import { BackupUnreadable } from "../index.js";
+import { BackupUnreadable, READ_BYTES } from "../index.js";
 import type { BackupRecords } from "./backup-record.js";
 import { readDatabase } from "./database-file.js";
 import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.js";
@@ -11,7 +11,6 @@ import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.js";
 /** Both formats end alike: with the SHA-256 of everything before, which is a multiple of 512 bytes long. */
 const SHA256_BYTES = 32;
 const ALIGN_BYTES = 512;
-const READ_BYTES = 1024 * 1024;
 
 type Format = "database" | "old";
 
