@@ -14,7 +14,7 @@ export { NESTING_MAX } from "./limits.js";
 export { unionsOf } from "./messages.js";
 export { type Emptied, type FieldValidation, withoutExact } from "./normalize.js";
 export { NO_REPEATED_KEYS, type ParsedText, parseJsonText } from "./parse.js";
-export { encodeListFrame, encodeListItem, encodeProtobuf, encodeWatchEvent } from "./protobuf-write.js";
+export { createListItemEncoder, encodeListFrame, encodeProtobuf, encodeWatchEvent } from "./protobuf-write.js";
 export type { FieldSchema, KindSchema, ListSchema, MapSchema, ObjectSchema, ScalarType, Schema } from "./types.js";
 export { childOf, fieldAt, pathText, schemaAt, walk } from "./walk.js";
 export {

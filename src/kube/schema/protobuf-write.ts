@@ -11,10 +11,21 @@ const SHARED_BUFFER = Buffer.allocUnsafe(32 * 1024);
 /** Up to this length, a loop copies ASCII text more quickly than a call into Node.js. */
 const SHORT_TEXT_CHARS_MAX = 48;
 
+/** The value that a field had last. Its bytes are kept once it has been seen twice. */
+interface LastValue {
+  readonly value: object;
+  bytes: Bytes | undefined;
+}
+
 /** Writes from back to front, so that the length of a message is known when it is written. So all calls are in reverse order. */
 class BackWriter {
   #buffer = SHARED_BUFFER;
   #at = SHARED_BUFFER.length;
+  readonly lastValues: Map<BuiltinField, LastValue> | undefined;
+
+  constructor(lastValues?: Map<BuiltinField, LastValue>) {
+    this.lastValues = lastValues;
+  }
   get length(): number {
     return this.#buffer.length - this.#at;
   }
@@ -22,6 +33,10 @@ class BackWriter {
     const written = this.#buffer.subarray(this.#at);
     const isMostlyUsed = this.#at < written.length / 8;
     return this.#buffer !== SHARED_BUFFER && isMostlyUsed ? written : Buffer.from(written);
+  }
+  /** Copies what has been written since the writer had this length. */
+  copySince(length: number): Bytes {
+    return Buffer.from(this.#buffer.subarray(this.#at, this.#buffer.length - length));
   }
 
   #room(bytes: number): void {
@@ -114,8 +129,23 @@ function writeMessage(w: BackWriter, fields: readonly WireField[], object: JsonO
   for (let i = fields.length - 1; i >= 0; i--) {
     const field = fields[i] as WireField;
     if (field.kind === "inline") w.nested(field.number, () => writeMessage(w, field.fields, object));
-    else writeField(w, field.field, object[field.field.name]);
+    else writeOrRepeatField(w, field.field, object[field.field.name]);
   }
+}
+
+/** Objects from one template share their equal parts in memory, so the same part is often written for many items in a row. */
+function writeOrRepeatField(w: BackWriter, field: BuiltinField, value: Json | undefined): void {
+  const { lastValues } = w;
+  if (lastValues === undefined || typeof value !== "object" || value === null) return writeField(w, field, value);
+  const last = lastValues.get(field);
+  if (last?.value !== value) {
+    lastValues.set(field, { value, bytes: undefined });
+    return writeField(w, field, value);
+  }
+  if (last.bytes !== undefined) return w.raw(last.bytes);
+  const before = w.length;
+  writeField(w, field, value);
+  last.bytes = w.copySince(before);
 }
 
 function writeField(w: BackWriter, field: BuiltinField, value: Json | undefined): void {
@@ -244,13 +274,16 @@ export const encodeListFrame = (list: KubeObject, kind: KindSchema, itemsBytes: 
   writeFrame(new BackWriter(), list as JsonObject, kind, itemsBytes),
   FRAME_TAIL,
 ];
-/** Encodes one item as it appears within a list of this kind. */
-export function encodeListItem(item: Json, kind: KindSchema): Bytes {
+/** Returns a function that encodes items as they appear within one list of this kind. No item may change while it is in use. */
+export function createListItemEncoder(kind: KindSchema): (item: Json) => Bytes {
   const items = builtinRoot(kind).wire.find((one) => one.kind !== "inline" && one.field.name === "items");
   check(items !== undefined && items.kind !== "inline", "a list has items");
-  const w = new BackWriter();
-  writeField(w, items.field, [item]);
-  return w.bytes();
+  const lastValues = new Map<BuiltinField, LastValue>();
+  return (item) => {
+    const w = new BackWriter(lastValues);
+    writeField(w, items.field, [item]);
+    return w.bytes();
+  };
 }
 
 function builtinRoot({ root }: KindSchema): BuiltinSchema {

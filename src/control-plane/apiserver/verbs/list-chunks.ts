@@ -1,5 +1,5 @@
 import type { Json, KubeObject } from "../../../kube/meta/index.js";
-import { encodeListFrame, encodeListItem, encodeYaml, type KindSchema } from "../../../kube/schema/index.js";
+import { createListItemEncoder, encodeListFrame, encodeYaml, type KindSchema } from "../../../kube/schema/index.js";
 import { type Bytes, concatBytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { wantsPretty } from "../chain/index.js";
 import type { Exchange } from "./exchange.js";
@@ -103,18 +103,23 @@ const ITEM_SIZES = new WeakMap<KindSchema, WeakMap<object, number>>();
 /** Looking up a cached size takes time too. When deciding whether to yield, a lookup counts like encoding this many bytes. */
 const LOOKUP_BYTES = 16;
 
-function protobufItem(list: LazyList, index: number, kind: KindSchema): Bytes {
-  const encode = (): Bytes => encodeListItem(list.element(index), kind);
-  return list.reuse?.(index, encode) ?? encode();
+type EncodeAt = (index: number) => Bytes;
+
+function createProtobufItems(list: LazyList, kind: KindSchema): EncodeAt {
+  const encodeItem = createListItemEncoder(kind);
+  return (index) => {
+    const encode = (): Bytes => encodeItem(list.element(index));
+    return list.reuse?.(index, encode) ?? encode();
+  };
 }
 
 /** Returns the total encoded size of the items. Meanwhile it yields empty chunks, which let the caller yield to the event loop. */
-function* measureItems(list: LazyList, kind: KindSchema, sizes: WeakMap<object, number>): Generator<Bytes, number> {
+function* measureItems(list: LazyList, encodeAt: EncodeAt, sizes: WeakMap<object, number>): Generator<Bytes, number> {
   let totalBytes = 0;
   let bytesSinceYield = 0;
   for (let i = 0; i < list.length; i++) {
     const cachedSize = sizes.get(list.sizeCacheKey(i));
-    const size = cachedSize ?? protobufItem(list, i, kind).length;
+    const size = cachedSize ?? encodeAt(i).length;
     if (cachedSize === undefined) sizes.set(list.sizeCacheKey(i), size);
     totalBytes += size;
 
@@ -130,14 +135,15 @@ function* measureItems(list: LazyList, kind: KindSchema, sizes: WeakMap<object, 
 function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   const sizes = ITEM_SIZES.get(kind) ?? new WeakMap<object, number>();
   ITEM_SIZES.set(kind, sizes);
-  const measuredBytes = yield* measureItems(list, kind, sizes);
+  const encodeAt = createProtobufItems(list, kind);
+  const measuredBytes = yield* measureItems(list, encodeAt, sizes);
   const [head, tail] = encodeListFrame(list.envelope, kind, measuredBytes);
 
   let encodedBytes = 0;
   const chunk = new ChunkBuffer();
   chunk.add(head);
   for (let i = 0; i < list.length; i++) {
-    const item = protobufItem(list, i, kind);
+    const item = encodeAt(i);
     sizes.set(list.sizeCacheKey(i), item.length);
     encodedBytes += item.length;
     chunk.add(item);

@@ -5,9 +5,9 @@ import { BODY_BYTES_MAX } from "../../../../src/control-plane/apiserver/verbs/in
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import {
   allKinds,
+  createListItemEncoder,
   decodeProtobuf,
   encodeListFrame,
-  encodeListItem,
   encodeProtobuf,
   fieldAt,
   type KindSchema,
@@ -163,9 +163,26 @@ test("every kind of list can be written in pieces of protobuf", () => {
   expect(lists.length).toBeGreaterThan(50);
   for (const kind of lists) {
     const list = { kind: kind.gvk.kind, apiVersion: "v1", metadata: { resourceVersion: "1" } };
-    const item = encodeListItem({}, kind);
+    const item = createListItemEncoder(kind)({});
     const [head, tail] = encodeListFrame(list, kind, item.length);
     const inOnePiece = encodeProtobuf({ ...list, items: [{}] }, kind);
     expect(decodeProtobuf(Buffer.concat([head, item, tail]), kind)).toEqual(decodeProtobuf(inOnePiece, kind));
   }
+});
+
+test("items that share parts are encoded as if each had its own", () => {
+  const kind = kindSchema({ group: "apiextensions.k8s.io", version: "v1", kind: "CustomResourceDefinitionList" }) as KindSchema;
+  // The parts occur in two fields, inside themselves, and across a growth of the writer's buffer.
+  const labels = [{ a: "1" }, { a: "x".repeat(40_000) }];
+  const inner = { properties: { leaf: { type: "string" } } };
+  const specs = [inner, { properties: { one: inner, two: inner } }].map((openAPIV3Schema) => ({
+    versions: [{ schema: { openAPIV3Schema } }],
+  }));
+  const items = Array.from({ length: 24 }, (_, i) => ({
+    metadata: { name: `d${i}`, labels: labels[(i >> 2) % 2], annotations: labels[(i >> 3) % 2] },
+    spec: specs[Math.floor(i / 3) % 2],
+  }));
+  const encode = createListItemEncoder(kind);
+  const alone = items.map((item) => createListItemEncoder(kind)(JSON.parse(JSON.stringify(item))));
+  expect(Buffer.concat(items.map(encode as (item: unknown) => Buffer)).equals(Buffer.concat(alone))).toBe(true);
 });
