@@ -108,7 +108,10 @@ function merge(base: KubeObject, applied: JsonObject, before: Owners, write: Wri
   const fields = withoutAll(fieldsIn(t, applied), resetFieldsOf(write));
   const last = before.get(id);
   const owners = new Map(before).set(id, { ...self, fields, time: last?.time, entry: undefined });
-  const object = pruned(mergeTyped(t, base as Json, applied), owners, last, write) as Json;
+  const merged = mergeTyped(t, base as Json, applied);
+  // Controllers apply the same fields again and again, and then nothing can be removed.
+  const keepsAllFields = last?.apiVersion === write.apiVersion && isEmpty(difference(last.fields, fields));
+  const object = keepsAllFields ? merged : pruned(merged, owners, last, write);
   const comparison = changes(base, object as KubeObject, write);
   const taken = takenFrom(base, object as KubeObject, owners, comparison, write, id);
   return { object, owners: withSelf(taken.owners, id), conflicts: taken.conflicts };
