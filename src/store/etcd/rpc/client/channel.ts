@@ -136,6 +136,8 @@ export function createGrpcClient(endpoint: string, channel: ChannelOptions): grp
     ...(windowBytes !== undefined && { "grpc-node.flow_control_window": windowBytes }),
     ...(ping && { "grpc.keepalive_time_ms": ping.intervalMs, "grpc.keepalive_timeout_ms": ping.timeoutMs }),
     "grpc.enable_http_proxy": 0,
+    // Nothing reads these statistics, and keeping them costs time in every call.
+    "grpc.enable_channelz": 0,
     "grpc.max_receive_message_length": receiveBytesMax ?? -1,
     "grpc.max_send_message_length": -1,
     "grpc.initial_reconnect_backoff_ms": 50,
