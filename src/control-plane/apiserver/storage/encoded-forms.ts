@@ -49,10 +49,14 @@ export class EncodedForms {
     if (this.#bytes + cost > this.#bytesMax) return bytes;
     this.#bytes += cost;
     this.#timer ??= this.#clock.after(ENCODED_MS, () => this.clear());
-    const forms = this.#kinds.get(decode) ?? new Map<string, WeakMap<CachedObject, Bytes>>();
-    const objects = forms.get(name) ?? new WeakMap<CachedObject, Bytes>();
-    this.#kinds.set(decode, forms.set(name, objects.set(object, keptBytes(bytes))));
+    (this.#kinds.get(decode)?.get(name) ?? this.#addForm(decode, name)).set(object, keptBytes(bytes));
     return bytes;
+  }
+
+  #addForm(decode: DecodeStored, name: string): WeakMap<CachedObject, Bytes> {
+    const objects = new WeakMap<CachedObject, Bytes>();
+    this.#kinds.set(decode, (this.#kinds.get(decode) ?? new Map()).set(name, objects));
+    return objects;
   }
 }
 

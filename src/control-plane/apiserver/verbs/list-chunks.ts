@@ -144,13 +144,15 @@ function* protobufChunks(list: LazyList, kind: KindSchema): Generator<Bytes> {
   chunk.add(head);
   for (let i = 0; i < list.length; i++) {
     const item = encodeAt(i);
-    sizes.set(list.sizeCacheKey(i), item.length);
     encodedBytes += item.length;
     chunk.add(item);
     if (chunk.size >= LIST_CHUNK_BYTES) yield chunk.take();
   }
-  // An object's encoding may have changed since its size was cached, if its schema changed. The cache is now updated, so a retry succeeds.
-  if (encodedBytes !== measuredBytes) throw new Error("the items of a list changed their size");
+  if (encodedBytes !== measuredBytes) {
+    // An object's encoding may have changed since its size was cached, if its schema changed. Without the old sizes, a retry succeeds.
+    ITEM_SIZES.delete(kind);
+    throw new Error("the items of a list changed their size");
+  }
   chunk.add(tail);
   yield chunk.take();
 }
