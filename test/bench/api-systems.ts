@@ -41,8 +41,10 @@ export function made(answer: Called): Called {
   if (answer.code >= 300) throw new Error(`${answer.code}: ${answer.text.slice(0, 300)}`);
   return answer;
 }
-export function call(side: Pick<ApiSystem, "server" | "token">, method: string, path: string, body?: object): Promise<Called> {
-  const headers = { authorization: `Bearer ${side.token}`, "content-type": "application/json" };
+export function call(side: Pick<ApiSystem, "server" | "token">, method: string, path: string, body?: object | string): Promise<Called> {
+  // A text is the YAML of a server-side apply.
+  const type = typeof body === "string" ? "application/apply-patch+yaml" : "application/json";
+  const headers = { authorization: `Bearer ${side.token}`, "content-type": type };
   return new Promise((done, fail) => {
     const req = request(`${side.server}${path}`, { method, headers, agent: AGENT, rejectUnauthorized: false }, (res) => {
       const chunks: Buffer[] = [];
@@ -51,7 +53,7 @@ export function call(side: Pick<ApiSystem, "server" | "token">, method: string, 
       res.on("end", () => done({ code: res.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
     });
     req.on("error", fail);
-    req.end(body === undefined ? undefined : JSON.stringify(body));
+    req.end(typeof body === "object" ? JSON.stringify(body) : body);
   });
 }
 

@@ -10,7 +10,7 @@ import { GO } from "../libraries/subjects.js";
 import { type ApiSystem, call, made, startOurs, startPeer, within } from "./api-systems.js";
 import { alternate, type BenchOptions } from "./options.js";
 import { whereIs } from "./systems.js";
-import type { Row } from "./table.js";
+import { type Row, type Times, toTimeRows } from "./table.js";
 
 const OBJECTS = 3_000;
 const SECRETS = 20;
@@ -53,7 +53,6 @@ interface Size {
   readonly objects: number;
   readonly secretKb: number;
 }
-type Times = ReadonlyMap<string, number>;
 
 /** Each run has new servers, so that it includes the first list, for which nothing is encoded yet. */
 export async function listsBench(options: BenchOptions): Promise<Row[]> {
@@ -73,10 +72,7 @@ export async function listsBench(options: BenchOptions): Promise<Row[]> {
     }),
   );
   options.progress("lists");
-  return [...(runs.ours[0]?.keys() ?? [])].map((name) => {
-    const of = (times: Times): number => times.get(name) ?? Number.NaN;
-    return { name, unit: "ms", better: "lower", ours: runs.ours.map(of), peer: runs.peer.map(of) };
-  });
+  return toTimeRows(runs);
 }
 
 async function fill(side: ApiSystem, { objects, secretKb }: Size): Promise<void> {

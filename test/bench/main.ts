@@ -99,6 +99,7 @@ async function main(): Promise<number> {
   const peers: Readonly<Record<string, readonly [string, string]>> = {
     api: ["kube", "kube-apiserver"],
     lists: ["kube", "kube-apiserver"],
+    applies: ["kube", "kube-apiserver"],
     rollout: ["kube", "Kubernetes with kwok"],
     containers: ["kubelet", "kubelet"],
     dashboard: ["no page", "itself without a page"],

@@ -1,4 +1,5 @@
 import { apiBench } from "./api.js";
+import { appliesBench } from "./applies.js";
 import { containersBench } from "./containers.js";
 import { etcdToolBench } from "./etcd-tool.js";
 import { etcdctlBench } from "./etcdctl.js";
@@ -56,6 +57,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   "large-range": { what: "puts beside one request for all keys", needsH2load: false, own: largeRangeBench },
   api: { what: "ConfigMaps got, created and watched, and all rows of lists", needsH2load: true, own: apiBench },
   lists: { what: "lists as protobuf and metadata, and client-go's informers", needsH2load: false, own: listsBench },
+  applies: { what: "the OpenAPI index, server-side applies and large Secrets", needsH2load: false, own: appliesBench },
   "busy-api": {
     what: "puts and their events while the API reads large objects",
     needsH2load: false,

@@ -91,3 +91,12 @@ function number(n: number | undefined): string {
   const digits = n >= 100 ? 0 : n >= 10 ? 1 : 2;
   return n.toLocaleString("en-US", { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }
+
+/** Maps each piece of work to the milliseconds that it took in one run. */
+export type Times = ReadonlyMap<string, number>;
+
+export const toTimeRows = (runs: { readonly ours: readonly Times[]; readonly peer: readonly Times[] }): Row[] =>
+  [...(runs.ours[0]?.keys() ?? [])].map((name) => {
+    const of = (times: Times): number => times.get(name) ?? Number.NaN;
+    return { name, unit: "ms", better: "lower", ours: runs.ours.map(of), peer: runs.peer.map(of) };
+  });
