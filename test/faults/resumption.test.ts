@@ -104,8 +104,18 @@ describe("after its master was killed, a client", () => {
     ["is refused, and outlasts a simulated compaction", [...REFUSED, open(20, "m2", { after: 10 })], "not judged"],
     [
       "starts its next test, as it later does without a fault",
-      [open(12, "m2", {}), write(39), send(39.5, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
+      [open(12, "m2", {}), send(39.5, "m2", 16), end(40, "m2", "by the client"), write(40.5), open(41, "m2", {})],
       "not judged",
+    ],
+    [
+      "skips, and also reconnects at fixed times while it writes all the time",
+      [open(12, "m2", {}), write(39.9), send(39.9, "m2", 16), end(40, "m2", "by the client"), open(40.01, "m2", {}), write(40.1)],
+      "skipped 3 from 13",
+    ],
+    [
+      "skips, and has a write refused while it reconnects",
+      [open(12, "m2", {}), end(40, "m2", "by the client"), write(40.5, { outcome: "refused" }), open(41, "m2", {})],
+      "skipped 3 from 13",
     ],
     [
       "skips, and also reconnects after an idle timeout while it writes at other times",
@@ -114,7 +124,7 @@ describe("after its master was killed, a client", () => {
     ],
     [
       "skips, and also reconnects at fixed times while another program writes",
-      [open(12, "m2", {}), write(39, { agent: "writer" }), send(39.5, "m2", 16), end(40, "m2", "by the client"), open(41, "m2", {})],
+      [open(12, "m2", {}), end(40, "m2", "by the client"), write(40.5, { agent: "writer" }), open(41, "m2", {})],
       "skipped 3 from 13",
     ],
     [
@@ -122,9 +132,9 @@ describe("after its master was killed, a client", () => {
       [
         open(12, "m2", {}),
         open(30, "m3", OTHER_KEY),
-        write(30),
         send(30.5, "m3", 16),
         end(31, "m3", "by the client"),
+        write(31.5),
         open(32, "m3", OTHER_KEY),
       ],
       "skipped 3 from 13",
@@ -157,7 +167,7 @@ describe("after its master was killed, a client", () => {
   });
   test("is not excused for several gaps by one fresh start", () => {
     const gaps = [open(12, "m2", { present: 13 }), end(13, "m2", "reset"), open(14, "m3", {})];
-    const freshStart = [write(39), send(39.5, "m3", 16), end(40, "m3", "by the client"), open(41, "m3", {})];
+    const freshStart = [send(39.5, "m3", 16), end(40, "m3", "by the client"), write(40.5), open(41, "m3", {})];
     expect(judge([...KILLED, ...gaps, ...freshStart]).verdicts).toEqual(["skipped 1 from 13", "skipped 2 from 14"]);
   });
   test("is not called deaf for the time of an outage", () => {

@@ -1,5 +1,4 @@
 import type { ClientEvent } from "../table/index.js";
-import { CLOSE_DELAY_MS, PROMPT_CLOSE_MS } from "./limits.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
@@ -16,16 +15,15 @@ interface Gap {
 interface VoluntaryClose {
   /** The revision that the watch had reached. */
   readonly revision: number;
-  /** The close is the end of a test only if the client has written since this time. */
-  readonly writtenSinceMs: number;
+  readonly atMs: number;
 }
 
 /**
  * Recognizes clients that use watches as a test suite does: they close a healthy watch, and later start a new one that does not continue
  * it. If a fault ends such a watch, its test may finish before the watch is resumed, and the missed events then belong to no test.
  *
- * A watcher that reconnects after a timeout of its own does the same, but it does not write as tests do. A test either causes the event
- * that it awaits and then closes its watch, or it cleans up before the next test begins.
+ * A watcher that reconnects after a timeout of its own does the same. But the events that a suite misses are its own cleanup and setup,
+ * so a fresh start counts only if the client has stored something between the two watches.
  */
 export class WatchHabits {
   /** Maps each client, and each of its scopes, to the last watch that it closed. */
@@ -38,12 +36,8 @@ export class WatchHabits {
   }
 
   addVoluntaryClose(watch: EndedWatch): void {
-    const { opening, end, firstEvent, lastDeliveryMs } = watch;
-    const followsEvent = firstEvent !== undefined && end.atMs - lastDeliveryMs < PROMPT_CLOSE_MS;
-    const close = {
-      revision: watch.progressAt(end.atMs).caughtUpRevision,
-      writtenSinceMs: followsEvent ? opening.atMs : end.atMs - CLOSE_DELAY_MS,
-    };
+    const { opening, end } = watch;
+    const close = { revision: watch.progressAt(end.atMs).caughtUpRevision, atMs: end.atMs };
     for (const key of [toClientKey(opening), toScopeKey(opening)]) this.#lastCloses.set(key, close);
   }
 
@@ -52,7 +46,7 @@ export class WatchHabits {
     for (const key of [toClientKey(opening), toScopeKey(opening)]) {
       const close = this.#lastCloses.get(key);
       this.#lastCloses.delete(key);
-      if (close === undefined || lastWriteMs < close.writtenSinceMs) continue;
+      if (close === undefined || lastWriteMs < close.atMs) continue;
       if (opening.after === undefined || opening.after > close.revision) increment(this.#freshStartCounts, key);
     }
   }

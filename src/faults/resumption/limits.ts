@@ -48,5 +48,3 @@ export const COMMIT_TIMES_MAX = 1_000_000;
 export const REFUSAL_MS = 1_000;
 /** A client that closed its watch is blamed for a gap only if an event had been overdue for this long when it opened the next. */
 export const OVERDUE_MS = 1_000;
-/** A test closes its watch within this time after the event that it awaited. */
-export const PROMPT_CLOSE_MS = 1_000;

@@ -1,4 +1,4 @@
-import type { ClientEvent, ObjectVersion } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent, type ObjectVersion } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { DeliveryDelays } from "./delivery-delays.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
@@ -145,7 +145,7 @@ export class WatchResumptionTracker {
   add(event: ClientEvent, journal: string): void {
     // A client may catch up by reading the watched keys again, so the groups need to know which keys each read covers.
     if (event.kind === "read" && event.covers !== undefined) this.#groupsByUser.get(toUserKey(event))?.recordRead(event, event.covers);
-    if (event.kind === "write") this.#habits.addWrite(event);
+    if (event.kind === "write" && event.outcome === "stored" && !concernsLeaseOrEvent(event)) this.#habits.addWrite(event);
 
     const watchId = "watch" in event ? event.watch : undefined;
     if (watchId === undefined) return;

@@ -116,10 +116,6 @@ export class Watch {
     return this.opening.after;
   }
 
-  get lastDeliveryMs(): number {
-    return this.#lastDeliveryMs;
-  }
-
   /** The watch's events come after this revision. */
   get startRevision(): number {
     const storeRevisionAtOpening = this.opening.present;
