@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { ApplyConflicts, ApplyProblem } from "../../../src/kube/patch/index.js";
-import { applyBy, CONFIG_MAP, decoded, ownersOf, SERVICE, update } from "./kinds.js";
+import { ApplyConflicts, ApplyProblem, apply } from "../../../src/kube/patch/index.js";
+import { applyBy, CONFIG_MAP, decoded, ownersOf, SERVICE, update, writeBy } from "./kinds.js";
 
 /** Never empty: an empty map is a value of its own that no object keeps. */
 const data = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.constantFrom("1", "2"), { minKeys: 1, maxKeys: 3 });
@@ -44,6 +44,18 @@ describe("apply", () => {
         expect(dataOf(next)).toEqual({ ...other, ...second });
       }),
     );
+  });
+  test("a field of another version goes, although this apply has one of the same name", () => {
+    // The two versions have each other's names for the keys `a` and `b`.
+    const convert = (object: KubeObject, from: string, to: string) => {
+      const entries = Object.entries(dataOf(object)).map(([key, value]) => [from === to ? key : key === "a" ? "b" : "a", value]);
+      return { object: { ...object, data: Object.fromEntries(entries) }, kind: CONFIG_MAP };
+    };
+    const head = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } };
+    const owner = { manager: "one", operation: "Apply", apiVersion: "v0", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } } };
+    const live = { ...head, metadata: { name: "a", uid: "u", managedFields: [owner] }, data: { b: "old" } } as KubeObject;
+    const application = { write: { ...writeBy(CONFIG_MAP), convert }, applied: { ...head, data: { a: "new" } }, force: false };
+    expect(dataOf(apply(live, application, (value) => decoded(CONFIG_MAP, value as JsonObject)).object)).toEqual({ a: "new" });
   });
   test("never changes what it is given", () => {
     const live = applyBy(CONFIG_MAP, undefined, { data: { a: "1" } });
