@@ -165,6 +165,14 @@ describe("after its master was killed, a client", () => {
     expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
     expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
   });
+  test.each([
+    ["its own second watch", {}, 13, "not judged"],
+    ["its own second watch, but not all that it passes over", {}, 14, "skipped 2 from 13"],
+    ["another program", { client: "kubectl" }, 13, "skipped 1 from 13"],
+  ])("resumes after an event that was sent to %s", (_, other, after, verdict) => {
+    const steps = [open(0.5, "m3", { present: 4, ...other }), ...KILLED, send(11.6, "m3", 13), open(12, "m2", { after })];
+    expect(judge(steps).verdicts).toEqual([verdict]);
+  });
   test("is not excused for several gaps by one fresh start", () => {
     const gaps = [open(12, "m2", { present: 13 }), end(13, "m2", "reset"), open(14, "m3", {})];
     const freshStart = [send(39.5, "m3", 16), end(40, "m3", "by the client"), write(40.5), open(41, "m3", {})];

@@ -52,6 +52,8 @@ export class WatchGroup {
   #openCount = 0;
   /** The open watches that may each have replaced several ended ones. */
   #established: Watch[] = [];
+  /** Maps each client software to the newest event that any of its watches was sent. */
+  readonly #newestSentRevisions = new Map<string | undefined, number>();
 
   constructor(opening: WatchOpening, faults: () => readonly FaultSpan[]) {
     this.#faults = faults;
@@ -66,6 +68,10 @@ export class WatchGroup {
     this.reads.onWatchOpened(watch.opening.atMs);
     this.#openCount++;
     this.#newWatches.push(watch);
+    watch.newestSentInGroup = this.#newestSentRevisions.get(watch.opening.client) ?? 0;
+  }
+  recordEvent({ opening: { client } }: Watch, revision: number): void {
+    this.#newestSentRevisions.set(client, Math.max(revision, this.#newestSentRevisions.get(client) ?? 0));
   }
   close(watch: EndedWatch): void {
     this.#openCount--;
@@ -131,7 +137,7 @@ export class WatchGroup {
     const wasReplaced = this.#established.some(
       ({ opening }) => opening.atMs >= ended.end.atMs && opening.atMs + SUCCESSOR_AMBIGUITY_MS < openedMs,
     );
-    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced;
+    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced || continuesOtherWatch(ended, newWatch);
     this.#pairs.push({ ended, successor: newWatch, isAmbiguous: mayBeWrongPair && !isExactMatch(ended, newWatch) });
   }
 
@@ -152,3 +158,8 @@ export class WatchGroup {
 }
 
 const isRecent = ({ successor }: ResumptionPair, nowMs: number): boolean => successor.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= nowMs;
+
+/** A client may watch at two masters with one position. It then resumes after events that only its other watch was sent. */
+function continuesOtherWatch(ended: EndedWatch, { requestedRevision = 0, newestSentInGroup, opening }: Watch): boolean {
+  return requestedRevision > ended.progressAt(opening.atMs).caughtUpRevision && requestedRevision <= newestSentInGroup;
+}

@@ -155,7 +155,7 @@ export class WatchResumptionTracker {
     if (open === undefined) return;
     if (event.kind === "progress") open.watch.recordProgressNotification(event.revision, event.atMs);
     // Initial events are skipped, because they describe existing objects and not changes.
-    if (event.kind === "sent" && !event.isInitial) this.#addDelivery(open.watch, event.shown, event.atMs);
+    if (event.kind === "sent" && !event.isInitial) this.#addDelivery(open, event.shown, event.atMs);
     if (event.kind === "watch ended") {
       this.#openByJournal.get(journal)?.delete(watchId);
       this.#close(open, event);
@@ -214,13 +214,14 @@ export class WatchResumptionTracker {
     this.openedCount++;
   }
 
-  #addDelivery(watch: Watch, events: readonly ObjectVersion[], atMs: number): void {
+  #addDelivery({ watch, group }: OpenWatch, events: readonly ObjectVersion[], atMs: number): void {
     const firstRevision = events[0]?.revision ?? 0;
     const lastRevision = events.at(-1)?.revision ?? 0;
     // Commit times are estimated from the first mention of a revision in any journal, which may be this delivery.
     this.#commits.record(lastRevision, atMs);
     watch.firstEvent ??= { revision: firstRevision, atMs };
     watch.recordEvent(lastRevision, atMs);
+    group?.recordEvent(watch, lastRevision);
     this.#delays.recordDelivery(watch, firstRevision, atMs);
   }
 
