@@ -173,6 +173,10 @@ describe("after its master was killed, a client", () => {
     const steps = [open(0.5, "m3", { present: 4, ...other }), ...KILLED, send(11.6, "m3", 13), open(12, "m2", { after })];
     expect(judge(steps).verdicts).toEqual([verdict]);
   });
+  test("is judged by its read, although another watch of its user was sent the same events", () => {
+    const steps = [open(0.5, "m3", { present: 4 }), ...KILLED, send(11.6, "m3", 13), read(12, 13), open(12, "m2", { after: 13 })];
+    expect(judge(steps).verdicts).toEqual(["fine"]);
+  });
   test("is not excused for several gaps by one fresh start", () => {
     const gaps = [open(12, "m2", { present: 13 }), end(13, "m2", "reset"), open(14, "m3", {})];
     const freshStart = [send(39.5, "m3", 16), end(40, "m3", "by the client"), write(40.5), open(41, "m3", {})];

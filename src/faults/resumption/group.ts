@@ -137,7 +137,7 @@ export class WatchGroup {
     const wasReplaced = this.#established.some(
       ({ opening }) => opening.atMs >= ended.end.atMs && opening.atMs + SUCCESSOR_AMBIGUITY_MS < openedMs,
     );
-    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced || continuesOtherWatch(ended, newWatch);
+    const mayBeWrongPair = hasMixedCauses || isReopenedLate || isOtherSoftware || wasReplaced;
     this.#pairs.push({ ended, successor: newWatch, isAmbiguous: mayBeWrongPair && !isExactMatch(ended, newWatch) });
   }
 
@@ -158,8 +158,3 @@ export class WatchGroup {
 }
 
 const isRecent = ({ successor }: ResumptionPair, nowMs: number): boolean => successor.opening.atMs + SUCCESSOR_AMBIGUITY_MS >= nowMs;
-
-/** A client may watch at two masters with one position. It then resumes after events that only its other watch was sent. */
-function continuesOtherWatch(ended: EndedWatch, { requestedRevision = 0, newestSentInGroup, opening }: Watch): boolean {
-  return requestedRevision > ended.progressAt(opening.atMs).caughtUpRevision && requestedRevision <= newestSentInGroup;
-}

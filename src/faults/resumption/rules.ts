@@ -101,10 +101,16 @@ export function evaluateResumption(group: WatchGroup, pair: ResumptionPair, comm
   // A client that requests no revision starts wherever the store happens to be, so an empty gap is mere luck.
   const emptyGapVerdict: Verdict = requestedRevision === undefined ? { kind: "would skip" } : FINE;
   const decide = decideByCount(missedEventType, /* ifAny */ "skipped", /* ifNone */ emptyGapVerdict);
+  // A client may watch at two masters with one position. It then resumes after events that only its other watch was sent.
+  const followsOtherWatch = requestedRevision !== undefined && requestedRevision <= successor.newestSentInGroup;
   return {
     afterRevision: lastSeenRevision,
     throughRevision: startRevision,
-    decide: (events) => (mayHaveFinished(pair, events, commits) ? MAY_HAVE_FINISHED : decide(events)),
+    decide: (events) => {
+      if (mayHaveFinished(pair, events, commits)) return MAY_HAVE_FINISHED;
+      const verdict = decide(events);
+      return verdict.kind === "skipped" && followsOtherWatch ? AMBIGUOUS_CLIENT : verdict;
+    },
   };
 }
 
