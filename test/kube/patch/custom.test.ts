@@ -42,6 +42,14 @@ test("a custom object is divided as its schema says, and where that says nothing
   expect(next["spec"]).toEqual({ tags: ["a", "b"], parts: [{ id: "1", size: "s" }], whole: ["x"], free: { a: { b: 1, l: [1], c: 2 } } });
   expect(() => apply(made, { free: { a: { l: [2] } } }, "two")).toThrow(".spec.free.a.l");
 });
+test("applying null again removes items that have no owner, and keeps those of another manager", () => {
+  const cleared = { tags: null, whole: ["x"] };
+  const made = apply(undefined, cleared);
+  const filledByAdmission = { ...made, spec: { ...cleared, tags: ["b", "a"] } };
+  expect(apply(filledByAdmission, cleared)["spec"]).toEqual({ whole: ["x"] });
+  const filledByOther = apply(made, { tags: ["b", "a"] }, "two");
+  expect(apply(filledByOther, cleared)["spec"]).toEqual({ tags: ["b", "a"], whole: ["x"] });
+});
 test("what its schema does not name is refused", () => {
   expect(() => apply(undefined, { zzz: 1 })).toThrow("(/a; example.com/v1, Kind=Widget): .spec.zzz: field not declared in schema");
   expect(() => apply(undefined, { tags: ["a", "a"] })).toThrow('.spec.tags: duplicate entries for key [="a"]');
