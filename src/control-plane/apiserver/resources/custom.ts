@@ -77,20 +77,23 @@ export function customRow(definition: CustomDefinition, rules: CustomRules, reti
   const served = definition.versions.filter((v) => v.isServed);
   const stored = definition.versions.find((v) => v.isStored);
   const views = new Map<string, ResourceRow>();
+  const definedViews = new Map<string, ResourceRow>();
   const custom: CustomFacts = {
     serial: ++serial,
     views,
+    definedViews,
     stored: { group: definition.group, version: stored?.name ?? "", kind: definition.names.kind },
     shownVerbs: definition.isTerminating ? TERMINATING_VERBS : VERBS,
     sinceRevision: retirement.sinceRevision,
     onRetired: (f) => retirement.subscribe(f),
   };
   const versions = served.map((v) => servedVersion(definition, v, kinds));
-  for (const version of definition.versions) views.set(version.name, viewOf({ definition, version, kinds, versions, rules, custom }));
-  const main = views.get(stored?.name ?? "");
-  if (main === undefined || served.length === 0) return undefined;
-  for (const version of definition.versions) if (!version.isServed) views.delete(version.name);
-  return main;
+  for (const version of definition.versions) {
+    const view = viewOf({ definition, version, kinds, versions, rules, custom });
+    definedViews.set(version.name, view);
+    if (version.isServed) views.set(version.name, view);
+  }
+  return served.length === 0 ? undefined : definedViews.get(stored?.name ?? "");
 }
 
 function kindOf(definition: CustomDefinition, version: DefinedVersion): CustomKind {

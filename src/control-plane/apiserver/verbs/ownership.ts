@@ -29,8 +29,10 @@ interface Form {
   readonly schema: KindSchema;
   readonly conversion: Conversion | undefined;
 }
-/** A version in which the same objects are served: two resources may share them. */
+/** A version of the same objects: two built-in resources may share them, and that of a custom kind need not be served. */
 function formOf(x: Exchange, apiVersion: string): Form | undefined {
+  for (const [version, { group, stored }] of x.found.row.custom?.definedViews ?? [])
+    if (stored !== undefined && apiVersionOf({ group, version }) === apiVersion) return { schema: stored.schema(), conversion: undefined };
   const prefix = x.found.row.stored?.prefix;
   const rows: readonly ResourceRow[] = [x.found.row, ...x.api.table.rows.filter((r) => r !== x.found.row && r.stored?.prefix === prefix)];
   for (const row of rows) {
@@ -42,7 +44,7 @@ function formOf(x: Exchange, apiVersion: string): Form | undefined {
 function converted(x: Exchange, object: KubeObject, from: string, to: string): ReturnType<Write["convert"]> {
   const [source, target] = [formOf(x, from), formOf(x, to)];
   if (source === undefined || target === undefined) return undefined;
-  const asked = x.found.row.custom?.views.get(target.schema.gvk.version)?.stored?.convert?.asked;
+  const asked = x.found.row.custom?.definedViews.get(target.schema.gvk.version)?.stored?.convert?.asked;
   if (asked !== undefined && object.kind !== undefined) return { object: answered(x, asked, object), kind: target.schema };
   const stored = oneOf(source.conversion?.toStored([object])) ?? object;
   const shown = oneOf(target.conversion?.fromStored([stored])) ?? stored;
