@@ -1,4 +1,5 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
+import { createHash } from "node:crypto";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { structuralOf } from "../../../kube/schema/index.js";
 import {
   type AskConverter,
@@ -22,6 +23,7 @@ export function servedDefinition(crd: KubeObject, reread: () => KubeObject, conv
   const spec = specOf(crd);
   const names = child(statusOf(crd), "acceptedNames");
   return {
+    digest: createHash("sha256").update(encodeJson([spec, names])).digest("base64"),
     group: text(spec, "group"),
     namespaced: text(spec, "scope") === "Namespaced",
     names: {

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.js";
@@ -6,6 +5,7 @@ import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
 import { type ApiRequest, type ApiResponse, JSON_TYPE, type RequestInfo } from "../chain/index.js";
 import { builtinRows, type ResourceRow, type ResourceTable } from "../resources/index.js";
 import { textV2, textV3 } from "./documents.js";
+import { etagOf, hashOfGroup } from "./hashes.js";
 import { EXPIRES_MS, GZIP_LEVEL } from "./limits.js";
 import { groupNames, groupOf } from "./paths.js";
 import { encodeDocument } from "./protobuf.js";
@@ -35,12 +35,12 @@ interface Kept {
 }
 const same = (a: Kept["of"], b: Kept["of"]): boolean => a.length === b.length && a.every((row, i) => row === b[i]);
 interface Made {
-  /** Computed from the JSON form; the protobuf form is served with the same. */
+  /** The JSON form and the protobuf form have the same. */
   readonly etag: string;
   readonly zipped: Bytes;
 }
 
-/** All servers of a process share this cache. Tests and `trimast try` start hundreds, and kubectl makes each build all groups for the index. */
+/** All servers of a process share this cache. Tests and `trimast try` start hundreds. */
 const BUILT_IN = new Map<string, Kept>();
 const isBuiltIn = (of: Kept["of"]): boolean => of.every((row) => builtinRows.includes(row as ResourceRow));
 
@@ -71,22 +71,18 @@ export class OpenApi {
     if (form === undefined) return notAcceptable();
     const { rows } = this.#table;
     const remote = this.#remote?.documents() ?? [];
-    const made = await this.#document("v2", form, [...rows, ...remote], () => textV2(rows, remote), 2);
+    const made = await this.#document("v2", form, [...rows, ...remote], () => asJson(textV2(rows, remote)), 2);
     return respond(request, made, new Map([["content-type", typeOf(form, 2)]]));
   }
 
   async #index(request: ApiRequest): Promise<ApiResponse> {
     const paths: JsonObject = {};
-    const names = groupNames(this.#table.rows);
+    const { rows } = this.#table;
+    const names = groupNames(rows);
     this.#forget(names);
-    for (const name of names) {
-      const { etag } = await this.#group(name, "json");
-      paths[name] = { serverRelativeURL: hashed(name, etag) };
-    }
+    for (const name of names) paths[name] = { serverRelativeURL: hashed(name, hashOfGroup(name, rowsOf(name, rows))) };
     for (const { name, url } of this.#remote?.documents() ?? []) paths[name] ??= { serverRelativeURL: url };
-    const body = utf8(encodeJson({ paths }));
-    const made = { etag: etagOf(body), zipped: await compress(asBuffer(body), { level: GZIP_LEVEL }) };
-    return respond(request, made, new Map([["content-type", JSON_TYPE]]));
+    return respond(request, await asJson(encodeJson({ paths })), new Map([["content-type", JSON_TYPE]]));
   }
 
   async #v3(request: ApiRequest, info: RequestInfo, name: string): Promise<ApiResponse> {
@@ -114,19 +110,22 @@ export class OpenApi {
 
   #group(name: string, form: Form): Promise<Made> {
     const { rows } = this.#table;
-    const make = (): string => textV3(groupOf(name, rows) ?? { name, routes: [] }, rows);
-    const group = name.split("/")[1] ?? "";
-    const own = name.startsWith("apis/") ? rows.filter((r) => r.group === group) : rows.filter((r) => r.group === "");
+    const own = rowsOf(name, rows);
+    const make = (): Promise<Made> => {
+      // The hash does not cover the custom kinds of other groups, so the document must not see them.
+      const visible = rows.filter((row) => row.custom === undefined || own.includes(row));
+      return asJson(textV3(groupOf(name, visible) ?? { name, routes: [] }, visible), hashOfGroup(name, own));
+    };
     return this.#document(`v3/${name}`, form, own, make, 3);
   }
 
-  #document(name: string, form: Form, of: Kept["of"], make: () => string, dialect: 2 | 3): Promise<Made> {
+  #document(name: string, form: Form, of: Kept["of"], make: () => Promise<Made>, dialect: 2 | 3): Promise<Made> {
     const key = `${form} ${name}`;
     const kept = dialect === 3 && isBuiltIn(of) ? BUILT_IN : this.#made;
     const known = kept.get(key);
     if (known && same(known.of, of)) return known.made;
     const made =
-      form === "json" ? asJson(make()) : this.#document(name, "json", of, make, dialect).then((json) => asProtobuf(json, dialect));
+      form === "json" ? make() : this.#document(name, "json", of, make, dialect).then((json) => asProtobuf(json, dialect));
     kept.set(key, { of, made });
     return made;
   }
@@ -139,16 +138,20 @@ export class OpenApi {
   }
 }
 
-async function asJson(text: string): Promise<Made> {
+function rowsOf(name: string, rows: readonly ResourceRow[]): readonly ResourceRow[] {
+  const group = name.startsWith("apis/") ? name.split("/")[1] : "";
+  return rows.filter((row) => row.group === group);
+}
+
+async function asJson(text: string, etag?: string): Promise<Made> {
   const body = utf8(text);
-  return { etag: etagOf(body), zipped: await compress(asBuffer(body), { level: GZIP_LEVEL }) };
+  return { etag: etag ?? etagOf(body), zipped: await compress(asBuffer(body), { level: GZIP_LEVEL }) };
 }
 /** Rarely requested, so the JSON is read back instead of kept. */
 async function asProtobuf(json: Made, dialect: 2 | 3): Promise<Made> {
   const document = parseJson((await expand(json.zipped)).toString()) as JsonObject;
   return { etag: json.etag, zipped: await compress(asBuffer(encodeDocument(document, dialect)), { level: GZIP_LEVEL }) };
 }
-const etagOf = (body: Bytes): string => createHash("sha512").update(body).digest("hex").toUpperCase();
 const hashed = (name: string, etag: string): string => `/openapi/v3/${name}?hash=${etag}`;
 const notAcceptable = (): ApiResponse => ({ kind: "bytes", code: 406, headers: new Map([["vary", "Accept"]]), body: [] });
 

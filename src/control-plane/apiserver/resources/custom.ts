@@ -19,6 +19,8 @@ import type {
 
 /** A custom resource definition as the API serves it: a summary, without the schemas. */
 export interface CustomDefinition {
+  /** Is equal for two definitions only if their specs and their accepted names are. */
+  readonly digest: string;
   readonly group: string;
   readonly namespaced: boolean;
   /** As they were accepted. */
@@ -80,6 +82,7 @@ export function customRow(definition: CustomDefinition, rules: CustomRules, reti
   const definedViews = new Map<string, ResourceRow>();
   const custom: CustomFacts = {
     serial: ++serial,
+    digest: definition.digest,
     views,
     definedViews,
     stored: { group: definition.group, version: stored?.name ?? "", kind: definition.names.kind },

@@ -214,6 +214,8 @@ export interface ResourceRow {
 export interface CustomFacts {
   /** Unique for each row: cached encodings of an older row are not valid for a newer one. */
   readonly serial: number;
+  /** Identifies the content of the definition, and is the same on every master. */
+  readonly digest: string;
   /** The row as each served version has it, by the version's name: versions differ in schema, subresources and columns. The row of the
    *  table is the stored version's. */
   readonly views: ReadonlyMap<string, ResourceRow>;

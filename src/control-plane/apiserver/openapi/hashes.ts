@@ -1,0 +1,15 @@
+import { createHash } from "node:crypto";
+import type { Bytes } from "../../../lib/base/index.js";
+import type { ResourceRow } from "../resources/index.js";
+
+/**
+ * Stands for the code and the tables that write the documents of version 3. Clients keep a document for a year, so each change to its
+ * text has to change its hash. `hashes.test.ts` fails until this is the digest of today's documents.
+ */
+export const DOCUMENTS_DIGEST = "533e6708fd98ae294b156ef538ce1090a0c9de0761185b8deca58791ebedf4e6";
+
+export const etagOf = (body: Bytes | string): string => createHash("sha512").update(body).digest("hex").toUpperCase();
+
+/** Hashes what a document of version 3 is made from, so that the index can name all documents without building any. */
+export const hashOfGroup = (name: string, rows: readonly ResourceRow[]): string =>
+  etagOf([DOCUMENTS_DIGEST, name, ...rows.map((row) => row.custom?.digest ?? row.resource).sort()].join(" "));
