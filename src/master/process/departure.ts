@@ -62,8 +62,9 @@ export class Departure {
     const apiDrained = vipManager === undefined ? thread?.drain() : vipManager.prepareToLeave().then(() => thread?.drain());
     await Promise.all(clientPorts.map((port) => port.acceptBacklog()));
     const waitEnded = new AbortController();
+    const isOnlyMember = member.state.members.list().every(({ id }) => id === member.id);
     const portsDrained = Promise.race([
-      Promise.all(clientPorts.map((port) => port.drain())),
+      Promise.all(clientPorts.map((port) => port.drain({ isOnlyMember }))),
       this.#untilOnlyCallersRemain(waitEnded.signal),
     ]);
     this.openEndedCalls.endAll();

@@ -39,8 +39,11 @@ export interface ClientPort {
   sendAway(): void;
   /** Accepts the connections that are waiting. Call `drain` as soon as this resolves, so that it resets none. */
   acceptBacklog(): Promise<void>;
-  /** Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
-  drain(): Promise<void>;
+  /**
+   * Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit.
+   * The only member of a cluster has nowhere to send its clients, so it does not wait for the next request of an idle connection.
+   */
+  drain(options: { readonly isOnlyMember: boolean }): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -124,7 +127,10 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       drainer.sendAway();
     },
     acceptBacklog: () => acceptBacklog(server),
-    drain: () => drainConnections(server, { grpc, drainer, undecided }),
+    drain: ({ isOnlyMember }) => {
+      if (isOnlyMember) drainer.sendAway();
+      return drainConnections(server, { grpc, drainer, undecided });
+    },
     close: async () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       secured?.close();
