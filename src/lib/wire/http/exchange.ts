@@ -35,7 +35,6 @@ export class HttpExchange implements Part {
   readonly #stream: Http2Stream<Part>;
   #held = 0;
   #cameBytes = 0;
-  #lateBytes = 0;
   #over = false;
 
   constructor(host: ExchangeHost, stream: Http2Stream<Part>, head: HttpHead) {
@@ -98,18 +97,9 @@ export class HttpExchange implements Part {
 
   #end(): void {
     this.#finish();
+    if (!this.#stream.remoteClosed) this.#stream.app = new LateBody(this.#host.connection, this.#stream);
     // The client may still be sending, or waiting for a window update that would otherwise never come.
     this.resume();
-  }
-  /**
-   * Counts body bytes that arrive after the response. A client that sends many is stopped without an error (RFC 9113 8.1), after the
-   * response.
-   */
-  #late(bytes: number): void {
-    this.#lateBytes += bytes;
-    if (this.#lateBytes <= LATE_BYTES_MAX) return;
-    if (this.#stream.pending === undefined) this.#host.connection.reset(this.#stream, ERROR.none);
-    else this.pause();
   }
   #finish(): void {
     this.#over = true;
@@ -118,7 +108,7 @@ export class HttpExchange implements Part {
   }
 
   data(bytes: Bytes, last: boolean): void {
-    if (this.#over) return this.#late(bytes.length);
+    if (this.#over) return;
     this.#cameBytes += bytes.length;
     const { contentLength } = this.head;
     // RFC 9113 8.1.1: if it were forwarded over HTTP/1.1, data beyond the declared length would become a request of its own.
@@ -132,8 +122,33 @@ export class HttpExchange implements Part {
     this.handler?.cancelled();
   }
   drained(): void {
-    if (this.#over) this.#late(0);
-    else this.handler?.drained();
+    if (!this.#over) this.handler?.drained();
+  }
+}
+
+/**
+ * Takes the exchange's place once the response has ended, so that a stream which the client leaves open does not keep the request's headers
+ * and its handler in memory. A client that goes on to send much is stopped without an error (RFC 9113 8.1), after the response.
+ */
+class LateBody implements Part {
+  readonly #connection: Http2Connection<Part>;
+  readonly #stream: Http2Stream<Part>;
+  #bytes = 0;
+
+  constructor(connection: Http2Connection<Part>, stream: Http2Stream<Part>) {
+    this.#connection = connection;
+    this.#stream = stream;
+  }
+
+  data(bytes: Bytes): void {
+    this.#bytes += bytes.length;
+    if (this.#bytes <= LATE_BYTES_MAX) return;
+    if (this.#stream.pending === undefined) this.#connection.reset(this.#stream, ERROR.none);
+    else this.#connection.pause(this.#stream);
+  }
+  cancelled(): void {}
+  drained(): void {
+    this.data(NO_BYTES);
   }
 }
 
