@@ -7,7 +7,7 @@ import {
   type FaultSpan,
   WatchResumptionTracker,
 } from "../../src/faults/resumption/index.js";
-import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
+import { type ClientEvent, LEASES, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 
 const SCOPE: Scope = { start: "k/", end: "k0" };
@@ -171,6 +171,48 @@ describe("after its master was killed, a client", () => {
     ["another program", { client: "kubectl" }, 13, "skipped 1 from 13"],
   ])("resumes after an event that was sent to %s", (_, other, after, verdict) => {
     const steps = [open(0.5, "m3", { present: 4, ...other }), ...KILLED, send(11.6, "m3", 13), open(12, "m2", { after })];
+    expect(judge(steps).verdicts).toEqual([verdict]);
+  });
+  const TWIN = open(0.5, "m3", { present: 4 });
+  test("may resume from a progress notification that its other watch was sent", () => {
+    const progress = at(11.8, "m3", { kind: "progress", watch: 1, revision: 17 });
+    const steps = [TWIN, ...KILLED, send(11.6, "m3", 15), progress, open(12, "m2", { after: 17, present: 17 })];
+    expect(judge(steps).verdicts).toEqual(["not judged"]);
+  });
+  test("is blamed beside its twin if it resumes without a revision", () => {
+    expect(judge([TWIN, ...KILLED, send(11.6, "m3", 15), open(12, "m2", {})]).verdicts).toEqual(["skipped 3 from 13"]);
+  });
+  test("is fine beside its twin if it passes over no event", () => {
+    expect(judge([TWIN, ...KILLED, send(11.6, "m3", 15), open(12, "m2", { after: 12 })]).verdicts).toEqual(["fine"]);
+  });
+  test("keeps its shared position while a third watch repeats older events", () => {
+    const others = [TWIN, open(0.6, "m2", { after: 4 }, 2)];
+    const steps = [...others, ...KILLED, send(11.6, "m3", 15), send(11.7, "m2", 5, 2), open(12, "m2", { after: 15 })];
+    expect(judge(steps).verdicts).toEqual(["not judged"]);
+  });
+  test.each([
+    ["deletes", { verb: "delete" }, 14, "not judged"],
+    ["deletes in a transaction", { verb: "txn", changed: [{ name: "k/a", revision: 16, isGone: true }] }, 14, "not judged"],
+    ["only puts", { verb: "put" }, 14, "skipped 1 from 14"],
+    ["deletes, and has missed a put too", { verb: "delete" }, 15, "skipped 2 from 14"],
+  ])("%s before it closes a watch and starts afresh", (_, cleanup, present, verdict) => {
+    const killed = [...BEFORE, send(9.5, "m1", 13), kill(10, "m1"), commit(11, 14), open(12, "m2", { present })];
+    const freshStart = [write(39.5, cleanup), end(39.6, "m2", "by the client"), open(39.7, "m2", { present: 16 })];
+    expect(judge([...killed, ...freshStart]).verdicts).toEqual([verdict]);
+  });
+  test.each([
+    [LEASES, "not judged"],
+    ["pods", "skipped 3 from 13"],
+  ])("writes a Lease between two watches of %s", (resource, verdict) => {
+    const watched = { side: "api", resource };
+    const steps = [
+      open(1, "m1", { ...watched, after: 10 }),
+      kill(10, "m1"),
+      open(12, "m2", { ...watched, after: 15 }),
+      at(40, "m2", { ...watched, kind: "watch ended", watch: 1, how: "by the client" }),
+      write(40.5, { side: "api", resource: LEASES }),
+      open(41, "m2", { ...watched, after: 17 }),
+    ];
     expect(judge(steps).verdicts).toEqual([verdict]);
   });
   test("is judged by its read, although another watch of its user was sent the same events", () => {

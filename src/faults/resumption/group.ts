@@ -70,7 +70,7 @@ export class WatchGroup {
     this.#newWatches.push(watch);
     watch.newestSentInGroup = this.#newestSentRevisions.get(watch.opening.client) ?? 0;
   }
-  recordEvent({ opening: { client } }: Watch, revision: number): void {
+  recordSent({ opening: { client } }: Watch, revision: number): void {
     this.#newestSentRevisions.set(client, Math.max(revision, this.#newestSentRevisions.get(client) ?? 0));
   }
   close(watch: EndedWatch): void {

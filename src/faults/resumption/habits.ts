@@ -1,9 +1,11 @@
-import type { ClientEvent } from "../table/index.js";
+import { type ClientEvent, concernsLeaseOrEvent } from "../table/index.js";
 import type { MatchingEvents } from "./matching.js";
 import type { EndedWatch, WatchOpening } from "./watch.js";
 
 const toClientKey = ({ side, user, agent }: ClientEvent): string => JSON.stringify([side, user, agent]);
 const toScopeKey = (opening: WatchOpening): string => JSON.stringify([toClientKey(opening), opening.resource, opening.selection]);
+/** Controllers write Leases and Events all the time, so such a write says something only about a watch of that resource. */
+const toWriteKey = (event: ClientEvent): string => `${toClientKey(event)} ${concernsLeaseOrEvent(event) ? event.resource : ""}`;
 const increment = (counts: Map<string, number>, key: string): void => void counts.set(key, (counts.get(key) ?? 0) + 1);
 
 /** A watch whose client missed these events. */
@@ -15,6 +17,7 @@ interface Gap {
 interface VoluntaryClose {
   /** The revision that the watch had reached. */
   readonly revision: number;
+  readonly openedMs: number;
   readonly atMs: number;
 }
 
@@ -23,31 +26,38 @@ interface VoluntaryClose {
  * it. If a fault ends such a watch, its test may finish before the watch is resumed, and the missed events then belong to no test.
  *
  * A watcher that reconnects after a timeout of its own does the same. But the events that a suite misses are its own cleanup and setup,
- * so a fresh start counts only if the client has stored something between the two watches.
+ * so a fresh start counts only if the client has stored something between the two watches. A test may also clean up before it closes its
+ * watch, as with `defer cancel()`. A worker that deletes its jobs looks the same, so that explains only missed deletions.
  */
 export class WatchHabits {
   /** Maps each client, and each of its scopes, to the last watch that it closed. */
   readonly #lastCloses = new Map<string, VoluntaryClose>();
   readonly #lastWriteMs = new Map<string, number>();
+  readonly #lastDeletionMs = new Map<string, number>();
   readonly #freshStartCounts = new Map<string, number>();
 
-  addWrite(write: ClientEvent): void {
-    this.#lastWriteMs.set(toClientKey(write), write.atMs);
+  addWrite(write: Extract<ClientEvent, { readonly kind: "write" }>): void {
+    this.#lastWriteMs.set(toWriteKey(write), write.atMs);
+    if (write.verb.startsWith("delete") || write.changed.some(({ isGone }) => isGone))
+      this.#lastDeletionMs.set(toClientKey(write), write.atMs);
   }
 
   addVoluntaryClose(watch: EndedWatch): void {
     const { opening, end } = watch;
-    const close = { revision: watch.progressAt(end.atMs).caughtUpRevision, atMs: end.atMs };
+    const close = { revision: watch.progressAt(end.atMs).caughtUpRevision, openedMs: opening.atMs, atMs: end.atMs };
     for (const key of [toClientKey(opening), toScopeKey(opening)]) this.#lastCloses.set(key, close);
   }
 
   addOpening(opening: WatchOpening): void {
-    const lastWriteMs = this.#lastWriteMs.get(toClientKey(opening)) ?? Number.NEGATIVE_INFINITY;
-    for (const key of [toClientKey(opening), toScopeKey(opening)]) {
+    const clientKey = toClientKey(opening);
+    const writeKeys = [toWriteKey(opening), toWriteKey({ ...opening, resource: "" })];
+    const lastWriteMs = Math.max(...writeKeys.map((key) => this.#lastWriteMs.get(key) ?? Number.NEGATIVE_INFINITY));
+    const lastDeletionMs = this.#lastDeletionMs.get(clientKey) ?? Number.NEGATIVE_INFINITY;
+    for (const key of [clientKey, toScopeKey(opening)]) {
       const close = this.#lastCloses.get(key);
       this.#lastCloses.delete(key);
-      if (close === undefined || lastWriteMs < close.atMs) continue;
-      if (opening.after === undefined || opening.after > close.revision) increment(this.#freshStartCounts, key);
+      if (close === undefined || (opening.after !== undefined && opening.after <= close.revision)) continue;
+      if (lastWriteMs >= close.atMs || (key === clientKey && lastDeletionMs >= close.openedMs)) increment(this.#freshStartCounts, key);
     }
   }
 

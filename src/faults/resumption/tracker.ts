@@ -1,4 +1,4 @@
-import { type ClientEvent, concernsLeaseOrEvent, type ObjectVersion } from "../table/index.js";
+import type { ClientEvent, ObjectVersion } from "../table/index.js";
 import { CommitTimes } from "./commit-times.js";
 import { DeliveryDelays } from "./delivery-delays.js";
 import type { ResumptionPair, WatchGroup } from "./group.js";
@@ -145,7 +145,7 @@ export class WatchResumptionTracker {
   add(event: ClientEvent, journal: string): void {
     // A client may catch up by reading the watched keys again, so the groups need to know which keys each read covers.
     if (event.kind === "read" && event.covers !== undefined) this.#groupsByUser.get(toUserKey(event))?.recordRead(event, event.covers);
-    if (event.kind === "write" && event.outcome === "stored" && !concernsLeaseOrEvent(event)) this.#habits.addWrite(event);
+    if (event.kind === "write" && event.outcome === "stored") this.#habits.addWrite(event);
 
     const watchId = "watch" in event ? event.watch : undefined;
     if (watchId === undefined) return;
@@ -153,7 +153,10 @@ export class WatchResumptionTracker {
 
     const open = this.#openByJournal.get(journal)?.get(watchId);
     if (open === undefined) return;
-    if (event.kind === "progress") open.watch.recordProgressNotification(event.revision, event.atMs);
+    if (event.kind === "progress") {
+      open.watch.recordProgressNotification(event.revision, event.atMs);
+      open.group?.recordSent(open.watch, event.revision);
+    }
     // Initial events are skipped, because they describe existing objects and not changes.
     if (event.kind === "sent" && !event.isInitial) this.#addDelivery(open, event.shown, event.atMs);
     if (event.kind === "watch ended") {
@@ -221,7 +224,7 @@ export class WatchResumptionTracker {
     this.#commits.record(lastRevision, atMs);
     watch.firstEvent ??= { revision: firstRevision, atMs };
     watch.recordEvent(lastRevision, atMs);
-    group?.recordEvent(watch, lastRevision);
+    group?.recordSent(watch, lastRevision);
     this.#delays.recordDelivery(watch, firstRevision, atMs);
   }
 

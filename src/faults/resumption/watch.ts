@@ -98,7 +98,7 @@ export class Watch {
    * keys again. The checker sets this on a successor.
    */
   priorCaughtUpRevision = 0;
-  /** The newest event that any watch of the same user, software and keys had been sent when this one was opened. */
+  /** The newest revision that any watch of the same user, software and keys had been sent when this one was opened. */
   newestSentInGroup = 0;
   /** Maps each fault's index to the event that took longest from its commit to its delivery during that fault. */
   readonly lateEventsByFault = new Map<number, LateEvent>();

@@ -95,7 +95,8 @@ function findOverallGap({ plays }: Run): Gap | undefined {
   if (!plays.some(isPlayJudged)) return { text: "no reaction to a fault could be judged", fix: RUN_LONGER };
   const hasEndedWatches = plays.some(({ watches }) => watches.ended > 0);
   const hasAnswer = plays.some(({ watches, row }) => watches.judged > 0 || isJudged(row.checks));
-  return hasEndedWatches && !hasAnswer ? { text: "faults ended watches, but none of them could be judged", fix: RUN_LONGER } : undefined;
+  const fix = `${RUN_LONGER}; watchers of the same keys need different users`;
+  return hasEndedWatches && !hasAnswer ? { text: "faults ended watches, but none of them could be judged", fix } : undefined;
 }
 
 export function listUnmetDemands(evidence: Evidence, account: readonly AccountRow[], policy: Policy): readonly Gap[] {
