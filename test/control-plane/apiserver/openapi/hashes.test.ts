@@ -5,10 +5,17 @@ import { servedDefinition } from "../../../../src/control-plane/apiserver/custom
 import { customRules } from "../../../../src/control-plane/apiserver/custom/index.js";
 import { DOCUMENTS_DIGEST } from "../../../../src/control-plane/apiserver/openapi/hashes.js";
 import { OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.js";
-import { builtinRows, customRow, ResourceTable, Retirement } from "../../../../src/control-plane/apiserver/resources/index.js";
+import {
+  builtinRows,
+  customRow,
+  type ResourceRow,
+  ResourceTable,
+  Retirement,
+} from "../../../../src/control-plane/apiserver/resources/index.js";
+import type { JsonObject } from "../../../../src/kube/meta/index.js";
 import { answered, asked } from "../asked.js";
 
-const SPEC = {
+const SPEC: JsonObject = {
   type: "object",
   required: ["size"],
   properties: {
@@ -30,26 +37,27 @@ function rowOf({ group = "example.com", kind = "Widget", scope = "Namespaced", s
     ...version,
   };
   const crd = {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
     metadata: { name: `${names.plural}.${group}` },
     spec: { group, scope, names, versions: [served] },
     status: { acceptedNames: names, conditions: [{ type: "Established", status: "True" }] },
   };
-  return customRow(
-    servedDefinition(crd, () => crd),
-    customRules,
-    new Retirement(1),
-  );
+  const definition = servedDefinition(crd, () => crd);
+  return (definition && customRow(definition, customRules, new Retirement(1))) ?? expect.unreachable();
 }
-function serve(...custom) {
+function serve(...custom: ResourceRow[]) {
   const openApi = new OpenApi(new ResourceTable([...builtinRows, ...custom]), () => 0);
-  const get = async (url) => {
+  const get = async (url = "") => {
     const { request, info } = asked(url);
     const { code, text } = answered(await openApi.answer(request, info));
     expect(code, url).toBe(200);
     return text;
   };
-  const urls = async () =>
-    Object.fromEntries(Object.entries(JSON.parse(await get("/openapi/v3")).paths).map(([name, one]) => [name, one.serverRelativeURL]));
+  const urls = async () => {
+    const paths: Record<string, { serverRelativeURL: string }> = JSON.parse(await get("/openapi/v3")).paths;
+    return Object.fromEntries(Object.entries(paths).map(([name, one]) => [name, one.serverRelativeURL]));
+  };
   return { get, urls };
 }
 const WIDGETS = "apis/example.com/v1";
@@ -67,7 +75,7 @@ test("the index reads no schema", async () => {
   expect(await serve(unreadable).urls()).toHaveProperty([WIDGETS]);
 });
 
-test.for([
+test.for<[string, object]>([
   ["a description", { spec: { ...SPEC, description: "New." } }],
   ["the scope", { scope: "Cluster" }],
   ["the kind", { kind: "Gadget" }],
