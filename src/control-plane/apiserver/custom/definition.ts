@@ -23,7 +23,9 @@ export function servedDefinition(crd: KubeObject, reread: () => KubeObject, conv
   const spec = specOf(crd);
   const names = child(statusOf(crd), "acceptedNames");
   return {
-    digest: createHash("sha256").update(encodeJson([spec, names])).digest("base64"),
+    digest: createHash("sha256")
+      .update(encodeJson([spec, names]))
+      .digest("base64"),
     group: text(spec, "group"),
     namespaced: text(spec, "scope") === "Namespaced",
     names: {

@@ -124,8 +124,7 @@ export class OpenApi {
     const kept = dialect === 3 && isBuiltIn(of) ? BUILT_IN : this.#made;
     const known = kept.get(key);
     if (known && same(known.of, of)) return known.made;
-    const made =
-      form === "json" ? make() : this.#document(name, "json", of, make, dialect).then((json) => asProtobuf(json, dialect));
+    const made = form === "json" ? make() : this.#document(name, "json", of, make, dialect).then((json) => asProtobuf(json, dialect));
     kept.set(key, { of, made });
     return made;
   }
