@@ -59,11 +59,21 @@ const EXAMPLES = currentAndReleasedExamples(ROOT);
 const DRIVERS: Readonly<Record<string, (program: string, cwd: string) => Promise<void>>> = { "service.ts": playService };
 
 const UP = "trimast up --detach --roles store";
+const UP_WITH_API = "trimast up --detach --no-context";
 const loseDisks = (...names: readonly string[]): string => names.map((name) => `trimast kill ${name}; rm -r .trimast/${name}`).join("; ");
 const UNTIL_SICK = "for try in $(seq 300); do trimast status | grep -q sick.*preCandidate && break; sleep 0.2; done";
 /** These are the pages outside the guide that show commands with their output. */
 const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
-  "store/guarantees.md": { before: [UP], varying: /(?<=revision )\d+/g },
+  "store/guarantees.md": { before: [UP, "", "trimast reset --yes"], varying: /(?<=revision )\d+/g },
+  "store/tls.md": {},
+  "security/access.md": { before: [UP_WITH_API] },
+  "security/credentials.md": { before: [UP_WITH_API] },
+  "operations/backup.md": {},
+  "operations/dashboard.md": { before: [UP_WITH_API], varying: /(?<=:)\d+/g },
+  "operations/incidents.md": { before: [`${UP}; trimast kill m2`] },
+  "operations/monitoring.md": { before: [UP] },
+  "operations/planned-stops.md": { before: [UP] },
+  "operations/upgrade.md": { before: [UP] },
   "security/limits.md": { before: [UP] },
   "operations/resize.md": { before: [UP], varying: /(?<=:)\d+/g },
   "operations/recovery.md": {
