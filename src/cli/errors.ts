@@ -172,7 +172,12 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof KeyDamaged) return new CliError("TE0112", error.message, { fix: error.fix, cause: error });
   if (error instanceof EtcdError && error.code === "userEmpty")
     return new CliError("TE0502", error.message, {
-      fix: "the store requires authentication: add --user root:PASSWORD, or set TRIMAST_USER=root:PASSWORD",
+      fix: "the store requires authentication: add --user NAME:PASSWORD, or set TRIMAST_USER=NAME:PASSWORD",
+      cause: error,
+    });
+  if (error instanceof EtcdError && error.code === "permissionDenied")
+    return new CliError("TE0502", error.message, {
+      fix: "use another --user, or let root grant the permission: trimast etcdctl role grant-permission --help",
       cause: error,
     });
   if (error instanceof EtcdError && error.code === "requestTooLarge")

@@ -193,6 +193,7 @@ describe("after its master was killed, a client", () => {
   test.each([
     ["deletes", { verb: "delete" }, 14, "not judged"],
     ["deletes in a transaction", { verb: "txn", changed: [{ name: "k/a", revision: 16, isGone: true }] }, 14, "not judged"],
+    ["deleted before the watch began", { verb: "delete", atMs: 11_500 }, 14, "skipped 1 from 14"],
     ["only puts", { verb: "put" }, 14, "skipped 1 from 14"],
     ["deletes, and has missed a put too", { verb: "delete" }, 15, "skipped 2 from 14"],
   ])("%s before it closes a watch and starts afresh", (_, cleanup, present, verdict) => {
@@ -214,6 +215,18 @@ describe("after its master was killed, a client", () => {
       open(41, "m2", { ...watched, after: 17 }),
     ];
     expect(judge(steps).verdicts).toEqual([verdict]);
+  });
+  test("is not excused for a missed deletion because it deletes a Lease", () => {
+    const pods = { side: "api", resource: "pods" };
+    const steps = [
+      open(1, "m1", { ...pods, after: 13 }),
+      kill(10, "m1"),
+      open(12, "m2", { ...pods, after: 14 }),
+      write(39, { side: "api", resource: LEASES, verb: "delete" }),
+      at(40, "m2", { ...pods, kind: "watch ended", watch: 1, how: "by the client" }),
+      open(41, "m2", { ...pods, after: 17 }),
+    ];
+    expect(judge(steps).verdicts).toEqual(["skipped 1 from 14"]);
   });
   test("is judged by its read, although another watch of its user was sent the same events", () => {
     const steps = [open(0.5, "m3", { present: 4 }), ...KILLED, send(11.6, "m3", 13), read(12, 13), open(12, "m2", { after: 13 })];

@@ -57,7 +57,8 @@ export async function followGuide(page: string, project: string, situation: Situ
   const path = `${join(project, "node_modules/.bin")}${delimiter}${process.env["PATH"]}`;
   const env: NodeJS.ProcessEnv = { ...process.env, PATH: path, TRIMAST_PORTS: "auto", NO_COLOR: "1" };
   // npx would only add a start of npm to each command.
-  const toProgram = (command: string) => (command.startsWith("until ") ? command : `exec ${command.replace(/^npx /, "node_modules/.bin/")}`);
+  const toProgram = (command: string) =>
+    command.startsWith("until ") ? command : `exec ${command.replace(/^npx /, "node_modules/.bin/")}`;
   const start = (command: string) => spawn("sh", ["-c", `exec 2>&1; ${toProgram(command)}`], { cwd: project, env });
   const background: ChildProcess[] = [];
   const run = async (command: string, stopAfter?: string) => {

@@ -64,7 +64,7 @@ const loseDisks = (...names: readonly string[]): string => names.map((name) => `
 const UNTIL_SICK = "for try in $(seq 300); do trimast status | grep -q sick.*preCandidate && break; sleep 0.2; done";
 /** These are the pages outside the guide that show commands with their output. */
 const REFERENCE_PAGES: Readonly<Record<string, Situation>> = {
-  "store/guarantees.md": { before: [UP, "", "trimast reset --yes"], varying: /(?<=revision )\d+/g },
+  "store/guarantees.md": { before: [UP, "", "", "trimast reset --yes"], varying: /(?<=revision )\d+/g },
   "store/tls.md": {},
   "security/access.md": { before: [UP_WITH_API] },
   "security/credentials.md": { before: [UP_WITH_API] },

@@ -178,32 +178,6 @@ test("a connection whose watch the stop has ended takes one more write", async (
   expect((await at.run(["stop", "--data-dir", "data"])).stderr).toContain("trimast down");
 });
 
-test("the only member finishes a write that it has begun, and does not wait for an idle connection", async () => {
-  const D = ["--data-dir", "alone"];
-  await at.done("up", "--detach", "--masters", "1", "--roles", "store", "--ports", "auto", "--no-context", ...D);
-  const { masters, spec } = at.clusterFile("alone");
-  const [url = ""] = spec.masters[0]?.clientUrls ?? [];
-  const write = request(`${url}/v3/kv/put`, { method: "POST", agent: false, headers: { expect: "100-continue" } });
-  const written = once(write, "response");
-  await once(write, "continue");
-  const idle = connectTcp(Number(new URL(url).port), "127.0.0.1").on("error", () => {});
-  const closed = new Promise((done) => idle.on("close", done));
-  let received = "";
-  idle.on("data", (part) => (received += part));
-  const ask = () => idle.write("GET /version HTTP/1.1\r\nhost: store\r\n\r\n");
-  ask();
-  await until("the first response", () => received.includes("etcdserver"));
-
-  process.kill(masters[0]?.pid ?? Number.NaN, "SIGTERM");
-  await until("the port is closed", () => isRefused(url));
-  ask();
-  await closed;
-  expect(received.match(/HTTP\/1.1 200/g)).toHaveLength(1);
-  write.end('{"key":"YQ=="}');
-  expect((await written)[0].resume().statusCode).toBe(200);
-  await at.done("down", ...D);
-});
-
 test("a watch that begins at a stopping API server is served, and ends normally", async () => {
   const master = await findMaster("follower");
   const [ca, cert, key] = ["ca.crt", "admin.crt", "admin.key"].map((name) => at.read(`data/pki/${name}`));

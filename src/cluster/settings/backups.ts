@@ -13,7 +13,7 @@ export const BACKUP_KEYS = {
     about: "where each master creates a folder for its backups, such as another disk; relative to this file",
     defaultNote: "`backups` in the data directory",
   }),
-  intervalMs: key({ key: "interval", type: value.duration, default: "6h", about: "time between two backups of a master" }),
+  intervalMs: key({ key: "interval", type: value.duration, default: "6h", about: "time between two backups of a master, at least 1s" }),
   keep: key({
     type: value.integer({ minimum: 1 }),
     default: 5,

@@ -39,7 +39,7 @@ export class WatchHabits {
   addWrite(write: Extract<ClientEvent, { readonly kind: "write" }>): void {
     this.#lastWriteMs.set(toWriteKey(write), write.atMs);
     if (write.verb.startsWith("delete") || write.changed.some(({ isGone }) => isGone))
-      this.#lastDeletionMs.set(toClientKey(write), write.atMs);
+      this.#lastDeletionMs.set(toWriteKey(write), write.atMs);
   }
 
   addVoluntaryClose(watch: EndedWatch): void {
@@ -51,8 +51,8 @@ export class WatchHabits {
   addOpening(opening: WatchOpening): void {
     const clientKey = toClientKey(opening);
     const writeKeys = [toWriteKey(opening), toWriteKey({ ...opening, resource: "" })];
-    const lastWriteMs = Math.max(...writeKeys.map((key) => this.#lastWriteMs.get(key) ?? Number.NEGATIVE_INFINITY));
-    const lastDeletionMs = this.#lastDeletionMs.get(clientKey) ?? Number.NEGATIVE_INFINITY;
+    const findLatest = (times: ReadonlyMap<string, number>): number => Math.max(...writeKeys.flatMap((key) => times.get(key) ?? []));
+    const [lastWriteMs, lastDeletionMs] = [findLatest(this.#lastWriteMs), findLatest(this.#lastDeletionMs)];
     for (const key of [clientKey, toScopeKey(opening)]) {
       const close = this.#lastCloses.get(key);
       this.#lastCloses.delete(key);

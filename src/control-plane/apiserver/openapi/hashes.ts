@@ -6,7 +6,7 @@ import type { ResourceRow } from "../resources/index.js";
  * Stands for the code and the tables that write the documents of version 3. Clients keep a document for a year, so each change to its
  * text has to change its hash. `hashes.test.ts` fails until this is the digest of today's documents.
  */
-export const DOCUMENTS_DIGEST = "533e6708fd98ae294b156ef538ce1090a0c9de0761185b8deca58791ebedf4e6";
+export const DOCUMENTS_DIGEST = "173b02428f0e8a4f2b5b35b2c735565cd613487baf9c7cddbb7ac92064b1550f";
 
 export const etagOf = (body: Bytes | string): string => createHash("sha512").update(body).digest("hex").toUpperCase();
 

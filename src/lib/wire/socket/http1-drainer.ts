@@ -10,6 +10,8 @@ export class Http1Drainer {
   readonly #upgraded = new Set<Socket>();
   /** While this is true, every connection, including a new one, is closed after its next request. */
   isLasting = false;
+  /** While draining lasts, an idle connection is kept for this long after its last response. */
+  nextRequestMsMax = NEXT_REQUEST_MS_MAX;
 
   track(server: Server): void {
     server.on("connection", (socket: Socket) =>
@@ -55,12 +57,12 @@ export class Http1Drainer {
    * therefore stays open for one more request, whose response announces the end.
    */
   #closeIdle(socket: Socket, idleMs: number): void {
-    if (!this.isLasting || idleMs >= NEXT_REQUEST_MS_MAX) return socket.destroySoon();
+    if (!this.isLasting || idleMs >= this.nextRequestMsMax) return socket.destroySoon();
     const closeUnlessUsed = (): void => {
       if (!this.#connections.has(socket) && !this.#upgraded.has(socket)) socket.destroySoon();
     };
     // The extra turn reads a request that arrived while this process did not run.
-    setTimeout(() => setImmediate(closeUnlessUsed), NEXT_REQUEST_MS_MAX - idleMs).unref();
+    setTimeout(() => setImmediate(closeUnlessUsed), this.nextRequestMsMax - idleMs).unref();
   }
 
   /** Sessions such as `kubectl exec` have no end that a server could wait for. */

@@ -18,7 +18,7 @@ import {
 import { certificateNames } from "./certificate-names.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
-import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
+import { CONNECTIONS_MAX, ONLY_MEMBER_NEXT_REQUEST_MS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
 
 /**
  * Shakes hands on a socket and gives back one that is verified. `certificateName` is the common name of its certificate, and `commonName`
@@ -39,10 +39,7 @@ export interface ClientPort {
   sendAway(): void;
   /** Accepts the connections that are waiting. Call `drain` as soon as this resolves, so that it resets none. */
   acceptBacklog(): Promise<void>;
-  /**
-   * Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit.
-   * The only member of a cluster has nowhere to send its clients, so it does not wait for the next request of an idle connection.
-   */
+  /** Accepts no more connections, and resolves when the open ones have finished their calls and closed. It has no time limit. */
   drain(options: { readonly isOnlyMember: boolean }): Promise<void>;
   close(): Promise<void>;
 }
@@ -128,7 +125,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     },
     acceptBacklog: () => acceptBacklog(server),
     drain: ({ isOnlyMember }) => {
-      if (isOnlyMember) drainer.sendAway();
+      if (isOnlyMember) drainer.nextRequestMsMax = ONLY_MEMBER_NEXT_REQUEST_MS_MAX;
       return drainConnections(server, { grpc, drainer, undecided });
     },
     close: async () => {

@@ -48,3 +48,8 @@ export const BATCHED_TOTAL_BYTES_MAX = 2 * 1024 * 1024;
 
 /** A stopping member lets a watch, a keep-alive or a lock run for this long, so that its client has read GOAWAY before the call ends. */
 export const OPEN_ENDED_GRACE_MS = 100;
+/**
+ * The only member of a cluster has nowhere to send its clients, so its stop keeps an idle HTTP/1.1 connection only this long. That is
+ * enough for a busy client, whose next write would otherwise meet the closing connection and have an unknown outcome.
+ */
+export const ONLY_MEMBER_NEXT_REQUEST_MS_MAX = 100;

@@ -21,11 +21,13 @@ const SPEC: JsonObject = {
   properties: {
     size: { type: "integer", description: "How many.", default: 1 },
     port: { "x-kubernetes-int-or-string": true },
+    limits: { type: "object", additionalProperties: { type: "string" } },
+    mode: { type: "string", anyOf: [{ enum: ["a"] }, { enum: ["b"] }], allOf: [{ minLength: 1 }] },
     tags: { type: "array", nullable: true, items: { type: "string" } },
     template: { type: "object", "x-kubernetes-embedded-resource": true, "x-kubernetes-preserve-unknown-fields": true },
   },
 };
-function rowOf({ group = "example.com", kind = "Widget", scope = "Namespaced", spec = SPEC, version = {} } = {}) {
+function rowOf({ group = "example.com", kind = "Widget", scope = "Namespaced", spec = SPEC, version = {}, accepted = {} } = {}) {
   const names = { plural: `${kind.toLowerCase()}s`, singular: kind.toLowerCase(), kind, listKind: `${kind}List` };
   const served = {
     name: "v1",
@@ -41,7 +43,7 @@ function rowOf({ group = "example.com", kind = "Widget", scope = "Namespaced", s
     kind: "CustomResourceDefinition",
     metadata: { name: `${names.plural}.${group}` },
     spec: { group, scope, names, versions: [served] },
-    status: { acceptedNames: names, conditions: [{ type: "Established", status: "True" }] },
+    status: { acceptedNames: { ...names, ...accepted }, conditions: [{ type: "Established", status: "True" }] },
   };
   const definition = servedDefinition(crd, () => crd);
   return (definition && customRow(definition, customRules, new Retirement(1))) ?? expect.unreachable();
@@ -79,6 +81,7 @@ test.for<[string, object]>([
   ["a description", { spec: { ...SPEC, description: "New." } }],
   ["the scope", { scope: "Cluster" }],
   ["the kind", { kind: "Gadget" }],
+  ["the accepted names", { accepted: { listKind: "Widgets" } }],
   ["the subresources", { version: { subresources: {} } }],
   ["the selectable fields", { version: { selectableFields: [] } }],
 ])("a change to %s of a CRD gives its group a new address, and no other", async ([, change]) => {
