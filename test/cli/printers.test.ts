@@ -460,5 +460,8 @@ describe("style", () => {
 });
 
 test("a store that wants a user is answered with the flag that names one", () => {
-  expect(errorText(PLAIN, toCliError(new EtcdError("userEmpty")))).toContain("--user root");
+  expect(errorText(PLAIN, toCliError(new EtcdError("userEmpty")))).toContain("--user NAME:PASSWORD");
+});
+test("a denied permission is answered with the command that grants one", () => {
+  expect(errorText(PLAIN, toCliError(new EtcdError("permissionDenied")))).toContain("role grant-permission");
 });
