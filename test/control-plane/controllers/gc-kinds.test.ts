@@ -49,6 +49,11 @@ test.each(CASES)("a deleted definition takes along what its objects own: $name",
       await Promise.all(Array.from({ length: Math.min(100, dependents - n) }, (_, k) => ownedBy(`${plural}-${i}-${n + k}`, owner)));
   }
   expect(await left(kind)).toBe(owners * dependents);
+  // As in Kubernetes, the collector cannot know of a kind that came and went between two discoveries. It ends a foreground deletion only
+  // when its watch has shown that object, and so all earlier ones.
+  await custom.create({ metadata: { name: "last" } } as never);
+  await custom.delete("last", { propagationPolicy: "Foreground" });
+  await until("the collector watches the kind", async () => (await custom.list()).items.length === owners);
   await definitions.delete(`${plural}.garden.dev`);
   await until("all are gone", async () => (await left(kind, 1)) === 0);
 });
