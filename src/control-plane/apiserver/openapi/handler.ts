@@ -35,7 +35,7 @@ interface Kept {
 }
 const same = (a: Kept["of"], b: Kept["of"]): boolean => a.length === b.length && a.every((row, i) => row === b[i]);
 interface Made {
-  /** The JSON form and the protobuf form have the same. */
+  /** The JSON form and the protobuf form of a document have the same ETag. */
   readonly etag: string;
   readonly zipped: Bytes;
 }

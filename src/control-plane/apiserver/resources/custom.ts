@@ -19,7 +19,7 @@ import type {
 
 /** A custom resource definition as the API serves it: a summary, without the schemas. */
 export interface CustomDefinition {
-  /** Is equal for two definitions only if their specs and their accepted names are. */
+  /** Two definitions have the same digest only if their specs and their accepted names are equal. */
   readonly digest: string;
   readonly group: string;
   readonly namespaced: boolean;

@@ -219,7 +219,7 @@ export interface CustomFacts {
   /** The row as each served version has it, by the version's name: versions differ in schema, subresources and columns. The row of the
    *  table is the stored version's. */
   readonly views: ReadonlyMap<string, ResourceRow>;
-  /** As `views`, but with the versions that are not served: managers that wrote in one of them still own their fields. */
+  /** This has the row of every version, served or not, because a field manager that wrote in an unserved version still owns its fields. */
   readonly definedViews: ReadonlyMap<string, ResourceRow>;
   /** The version in which objects are stored. */
   readonly stored: GroupVersionKind;
