@@ -1,10 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { longCases } from "../kit/long.js";
 import { Lan, missingForMachines } from "../kit/machines.js";
+import { linkPackage, NPX } from "../kit/manual.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 
@@ -16,9 +17,6 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = ["README.md", ...longCases(["docs/setup/install.md"]), "docs/testing/faults.md"];
 const MS_MAX = 900_000;
 const ADDRESS = "10.78.0.1";
-
-/** npx is one more start of Node.js and npm, and does the same for each: only the first command uses the real one. */
-const NPX = `npx() { program=$1; shift; "node_modules/.bin/$program" "$@"; }`;
 
 const missing = missingForMachines() ?? missingProgram("kubectl", "nft", "npx");
 
@@ -86,10 +84,7 @@ else {
       "out",
       'oifname != "lo" meta l4proto { tcp, udp } add @seen { meta l4proto . ip daddr . th dport }',
     );
-    // As `npm install` leaves it.
-    mkdirSync(join(directory, "node_modules/.bin"), { recursive: true });
-    symlinkSync(ROOT, join(directory, "node_modules/trimast"));
-    symlinkSync("../trimast/dist/trimast.js", join(directory, "node_modules/.bin/trimast"));
+    linkPackage(directory);
     symlinkSync(join(ROOT, "examples"), join(directory, "examples"));
     writeFileSync(join(directory, "package.json"), JSON.stringify({ name: "laptop", scripts: { start: "trimast up" } }));
   });
@@ -116,6 +111,7 @@ else {
       );
       expect(commands.length).toBeGreaterThan(20);
       expect(commands.filter((command) => command.includes("examples/"))).toHaveLength(Object.keys(FINDINGS).length);
+      // Only this first command uses the real npx.
       await run("npx trimast up --detach");
       const prelude = [NPX, "export KUBECONFIG=.trimast/kubeconfig"];
       for (const command of commands) {
