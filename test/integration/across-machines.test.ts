@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { MachineApi } from "../kit/machine-api.js";
 import { canMakeMachines, Lan, missingForMachines } from "../kit/machines.js";
+import { blockOf } from "../kit/manual.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
@@ -15,14 +16,17 @@ const addressOf = (name: string): string => `10.77.0.${name.slice(1)}`;
 const CLIENT = "certs/etcd";
 const HANDOVER = "handing over the leadership";
 
-const configOf = (masters: readonly string[]): string => `apiVersion: trimast.dev/v1alpha1
-kind: Cluster
-spec:
-  front: ${SHARED}:6443
-  tls: { cluster: true }
-  masters:
-${masters.map((m) => `    - { name: ${m}, client: "${addressOf(m)}:2379", peer: "${addressOf(m)}:2380", apiserver: "${addressOf(m)}:6443" }`).join("\n")}
-`;
+const PAGE = "operations/masters-by-hand.md";
+
+/** Returns the page's cluster file for this network. `third` is the name of the third master, which a test replaces. */
+const configOf = (third: string): string =>
+  blockOf(PAGE, "yaml")
+    .replaceAll("10.0.0.3:", `${addressOf(third)}:`)
+    .replaceAll("10.0.0.", "10.77.0.")
+    .replace("m3", third);
+/** Returns the arguments of the page's first `trimast` command in a block of that language, with the test's cluster file. */
+const argumentsOf = (language: string, config: string): readonly string[] =>
+  (/trimast ((?:certs|master) --.*)/.exec(blockOf(PAGE, language))?.[1] ?? "").replace(/\S*cluster\.yaml/, config).split(" ");
 
 /** Said here, because a skipped test is easily overlooked. */
 const possible = canMakeMachines();
@@ -49,8 +53,12 @@ describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on
 
   /** What copying the folder to the machine does. */
   const copyCertificates = (name: string): void => cpSync(join(directory, "certs", name), join(directory, name), { recursive: true });
-  const startMaster = (name: string, config: string, ...more: readonly string[]): void =>
-    lan.start(name, name, ["master", "--config", config, "--name", name, "--data-dir", name, ...more], cwd());
+  const startMaster = (name: string, config: string, ...more: readonly string[]): void => {
+    const args = argumentsOf("ini", config).map((word) => (word === "m1" || word === "/var/lib/trimast" ? name : word));
+    // The master must never use the directory of a real installation.
+    expect(args.filter((word) => word.startsWith("/"))).toEqual([]);
+    lan.start(name, name, [...args, ...more], cwd());
+  };
   const allAreUp = (on: string, dataDir = on): Promise<string> =>
     until(`${on} sees three masters and a leader`, async () => {
       const { up, leader } = (await status(on, dataDir)).quorum;
@@ -67,7 +75,7 @@ describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on
     for (const name of ["m1", "m2", "m3", "m4"]) lan.add(name, addressOf(name));
     lan.add("desk", "10.77.0.50");
     api = new MachineApi((command) => lan.inside("desk", command), join(directory, "certs/kubeconfig"));
-    write("c.yaml", configOf(["m1", "m2", "m3"]));
+    write("c.yaml", configOf("m3"));
   });
   afterAll(async () => {
     await api.close();
@@ -81,7 +89,7 @@ describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on
   });
 
   test("with them the three are a whole cluster: pods run on nodes of a fourth machine, and their logs can be read", async () => {
-    await lan.trimast("desk", ["certs", "--config", "c.yaml", "--out", "certs"], cwd());
+    await lan.trimast("desk", argumentsOf("sh", "c.yaml"), cwd());
     for (const name of ["m1", "m2", "m3"]) {
       copyCertificates(name);
       startMaster(name, "c.yaml");
@@ -130,7 +138,7 @@ describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on
     await until("m3 is removed", async () => (await etcdctl("m1", "member", "remove", id)) !== "");
     const at = `--peer-urls=https://${addressOf("m4")}:2380`;
     await until("m4 is added", async () => (await etcdctl("m1", "member", "add", "m4", at)) !== "");
-    write("new.yaml", configOf(["m1", "m2", "m4"]));
+    write("new.yaml", configOf("m4"));
     await lan.trimast("desk", ["certs", "--config", "new.yaml", "--out", "certs"], cwd());
     copyCertificates("m4");
     startMaster("m4", "new.yaml", "--initial-cluster-state", "existing");
@@ -161,7 +169,7 @@ describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on
     expect(codes.filter((code) => code !== undefined && code !== 0)).toEqual([]);
 
     // The order of such stops is a race, so the two cases for a leader are played one by one. No timeout ends a leadership meanwhile.
-    write("stores.yaml", `${configOf(names)}  store: { electionTimeout: 50s }\n`);
+    write("stores.yaml", `${configOf("m4")}  store: { electionTimeout: 50s }\n`);
     await lan.trimast("desk", ["certs", "--config", "stores.yaml", "--out", "stores"], cwd());
     const dataDir = (name: string) => ["--data-dir", `stores/${name}`];
     for (const name of names)
