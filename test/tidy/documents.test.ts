@@ -1,6 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { EXAMPLES, NOT_RUN, RUN_ELSEWHERE } from "../integration/first-examples.js";
+import { blockOf } from "../kit/manual.js";
 import { slashed } from "../kit/systems.js";
 import { GROUPS } from "../rooms.js";
 
@@ -79,4 +81,22 @@ describe("documents", () => {
     expect(PAGES.filter((page) => leadsOut.test(textOf(page)))).toEqual([]);
   });
   test("the README stays on two screens", () => expect(textOf("README.md").split("\n").length).toBeLessThanOrEqual(100));
+});
+
+describe("the first examples of the manual", () => {
+  test("are run by a test, or their page is listed with a reason", () => {
+    const pages = PAGES.map((name) => name.slice("docs/".length));
+    // test/integration/install.test.ts plays the guide, and checks that it plays every other page with such a block.
+    const played = pages.filter((page) => page.startsWith("guide/") || textOf(`docs/${page}`).includes("```console"));
+    const first = EXAMPLES.filter(({ begins, isFirst }) => begins === undefined || isFirst).map(({ page }) => page);
+    expect([...played, ...first, ...Object.keys(RUN_ELSEWHERE), ...Object.keys(NOT_RUN)].sort()).toEqual(pages.sort());
+  });
+  test("are named with tests that exist", () =>
+    expect(Object.values(RUN_ELSEWHERE).filter((file) => !existsSync(join(ROOT, "test/integration", file)))).toEqual([]));
+  test("begin on the first screen", () => {
+    const late = EXAMPLES.filter(({ page }) => !textOf(`docs/${page}`).split("\n", 20).join("\n").includes("```"));
+    expect(late.map(({ page }) => page)).toEqual([]);
+  });
+  test("include the same command for CI on the pages about CI and chaos", () =>
+    expect(blockOf("testing/chaos.md", "sh")).toBe(blockOf("testing/ci.md", "sh", "npx trimast run --chaos")));
 });

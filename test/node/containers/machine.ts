@@ -32,13 +32,17 @@ export const missingForContainers = (): string | undefined => missingRoot() ?? m
 
 const APPLETS = "sh cat echo sleep id ps httpd wget ip hostname kill touch mkdir mount ls dd head tail yes stty nc".split(" ");
 /** Debian's static busybox. */
-export function busyboxImage({ volumes = ["/tmp", "/var/lib/store"], entries = [] as readonly Entry[] } = {}): TestImage {
+export function busyboxImage({
+  volumes = ["/tmp", "/var/lib/store"],
+  entries = [] as readonly Entry[],
+  config: more = {},
+} = {}): TestImage {
   const busybox = { path: "bin/busybox", text: readFileSync(find("busybox") as string), mode: 0o755 };
   const links = APPLETS.map((name) => ({ path: `bin/${name}`, type: "2", link: "busybox" }));
   const users = { path: "etc/passwd", text: "root:x:0:0::/:/bin/sh\nweb:x:101:102::/:/bin/sh\n" };
   // As packages bring them that were made on a machine with many users.
   const foreign = { path: "etc/foreign", text: "", uid: 197_609, gid: 197_121 };
-  const config = { Volumes: Object.fromEntries(volumes.map((path) => [path, {}])) };
+  const config = { Volumes: Object.fromEntries(volumes.map((path) => [path, {}])), ...more };
   return makeImage({ layers: [[busybox, ...links, users, foreign, { path: "tmp/", type: "5", mode: 0o1777 }, ...entries]], config });
 }
 /** An archive of `test:1`. */
