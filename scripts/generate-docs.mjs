@@ -208,7 +208,12 @@ spec:
   store: { maxRequest: 8Mi }
 \`\`\`
 
-Save it as \`cluster.yaml\`, run \`trimast down\`, and then \`trimast up --config cluster.yaml\`. The cluster keeps its data, and later starts keep the setting.
+Save it as \`cluster.yaml\`, and restart the cluster with it. The cluster keeps its data, and later starts keep the setting.
+
+\`\`\`sh
+npx trimast down
+npx trimast up --detach --config cluster.yaml
+\`\`\`
 
 ## Precedence
 
