@@ -93,6 +93,7 @@ describe("kv arguments", () => {
     ["del", "a", ""],
     ["del", "caf\ufffd"],
     ["get", "a", "b", "--prefix"],
+    ["get", "a", "--keys-only", "-o", "value"],
     ["watch", "a", "--prefix", "--from-key"],
     ["put", "a", "1", "--lease", "xyz"],
   ])("kv %s %j %j is refused before it connects", async (...args) => {

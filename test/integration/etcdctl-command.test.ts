@@ -171,3 +171,21 @@ describe("trimast kv", { timeout: 120_000 }, () => {
     expect(keepers.map(({ child }) => child.exitCode)).toEqual([null, null]);
   });
 });
+
+test("-o value leaves out keys and labels", async () => {
+  const value = (...args: readonly string[]) => shop.done(...args, "-o", "value", ...DIRECTORY);
+  const granted = await value("kv", "lease", "grant", "900");
+  expect(granted).toMatch(/^[\da-f]+\n$/);
+  const id = granted.trim();
+  await value("kv", "put", "bare", "one");
+  expect(await value("kv", "put", "bare", "two", "--prev-kv", "--lease", id)).toBe("OK\none\n");
+  expect(await value("kv", "lease", "keep-alive", id, "--once")).toBe("900\n");
+  expect(await value("kv", "lease", "ttl", id, "--keys")).toMatch(/^[89]\d\d\nbare\n$/);
+  expect(await value("kv", "lease", "list")).toMatch(new RegExp(`^([\\da-f]+\\n)*${id}\\n([\\da-f]+\\n)*$`));
+  expect(await value("kv", "del", "bare", "--prev-kv")).toBe("1\ntwo\n");
+  expect(await value("kv", "lease", "revoke", id)).toBe(granted);
+  expect(await shop.run(["snapshot", "save", "bare.db", "-o", "value", ...DIRECTORY])).toMatchObject({
+    stdout: "bare.db\n",
+    stderr: expect.stringContaining("saved bare.db"),
+  });
+});

@@ -11,7 +11,7 @@ import {
 } from "../../compat/etcdctl/index.js";
 import type { OpResult, RangeRequest, RequestOp } from "../../store/etcd/api/index.js";
 import { fromRange } from "../../store/etcd/codec/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { type StoreFlags, withStore } from "../store-target.js";
 import { parseTxnFlags, parseTxnInput, parsing, readInput, type TxnFlags, toParsedLine } from "./arguments.js";
@@ -79,17 +79,20 @@ function printRange(
 
 function printResult(output: Output, result: OpResult, request: RequestOp | undefined, flags: KvFlags): void {
   if (result.kind === "range" && request?.kind === "range") printRange(output, result, request, flags);
+  const withKeys = flags.output !== "value";
   if (result.kind === "put") {
     output.line("OK");
-    printPairs(output, result.prevKv ? [result.prevKv] : []);
+    printPairs(output, result.prevKv ? [result.prevKv] : [], { withKeys });
   }
   if (result.kind === "deleteRange") {
     output.line(String(result.deleted));
-    printPairs(output, result.prevKvs);
+    printPairs(output, result.prevKvs, { withKeys });
   }
 }
 
 export async function get(key: string, end: string | undefined, flags: KeyFlags, out: Out): Promise<ExitCode> {
+  if (flags.keysOnly && flags.output === "value")
+    throw new CliError("TE0002", "--keys-only with -o value would print nothing", { fix: "leave out one of them" });
   const request = await parsing("get", () => parseRead([key, end], flags));
   return withStore(flags, async ({ api, context }) => {
     const range = await api.calls.unary(LAZY_RANGE, context, fromRange(request), true);

@@ -15,20 +15,24 @@ interface LeaseFlags extends KvFlags {
 
 const parseId = (text: string): Promise<LeaseId> => parsing("lease", () => parseLeaseId(toByteString(text), { isUnsigned: true }));
 
-function print(flags: KvFlags, out: Out, json: object, text: string): ExitCode {
-  return flags.output === "json" ? printJson(out, json) : printBatched(out, (output) => output.line(text));
+/** `values` are the lines of `-o value`, which a script can use as they are. */
+function print(flags: KvFlags, out: Out, json: object, text: string, values: readonly string[]): ExitCode {
+  if (flags.output === "json") return printJson(out, json);
+  return printBatched(out, (output) => {
+    for (const line of flags.output === "value" ? values : [text]) output.line(line);
+  });
 }
 
 export const grant = (seconds: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api, context }) => {
     const { id, ttl } = await api.leaseGrant(context, { id: NO_LEASE, ttl: wholeNumber(seconds, "the TTL") });
-    return print(flags, out, { id: hexId(id), ttl }, `lease ${hexId(id)} granted with TTL(${ttl}s)`);
+    return print(flags, out, { id: hexId(id), ttl }, `lease ${hexId(id)} granted with TTL(${ttl}s)`, [hexId(id)]);
   });
 
 export const revoke = (id: string, flags: LeaseFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api, context }) => {
     await api.leaseRevoke(context, await parseId(id));
-    return print(flags, out, { id, revoked: true }, `lease ${id} revoked`);
+    return print(flags, out, { id, revoked: true }, `lease ${id} revoked`, [id]);
   });
 
 /** Renews the lease until Ctrl-C. It waits through an outage for the lease's TTL, or for `--timeout` if that is longer. */
@@ -37,7 +41,7 @@ export const keepAlive = (id: string, flags: LeaseFlags, out: Out): Promise<Exit
     process.once("SIGINT", () => process.exit(EXIT.interrupted));
     const timeoutMs = context.deadlineMonotonicMs - performance.now();
     for await (const { ttl } of keepLeaseAlive(api, await parseId(id), { firstTimeoutMs: timeoutMs, outageMsMin: timeoutMs })) {
-      print(flags, out, { id, ttl }, `lease ${id} keepalived with TTL(${ttl})`);
+      print(flags, out, { id, ttl }, `lease ${id} keepalived with TTL(${ttl})`, [`${ttl}`]);
       if (flags.once) return EXIT.done;
     }
     throw new CliError("TE0502", `lease ${id} expired or revoked`);
@@ -48,11 +52,12 @@ export const timeToLive = (id: string, flags: LeaseFlags, out: Out): Promise<Exi
     const { ttl, grantedTtl, keys } = await api.leaseTimeToLive(context, { id: await parseId(id), keys: flags.keys === true });
     const attached = flags.keys ? `, attached keys([${keys.map(latin1).join(" ")}])` : "";
     const state = ttl < 0 ? "already expired" : `granted with TTL(${grantedTtl}s), remaining(${ttl}s)${attached}`;
-    return print(flags, out, { id, ttl, grantedTtl, ...(flags.keys && keysJson(keys)) }, `lease ${id} ${state}`);
+    const json = { id, ttl, grantedTtl, ...(flags.keys && keysJson(keys)) };
+    return print(flags, out, json, `lease ${id} ${state}`, [`${ttl}`, ...keys.map(latin1)]);
   });
 
 export const list = (flags: LeaseFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api, context }) => {
     const leases = (await api.leaseLeases(context)).leases.map(hexId);
-    return print(flags, out, { leases }, [`found ${leases.length} leases`, ...leases].join("\n"));
+    return print(flags, out, { leases }, [`found ${leases.length} leases`, ...leases].join("\n"), leases);
   });

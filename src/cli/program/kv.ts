@@ -31,7 +31,9 @@ function addUpkeep(program: Command, out: Out, done: Done): void {
 }
 
 function connected(command: Command): Command {
-  return withConnection(command).addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "value"]));
+  return withConnection(command).addOption(
+    new Option("-o, --output <format>", "output format; value leaves out keys and labels").choices(["text", "json", "value"]),
+  );
 }
 export function withConnection(
   command: Command,

@@ -24,7 +24,11 @@ export const saveSnapshot = (file: string, flags: SaveFlags, out: Out): Promise<
   withStore(flags, async ({ api }) => {
     const saved = await saveBackup({ store: api, file, dataDir: await findLocalDataDir(flags), withVolumes: flags.volumes === true });
     if (flags.output === "json") out.print(formatSavedAsJson(file, saved));
-    else printSaved(file, saved, out);
+    else if (flags.output === "value") {
+      // The warnings say what the backup lacks, so they must still reach the user.
+      printSaved(file, saved, { ...out, style: out.errorStyle, print: out.complain });
+      out.printData(file);
+    } else printSaved(file, saved, out);
     return EXIT.done;
   });
 
