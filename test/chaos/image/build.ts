@@ -11,7 +11,8 @@ const PROGRAMS = ["sh", "env", "flock", "mkdir", "chmod", "true", "cat", "sleep"
 const MORE_LIBRARIES = /\/lib(dl|rt|pthread|util|gcc_s|stdc\+\+)\.so\.\d+$/;
 
 async function importBase(root: string): Promise<void> {
-  const copy = (from: string, to = from): void => cpSync(from, join(root, to), { recursive: true, dereference: true });
+  // Node.js 24 refuses to copy a link a second time, and many programs share one loader.
+  const copy = (from: string, to = from): void => cpSync(realpathSync(from), join(root, to), { recursive: true, dereference: true });
   const addProgram = async (path: string, to: string): Promise<void> => {
     copy(path, to);
     for (const word of (await run(["ldd", path])).split(/\s+/)) if (word.startsWith("/")) copy(resolve(word));
