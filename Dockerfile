@@ -2,7 +2,7 @@
 # podman build -t trimast --format docker .      (podman's own format has no health check)
 #
 # BASE needs Node.js, npm, sh and flock. docs/setup/image.md describes the image.
-ARG BASE=docker.io/library/node:24-slim
+ARG BASE=docker.io/library/node:26-slim
 
 FROM ${BASE} AS build
 WORKDIR /source

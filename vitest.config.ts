@@ -34,7 +34,7 @@ export default defineConfig(({ mode }) => {
       maxWorkers: WORKERS,
       // With V8's small initial heap, simulations and properties spend much of their time on collecting garbage.
       execArgv: ["--min-semi-space-size=16", "--initial-old-space-size=256"],
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       // The built package needs no transformation.
       server: { deps: { external: [/\/dist\/lib\//] } },
       sequence: { sequencer: LongestFirst },

@@ -29,7 +29,7 @@ async function build(options) {
 function newest(folder) {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((f) => f.isFile())
-    .reduce((at, f) => Math.max(at, statSync(join(f.parentPath ?? f.path, f.name)).mtimeMs), 0);
+    .reduce((at, f) => Math.max(at, statSync(join(f.parentPath, f.name)).mtimeMs), 0);
 }
 function fresh() {
   if (!existsSync(ENTRY) || (process.argv.includes("--types") && !existsSync(join(OUT, "types")))) return false;
@@ -51,7 +51,7 @@ const COMMON = {
   bundle: true,
   splitting: true,
   platform: "node",
-  target: "node20",
+  target: "node26",
   format: "esm",
   minifySyntax: true,
   external: Object.keys(dependencies),
@@ -69,7 +69,7 @@ const PROGRAMS = {
   "api-thread": "src/master/process/api/api-thread.ts",
 };
 
-const TO_COMMONJS = { format: "cjs", platform: "node", target: "node20", supported: { "dynamic-import": false } };
+const TO_COMMONJS = { format: "cjs", platform: "node", target: "node26", supported: { "dynamic-import": false } };
 /** Bundled libraries require only Node's own modules, so any path will do if a user's bundler has removed `import.meta`. */
 const REQUIRE_BANNER =
   'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url ?? globalThis.process.execPath);';
@@ -139,7 +139,7 @@ const digestOf = (...contents) =>
 
 /** Returns one file of CommonJS with all that the entry point imports. */
 async function bundleWhole(entryPoint, options = {}) {
-  const whole = { bundle: true, platform: "node", target: "node20", format: "cjs", write: false, logLevel: "warning" };
+  const whole = { bundle: true, platform: "node", target: "node26", format: "cjs", write: false, logLevel: "warning" };
   return (await build({ ...whole, entryPoints: [entryPoint], ...options })).outputFiles[0].text;
 }
 
@@ -181,7 +181,7 @@ async function buildSpareCopies(parts, spareCopyPrefix) {
 const readPage = (out) =>
   readdirSync(join(out, "page"), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
     .map((path) => [relative(out, path).replaceAll("\\", "/"), readFileSync(path)]);
 
 /** Writes the archive that `src/lib/host/start` loads, and a small file for each program that calls it. The page must have been built. */

@@ -2,15 +2,9 @@
 import { readFileSync } from "node:fs";
 
 const { engines } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
-const [major, minor] = process.versions.node.split(".").map(Number);
+const leastMajor = Number.parseInt(engines.node.replace(">=", ""), 10);
 
-/** Understands the two forms that `engines` uses: `^20.19` and `>=22.12`. */
-function allows(range) {
-  const [least, leastMinor] = range.match(/\d+/g).map(Number);
-  return major === least ? minor >= leastMinor : major > least && range.includes(">=");
-}
-
-if (!engines.node.split("||").some(allows)) {
-  console.error(`Trimast needs Node.js ${engines.node}, and this is ${process.versions.node}. Install Node.js 24, then run npm ci again.`);
+if (Number.parseInt(process.versions.node, 10) < leastMajor) {
+  console.error(`Trimast needs Node.js ${leastMajor} or later, and this is ${process.versions.node}. Install it, then run npm ci again.`);
   process.exit(1);
 }

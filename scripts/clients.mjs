@@ -1,7 +1,7 @@
 // Real kubectl and helm, oldest and newest, for the tests: they come within npm packages. Into .clients/VERSION. Kubernetes' control
-// plane, CoreDNS and other versions of Node.js come from conda-forge, if micromamba is installed. What cannot be had is named; `.ci/install` decides what follows.
+// plane, CoreDNS and jq come from conda-forge, if micromamba is installed. What cannot be had is named; `.ci/install` decides what follows.
 import { execFileSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 const PACKAGES = {
@@ -13,7 +13,6 @@ const FROM_CONDA = [
   { folder: "coredns", program: "coredns", name: "coredns=1.8.4" },
   // Debian's jq 1.6 takes ten times as long to start, and the oracle's scenarios start it for each poll.
   { folder: "jq", program: "jq", name: "jq=1.8" },
-  ...[20, 24, 26].map((major) => ({ folder: `node-${major}`, program: "node", name: `nodejs=${major}` })),
 ];
 const PROGRAMS = ["kubectl", "helm"];
 const DOWNLOAD_MS_MAX = 180_000;
@@ -57,12 +56,4 @@ for (const { folder, program, name } of FROM_CONDA) {
     rmSync(prefix, { recursive: true, force: true });
     console.error(`without ${program}: ${error.message}`);
   }
-}
-
-// Tests get a folder with Node.js alone on their PATH: the other programs of its package, such as openssl, would hide the machine's.
-for (const { folder } of FROM_CONDA.filter(({ program }) => program === "node")) {
-  const path = join(ROOT, folder, "path");
-  if (!existsSync(join(ROOT, folder, "bin/node")) || existsSync(path)) continue;
-  mkdirSync(path);
-  symlinkSync("../bin/node", join(path, "node"));
 }

@@ -148,7 +148,7 @@ ${table(["variable", "meaning"], VARIABLES)}
 3 if something was not ready in time, 4 if there is no quorum, 5 if the data directory is locked, and 130 if it was interrupted.
 ${table(["code", "error", "exit code"], errorRows())}`;
 
-/** A module of the source, bundled: Node 20 reads no TypeScript. */
+/** Bundles a module of the source first, because its imports name `.js` files, which Node.js does not map to `.ts`. */
 async function load(file) {
   const { outputFiles } = await build({
     entryPoints: [join(ROOT, file)],

@@ -32,7 +32,7 @@ async function make() {
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "esm",
     sourcemap: "inline",
     sourcesContent: false,

@@ -1,4 +1,4 @@
-# Each change: all of .ci/run in shards, and the quick tier on each supported Node.js.
+# Each change: all of .ci/run in shards, and the quick tier with Node.js alone.
 name: tests
 on:
   workflow_dispatch:
@@ -24,10 +24,6 @@ jobs:
       # Root, for the tests of containers and networks. PATH is kept for Node.js and micromamba.
       - run: sudo env "PATH=$PATH" TRIMAST_CI_MINUTES=40 .ci/run ${{ matrix.shard }}
   quick:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -36,6 +32,6 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci && npm test

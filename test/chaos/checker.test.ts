@@ -1,5 +1,5 @@
 // Tier change: it is cheap for its folder.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Change } from "../../src/faults/chaos/index.js";
 import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
@@ -257,8 +257,8 @@ describe("a register without trust in revisions", () => {
     expect(checkRegister(registerOf("a", [...good().operations, read(30, 31, "a", "1", 2)]))).toBe("impossible");
   });
 
-  test("agrees with trying every order", () => {
-    fc.assert(
+  test("agrees with trying every order", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(8), fc.nat(4), fc.integer({ min: 0, max: 2 }), fc.nat(2), fc.nat(2), fc.boolean()), { maxLength: 6 }),
         (rows) => {

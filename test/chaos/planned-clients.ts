@@ -43,7 +43,7 @@ export function programClient(program: keyof typeof PROGRAMS, args: readonly str
     if ((await lines.next()).value !== "ready") throw new Error(`${name} did not start`);
     return async () => {
       child.stdin.end();
-      return JSON.parse((await lines.next()).value);
+      return JSON.parse((await lines.next()).value ?? "");
     };
   };
   return { name, start };

@@ -149,7 +149,7 @@ async function passed(options: ChaosOptions, nemesis: Nemesis, acks: readonly nu
   });
   const end = performance.now() + options.durationMs;
   const { faultsMin = 0, writesMin = 0 } = options;
-  for (let told = 0; !hasEnded && (performance.now() < end || nemesis.faults.length < faultsMin || acks.length < writesMin); ) {
+  for (let told = 0; !hasEnded && (performance.now() < end || nemesis.faults.length < faultsMin || acks.length < writesMin);) {
     await wait(200);
     for (; told < nemesis.faults.length; told++) options.progress(`${nemesis.faults[told]?.name}`);
   }

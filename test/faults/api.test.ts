@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { connect } from "node:http2";
 import { request as requestHttp1 } from "node:https";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { FaultKind } from "../../src/faults/table/index.js";
 import {
@@ -306,7 +306,7 @@ test("under any sequence of faults, a watch that resumes gets each event once an
     lasting.map((time) => ({ kind: "watch-silent" as const, ...time })),
     fc.tuple(lasting, fc.integer({ min: 1, max: 900 })).map(([time, delay]) => ({ kind: "watch-late" as const, delay, ...time })),
   );
-  const holds = fc.asyncProperty(fc.array(fc.tuple(step, fc.boolean()), { minLength: 10, maxLength: 25 }), async (steps) => {
+  const holds = fc.property(fc.array(fc.tuple(step, fc.boolean()), { minLength: 10, maxLength: 25 }), async (steps) => {
     await using cluster = await base.clone();
     const maps = cluster.client.resource(RESOURCES.configMaps, "default");
     const written: string[] = [];

@@ -46,7 +46,7 @@ const MESSAGE = Buffer.from([0, 0, 0, 0, 2, 8, 1]);
 describe.each([1, 7, 65_536])("in pieces of %i bytes", (pieceBytes) => {
   test("gRPC calls are followed through padding and continued headers", async () => {
     const server = http2.createServer({ paddingStrategy: http2.constants.PADDING_STRATEGY_MAX });
-    server.on("stream", (stream, headers) => {
+    server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
       const method = headers[":path"]?.split("/").at(-1);
       stream.on("error", () => {});
       if (method === "Lock" || method === "Txn") return;

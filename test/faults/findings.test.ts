@@ -56,7 +56,7 @@ async function play(name: string, journal: readonly Entry[], exitSecond = 300, a
     nowMs: () => nowMs,
     isOver: () => nowMs >= exitSecond * 1_000,
     waitUntil: async (condition, limitMs) => {
-      for (const endMs = nowMs + limitMs; nowMs < endMs && !condition() && !stage.isOver(); ) {
+      for (const endMs = nowMs + limitMs; nowMs < endMs && !condition() && !stage.isOver();) {
         nowMs += 1_000;
         while (pending[0] !== undefined && pending[0].atMs <= nowMs) observer.add(pending.shift() as Entry);
         const ended = calls.filter((call) => call.endMs > nowMs - 1_000 && call.endMs <= nowMs);

@@ -1,5 +1,5 @@
 // Tier quick: it is pure.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "../../src/faults/calls/keys.js";
 import { classifyRequest, isProbe } from "../../src/faults/calls/methods.js";
@@ -40,14 +40,14 @@ test.each([
   expect(nameStoreMethod({ method: "Txn" }, framed(KVService.txn.request.bytes(request)))).toBe(expected);
 });
 
-test("no body makes the search throw or hang", () => {
+test("no body makes the search throw or hang", async () => {
   const calls = fc.record({ method: fc.constantFrom("Txn", "Watch", "kv/put"), isGrpc: fc.boolean() });
   const property = fc.property(
     calls,
     fc.uint8Array({ maxLength: 60 }),
     (call, body) => typeof findStoreKey(call, framed(body)) === "string",
   );
-  fc.assert(property, { seed: RUN_SEED, numRuns: 2_000 });
+  await fc.assert(property, { seed: RUN_SEED, numRuns: 2_000 });
 });
 
 test.each([

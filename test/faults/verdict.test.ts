@@ -1,5 +1,5 @@
 // Tier quick: it is pure.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { adviceFor, FINDING_KINDS, type Finding } from "../../src/faults/findings/index.js";
 import { decide, type Evidence, type FaultEvidence, type Policy, SOURCES } from "../../src/faults/verdict/index.js";
@@ -117,7 +117,7 @@ function* removeEachSource(evidence: Evidence): Generator<Evidence> {
     };
 }
 
-test("a run never passes if any one source of evidence is removed", () => {
+test("a run never passes if any one source of evidence is removed", async () => {
   let passedCount = 0;
   const property = fc.property(anyRun, ({ policy: flags, ...parts }) => {
     const [evidence, policy] = [
@@ -130,7 +130,7 @@ test("a run never passes if any one source of evidence is removed", () => {
       expect([outcome, gaps[0]?.isRequired]).toEqual(["not judged", true]);
     }
   });
-  fc.assert(property, { seed: RUN_SEED, numRuns: 1_000 });
+  await fc.assert(property, { seed: RUN_SEED, numRuns: 1_000 });
   // The property would hold trivially if no run passed with all of its evidence.
   expect(passedCount).toBeGreaterThan(100);
 });

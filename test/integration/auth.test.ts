@@ -244,7 +244,7 @@ describe("auth on three masters", () => {
     expect(files.length).toBeGreaterThan(6);
     let named = 0;
     for (const f of files) {
-      const bytes = readFileSync(join(f.parentPath ?? f.path, f.name));
+      const bytes = readFileSync(join(f.parentPath, f.name));
       if (bytes.includes("writer")) named++;
       expect(bytes.includes("password for"), f.name).toBe(false);
     }

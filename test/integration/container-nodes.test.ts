@@ -105,13 +105,13 @@ describe.skipIf(lacks(missing)).concurrent("three nodes on one machine", () => {
   });
   afterAll(() => api?.stop());
 
-  test.sequential("share the pods, which reach each other through a service", async () => {
+  test("share the pods, which reach each other through a service", { concurrent: false }, async () => {
     await until("pods run on all of them", async () => (await nodesOfWeb(api, PODS)).join() === names.join());
     await expectToTalk(api);
   });
 
   if (IS_LONG_RUN)
-    test.sequential("lose the pods of one that is drained, and of one that is killed, until it comes back", async () => {
+    test("lose the pods of one that is drained, and of one that is killed, until it comes back", { concurrent: false }, async () => {
       const [, second = "", third = ""] = names;
       await api.trimast("kill", third);
       expect(await api.trimast("status")).toMatch(new RegExp(`${third} +down`));
@@ -131,7 +131,7 @@ describe.skipIf(lacks(missing)).concurrent("three nodes on one machine", () => {
       await api.kubectl("uncordon", second);
     });
 
-  test.sequential("are as many as `up` says, and the same after `down`", async () => {
+  test("are as many as `up` says, and the same after `down`", { concurrent: false }, async () => {
     const nodes = async (): Promise<string> => {
       const { items } = (await api.request("GET", "/api/v1/nodes")).json() as unknown as { readonly items: readonly Pod[] };
       return items.map(({ metadata }) => metadata.name).join();

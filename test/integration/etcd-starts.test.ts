@@ -1,5 +1,16 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -217,8 +228,7 @@ print("listening",flush=True)
 while True:
   data,control,_,_=s.recvmsg(4096,256)
   print(data.decode().strip(),[struct.unpack("iii",c[2][:12])[0] for c in control if c[1]==socket.SCM_CREDENTIALS],flush=True)`;
-const CAN_EXEC = typeof (process as { readonly execve?: unknown }).execve === "function";
-const missing = missingLinux() ?? missingProgram("python3") ?? (CAN_EXEC ? undefined : missingProgram("systemd-notify"));
+const missing = missingLinux() ?? missingProgram("python3");
 
 describe.skipIf(lacks(missing))("systemd's Type=notify", () => {
   test.each(["path", "abstract"])(
@@ -234,10 +244,21 @@ describe.skipIf(lacks(missing))("systemd's Type=notify", () => {
       await until("the watchdog is fed", () => manager.said().split("WATCHDOG=1").length > 2);
       expect(await end(child)).toBe(0);
       await until("stopping", () => manager.said().includes("STOPPING=1"));
-      // Without root's rights only the process itself can be the sender.
-      if (CAN_EXEC || process.getuid?.() === 0) expect(manager.said()).toContain(`READY=1 [${child.pid}]`);
+      expect(manager.said()).toContain(`READY=1 [${child.pid}]`);
     },
   );
+
+  test.skipIf(lacks(missingProgram("systemd-notify")))("without Perl and Python, systemd-notify reports readiness", async () => {
+    const socket = join(directory, "notify.sock");
+    const manager = begin("python3", ["-c", LISTEN, socket]);
+    await until("the manager listens", () => manager.said().includes("listening"));
+    const programs = join(directory, "programs");
+    mkdirSync(programs);
+    symlinkSync(execFileSync("sh", ["-c", "command -v systemd-notify"], { encoding: "utf8" }).trim(), join(programs, "systemd-notify"));
+    etcd((await alone()).flags, { NOTIFY_SOCKET: socket, PATH: programs });
+    await until("ready", () => manager.said().includes("READY=1"));
+    expect(manager.said()).not.toContain("STOPPING=1");
+  });
 });
 
 describe.skipIf(lacks(missingLinux()))("the settings of Node.js", () => {
@@ -249,12 +270,12 @@ describe.skipIf(lacks(missingLinux()))("the settings of Node.js", () => {
     return { pid: child.pid, args: read("cmdline"), env: read("environ") };
   }
 
-  test("are those of up's masters if Node.js can start again, but the user's own win", async () => {
+  test("are those of up's masters, but the user's own win", async () => {
     const { args, env } = await startFromShell('node=$1; shift; exec "$node" --min_semi_space_size=2 "$@"', { UV_THREADPOOL_SIZE: "5" });
-    const added = CAN_EXEC ? ENGINE_FLAGS.filter((flag) => !flag.startsWith("--min-semi-space-size")) : [];
+    const added = ENGINE_FLAGS.filter((flag) => !flag.startsWith("--min-semi-space-size"));
     expect(args.slice(1, args.indexOf(PROGRAM))).toEqual([...added, "--min_semi_space_size=2"]);
     expect(env).toContain("UV_THREADPOOL_SIZE=5");
-    expect(env.includes("MALLOC_ARENA_MAX=1")).toBe(CAN_EXEC);
+    expect(env).toContain("MALLOC_ARENA_MAX=1");
   });
 
   test("do not cost a script the lock that it has passed on", async () => {

@@ -345,7 +345,7 @@ async function joined(c: TestCluster, name: string): Promise<TestMaster> {
 function damage(directory: string): void {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((f) => f.isFile() && /\.(ldb|sst|log)$/.test(f.name))
-    .map((f) => join(f.parentPath ?? f.path, f.name));
+    .map((f) => join(f.parentPath, f.name));
   expect(files.length).toBeGreaterThan(0);
   for (const file of files) {
     const bytes = readFileSync(file);

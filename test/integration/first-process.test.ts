@@ -5,10 +5,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { PROGRAM } from "../kit/api.js";
-import { nodeProgram } from "../kit/clients.js";
 import { stopEtcd } from "../kit/etcd-member.js";
 import { folderFor } from "../kit/folder.js";
-import { missingProgram, missingRoot, missingUnless } from "../kit/missing.js";
+import { missingProgram, missingRoot } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 
@@ -17,12 +16,12 @@ const SEND = 'process.kill(1, "SIGTERM")';
 const IS_RESTARTED = 'process.execArgv.some((flag) => flag.startsWith("--min-semi-space-size"))';
 
 /** Node.js runs `preload` before the program, so that the signal comes at an exact moment. */
-function startAsInit(args: readonly string[], preload = "", node = process.execPath): ChildProcess {
+function startAsInit(args: readonly string[], preload = ""): ChildProcess {
   const folder = folderFor("trimast-init-");
   writeFileSync(join(folder, "preload.cjs"), preload);
   const namespaces = ["--net", "--pid", "--mount-proc", "--fork", "--kill-child"];
   const options = { cwd: folder, env: { PATH: process.env["PATH"], HOME: folder } };
-  const child = spawn("unshare", [...namespaces, node, "--require", "./preload.cjs", PROGRAM, ...args], options);
+  const child = spawn("unshare", [...namespaces, process.execPath, "--require", "./preload.cjs", PROGRAM, ...args], options);
   onTestFinished(() => stopEtcd(child));
   return child;
 }
@@ -47,11 +46,10 @@ describe.skipIf(lacks(missingRoot(), missingProgram("unshare")))("as PID 1", () 
     expect(await exitCodeOf(startAsInit(["etcd"], preload))).toBe(7);
   });
 
-  const node24 = nodeProgram(24);
-  test.skipIf(lacks(missingUnless(node24, "Node.js 24"))).for([
+  test.for([
     ["before", `if (!${IS_RESTARTED}) process.on("newListener", (name) => name === "SIGINT" && ${SEND});`],
     ["after", `if (${IS_RESTARTED}) ${SEND};`],
   ])("etcd exits on a SIGTERM just %s Node.js restarts", async ([, preload]) => {
-    expect(await exitCodeOf(startAsInit(["etcd"], preload, node24))).toBe(ENDED_BY_SIGTERM);
+    expect(await exitCodeOf(startAsInit(["etcd"], preload))).toBe(ENDED_BY_SIGTERM);
   });
 });

@@ -8,7 +8,7 @@ let acknowledged = 0;
 
 async function follow(reader, nextUrl) {
   while (!(await reader.read().catch(() => ({ done: true }))).done);
-  for (const before = acknowledged; acknowledged < before + 3; ) await sleep(50);
+  for (const before = acknowledged; acknowledged < before + 3;) await sleep(50);
   await (await watch(nextUrl)).read();
   process.exit(0);
 }

@@ -8,8 +8,7 @@ import { join, resolve } from "node:path";
 import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.js";
 import { Project } from "./project.js";
 
-/** conda-forge has no newer Node.js for Windows. */
-const NODE_PACKAGE = "nodejs=22.22";
+const NODE_PACKAGE = "nodejs=26";
 /** Unlike the real cmd.exe, Wine's expands variables again in the value of `%*`, so arguments with `%` are left out. */
 const BATCH_ARGUMENTS = ODD_ARGUMENTS.filter((argument) => !argument.includes("%"));
 

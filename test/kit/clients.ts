@@ -23,13 +23,6 @@ function isVersion(program: string, version: ClientVersion): boolean {
   }
 }
 
-/** Returns a Node.js of that major version: this one, or one that scripts/clients.mjs has installed. */
-export function nodeProgram(major: number): string | undefined {
-  if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
-  const installed = resolve(`.clients/node-${major}/path/node`);
-  return existsSync(installed) ? installed : undefined;
-}
-
 /** Runs a client in a directory that is its home too: caches and settings are of this run alone. What it prints. */
 export async function runClient(
   at: { readonly directory: string; readonly kubeconfig: string; readonly timeoutMs: number },

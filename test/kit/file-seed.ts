@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RUN_SEED } from "./seeds.js";
 
 // This runs before each test file. It seeds fast-check with the run's seed, and resets any settings left by the previous file.

@@ -50,7 +50,7 @@ function familyOf(directory: string): readonly number[] {
     .map((line) => /^ *(\d+) +(\d+) (.*)$/.exec(line) ?? [])
     .map(([, pid, parent, args = ""]) => ({ pid: Number(pid), parent: Number(parent), isNamed: `${args} `.includes(`${directory}`) }));
   const found = new Set(rows.filter(({ isNamed }) => isNamed).map(({ pid }) => pid));
-  for (let size = 0; size !== found.size; ) {
+  for (let size = 0; size !== found.size;) {
     size = found.size;
     for (const { pid, parent } of rows) if (found.has(parent)) found.add(pid);
   }

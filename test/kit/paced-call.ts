@@ -30,7 +30,7 @@ export async function pacedCall(session: ClientHttp2Session, path: string, reque
   if (status !== "0") return { status };
   const data = Buffer.concat(chunks);
   const messages: Buffer[] = [];
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const end = at + MESSAGE_HEAD_BYTES + data.readUInt32BE(at + 1);
     if (end > data.length) throw new Error("a message does not have its announced length");
     messages.push(data.subarray(at + MESSAGE_HEAD_BYTES, end));

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery } from "../../src/kube/secrets/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { findMarkers, MARKERS } from "../kit/markers.js";
 
-test("a known value is removed from JSON, and from base64 at any alignment", () => {
-  fc.assert(
+test("a known value is removed from JSON, and from base64 at any alignment", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), fc.string({ unit: "grapheme" }), fc.string(), (before, after, inside) => {
       const value = `${MARKERS.value}${inside}"é`;
       const secrets = new SecretValues().addSecretData({ dsn: Buffer.from(value).toString("base64") });

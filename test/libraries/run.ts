@@ -55,7 +55,7 @@ async function playFaults(side: Side, all: readonly Subject[], faults: number, s
   const stopping = new AbortController();
   process.once("exit", () => stopping.abort());
   const calibrations: Calibration[] = [];
-  for (let left = faults; left > 0; ) {
+  for (let left = faults; left > 0;) {
     const kills = Math.ceil(left / FAULTS_PER_KILL);
     const calibration = await calibrate({ side, subjects, seed: seed + calibrations.length, kills, signal: stopping.signal });
     calibrations.push(calibration);

@@ -1,6 +1,5 @@
 // The last step of `.ci/run`: `main.ts RECORDS [--complete]` evaluates the results of both tiers in that folder, and retries failed files.
 // `--complete` means that all programs are installed, so only listed skips are allowed.
-// `--rest-path` and `--rest-options` are the second tier's PATH and NODE_OPTIONS.
 import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +18,7 @@ const SECOND_TRY_MS_MAX = 1_200_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { complete: { type: "boolean", default: false }, "rest-path": { type: "string" }, "rest-options": { type: "string" } },
+  options: { complete: { type: "boolean", default: false } },
 });
 const [records = ""] = positionals;
 if (records === "") throw new Error("main.ts RECORDS [--complete]");
@@ -29,22 +28,16 @@ function runOf(tier: "quick" | "rest"): Run {
   return { name: `the ${tier} tier`, files, ...readRecord(join(records, `${tier}.jsonl`)) };
 }
 
-const quick = runOf("quick");
-
 function tryAgain(file: string): RunRecord {
   console.log(`\nonce more by itself: ${file}`);
   const record = join(records, "again.jsonl");
   rmSync(record, { force: true });
-  // A failure that only one version of Node.js has must not pass as flaky on the other.
-  const hasFailedInQuick = quick.results.some((result) => result.file === file && result.failed > 0);
-  const PATH = (hasFailedInQuick ? undefined : values["rest-path"]) ?? process.env["PATH"];
-  const NODE_OPTIONS = (hasFailedInQuick ? undefined : values["rest-options"]) ?? process.env["NODE_OPTIONS"];
-  const env = { ...process.env, PATH, NODE_OPTIONS, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
+  const env = { ...process.env, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
   spawnSync("npx", ["vitest", "run", file], { stdio: "inherit", env, timeout: SECOND_TRY_MS_MAX });
   return readRecord(record);
 }
 
-const verdict = judge([quick, runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
+const verdict = judge([runOf("quick"), runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
 process.stdout.write(`\n${SEED_LINE}\n${verdictText(verdict)}`);
 process.exitCode = failuresOf(verdict) === 0 ? 0 : 1;
 if (verdict.results.some(({ cpuSeconds }) => cpuSeconds !== undefined))

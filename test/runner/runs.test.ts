@@ -14,7 +14,7 @@ const SEED = "4711";
 const from = (file: string): string => JSON.stringify(resolve(file));
 const CONFIG = `import { countReporter } from ${from("test/runner/reporter.ts")};
 export default { cacheDir: "cache", test: { maxWorkers: 1, reporters: [countReporter], setupFiles: [${from("test/kit/file-seed.ts")}] } };`;
-const IMPORTS = `import fc from "fast-check";
+const IMPORTS = `import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { Bug } from ${from("src/lib/base/assert.ts")};
 import { until } from ${from("test/kit/until.ts")};

@@ -43,7 +43,7 @@ async function writeBundle(): Promise<ReadonlySet<string>> {
     outfile: join(FOLDER, "bundle.cjs"),
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     plugins: [externalCommonJs],
     banner: { js: '"use strict";' },
     // The source uses its own location only to find the package's root above it.

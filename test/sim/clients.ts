@@ -159,7 +159,7 @@ export class Clients {
 
   /** Keeps a watch going by resuming it on any running member. After a compaction it starts a new WatchLog. */
   async #watcher(random: Random, prefix: string): Promise<void> {
-    for (let from = 1; ; ) {
+    for (let from = 1; ;) {
       const log: WatchLog = { prefix, from, heard: [], upTo: from - 1 };
       this.watches.push(log);
       this.openWatches.add(log);

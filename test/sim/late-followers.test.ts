@@ -21,7 +21,7 @@ async function put(world: World, key: string, value: Uint8Array): Promise<void> 
 }
 /** Some thirty writes a second: the 40 entries that members keep here do not last for two. */
 async function writeFor(world: World, ms: number): Promise<void> {
-  for (const end = world.nowMs + ms; world.nowMs < end; ) {
+  for (const end = world.nowMs + ms; world.nowMs < end;) {
     await put(world, "small", utf8("v"));
     await world.run(world.nowMs + 20);
   }

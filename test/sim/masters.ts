@@ -186,7 +186,7 @@ export class Masters {
       request: async (sent) => {
         const state = { isOver: false, isBroken: false };
         const broken = (async (): Promise<never> => {
-          for (let silent = 0; !state.isOver && master.life === node.life && !(node.clock.paused && servers?.current !== name); ) {
+          for (let silent = 0; !state.isOver && master.life === node.life && !(node.clock.paused && servers?.current !== name);) {
             await stage.sleep(CONNECTION_CHECK_MS);
             silent = node.clock.paused ? silent + 1 : 0;
             if (silent >= SILENT_AFTER_CHECKS) onSilent();

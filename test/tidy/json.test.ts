@@ -1,9 +1,9 @@
 // API objects hold integers beyond 2^53 as bigints. JSON.stringify throws on those and JSON.parse rounds them, and ordinary tests never notice.
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import type { CallExpression, Node, SourceFile } from "typescript/unstable/ast";
-import { isAsExpression, isCallExpression } from "typescript/unstable/ast/is";
-import { API, type Checker, type Project, type Type, TypeFlags } from "typescript/unstable/sync";
+import type { CallExpression, Node, SourceFile } from "typescript/ast";
+import { isAsExpression, isCallExpression } from "typescript/ast/is";
+import { API, type Checker, type Project, type Type, TypeFlags } from "typescript/sync";
 import { expect, test } from "vitest";
 import { slashed } from "../kit/systems.js";
 
@@ -73,7 +73,7 @@ function checkProject(project: Project): string[] {
 test("JSON.stringify and JSON.parse are not used for values that can hold a 64-bit integer", () => {
   const api = new API({ cwd: ROOT });
   try {
-    const problems = new Set(api.updateSnapshot({ openProjects: CONFIGS }).getProjects().flatMap(checkProject));
+    const problems = new Set(api.createSnapshot({ openProjects: CONFIGS }).getProjects().flatMap(checkProject));
     // The sample proves that the check still recognizes each kind of mistake.
     const planted = readFileSync(resolve(ROOT, SAMPLE), "utf8")
       .split("\n")

@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import {
   isArrowFunction,
@@ -12,8 +13,8 @@ import {
   isTryStatement,
   type Node,
   SyntaxKind,
-} from "typescript/unstable/ast";
-import { API, type Checker, type Project, SignatureKind, type Type } from "typescript/unstable/sync";
+} from "typescript/ast";
+import { API, type Checker, type Project, SignatureKind, type Type } from "typescript/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { slashed } from "../kit/systems.js";
 
@@ -27,7 +28,7 @@ let api: API;
 let project: Project;
 beforeAll(() => {
   api = new API({ cwd: ROOT });
-  const [first] = api.updateSnapshot({ openProjects: [join(ROOT, "tsconfig.json")] }).getProjects();
+  const [first] = api.createSnapshot({ openProjects: [join(ROOT, "tsconfig.json")] }).getProjects();
   project = first as Project;
 });
 afterAll(() => api.close());
@@ -78,4 +79,9 @@ test("functions that return promises reject instead of throwing: those with a th
   const files = project.program.getSourceFileNames().filter((file) => file.startsWith(join(ROOT, "src/")));
   expect(files.length, "the compiler lists the sources").toBeGreaterThan(1_000);
   expect(files.flatMap(throwing)).toEqual([]);
+});
+
+test("every property is awaited, because a test would otherwise pass before its property has run", () => {
+  const isDropped = (file: string) => /(?<!(?:await|return|=>)\s+)\bfc\.assert\(/.test(readFileSync(join(ROOT, file), "utf8"));
+  expect(globSync("test/**/*.ts", { cwd: ROOT }).filter(isDropped)).toEqual([]);
 });

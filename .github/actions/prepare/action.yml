@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v4
       with:
-        node-version: 24
+        node-version: 26
         cache: npm
     - uses: mamba-org/setup-micromamba@v2
       with:

@@ -24,7 +24,7 @@ export async function watch(key: string, end: string | undefined, flags: WatchFl
   api.keepsCreatedWatches = true;
   process.once("SIGINT", () => process.exit(EXIT.interrupted));
   try {
-    for (let startRevision = request.revision; ; ) {
+    for (let startRevision = request.revision; ;) {
       const { responses } = openWatcher(api, {}, { ...range, startRevision, prevKv: flags.prevKv === true });
       const { compactRevision, cancelReason } = await printUntilCancelled(responses, flags, out);
       if (compactRevision === 0) throw new CliError("TE0502", cancelReason);

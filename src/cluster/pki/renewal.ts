@@ -77,7 +77,7 @@ export async function waitForClock(
   const validFrom = futureNotBefore(dataDir)?.toISOString();
   if (validFrom === undefined) return;
   log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK_ADVICE });
-  for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
+  for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs;) {
     await pause(clock, CLOCK_POLL_MS);
     if (signal?.aborted) return;
     if (futureNotBefore(dataDir) === undefined) return log.info("the clock has reached the start of the certificates' validity");

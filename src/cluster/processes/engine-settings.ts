@@ -46,16 +46,13 @@ function probeEngineFlags(node: string): readonly string[] {
   return accepts(ENGINE_FLAGS) ? ENGINE_FLAGS : ENGINE_FLAGS.filter((flag) => accepts([flag]));
 }
 
-type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
-
 /**
  * Gives a master that was started by hand the settings of those that `up` starts. V8 and glibc read them only at a start, so Node.js
  * starts again in the same process. The user's own flags and variables win. It returns if no restart is needed or safe.
  */
 export function restartWithEngineSettings(): void {
-  const execve = (process as { readonly execve?: Execve }).execve?.bind(process);
   const isNode = !("Bun" in globalThis || "Deno" in globalThis);
-  if (execve === undefined || !isNode || process.platform !== "linux") return;
+  if (!isNode || process.platform !== "linux") return;
   const flagName = (flag: string): string => flag.replace(/=.*/s, "").replaceAll("_", "-");
   const userFlags = new Set([...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")].map(flagName));
   const isMissing = (flag: string): boolean => !userFlags.has(flagName(flag));
@@ -63,7 +60,7 @@ export function restartWithEngineSettings(): void {
   const missingFlags = selectEngineFlags().filter(isMissing);
   if (missingFlags.length === 0) return;
   const args = [process.argv0, ...missingFlags, ...process.execArgv, ...process.argv.slice(1)];
-  execve(process.execPath, args, { ...MASTER_ENVIRONMENT, ...process.env });
+  process.execve?.(process.execPath, args, { ...MASTER_ENVIRONMENT, ...process.env });
 }
 
 /** A script that sets `process.argv` and imports the program would be replaced or run twice, and a loader such as ld.so would get V8's flags. */

@@ -12,7 +12,7 @@ const SOCKET_FD = "TRIMAST_NOTIFY_FD";
 /**
  * Undefined if no service manager waits for them. The states go to a Unix datagram socket, which Node cannot open, and systemd believes the service's main process
  * alone unless the unit has `NotifyAccess=all`. So this process makes room for Perl or Python, which open the socket and start Node again in the
- * same process. Releases of Node that cannot do that run `systemd-notify`, which systemd believes if the service is root's.
+ * same process. Without either of them it runs `systemd-notify`, which systemd believes if the service is root's.
  */
 export function serviceManager(env: Environment = process.env): TellServiceManager | undefined {
   const socket = env["NOTIFY_SOCKET"];
@@ -52,18 +52,14 @@ const OPENERS = [
   { program: "/usr/libexec/platform-python", args: ["-c", PYTHON] },
 ] as const;
 
-type Execve = (file: string, args: readonly string[], env: Environment) => never;
-
 /** Returns only where it cannot be done. */
 function restartWithSocket(env: Environment): void {
-  const execve = (process as { readonly execve?: Execve }).execve?.bind(process);
-  if (execve === undefined) return;
   for (const { program, args } of OPENERS) {
     const file = pathOf(program, env);
     if (file === undefined) continue;
     // Node warns that this call of its own may change.
     process.removeAllListeners("warning");
-    execve(file, [program, ...args, process.execPath, ...process.execArgv, ...process.argv.slice(1)], env);
+    process.execve?.(file, [program, ...args, process.execPath, ...process.execArgv, ...process.argv.slice(1)], env);
   }
 }
 

@@ -28,7 +28,7 @@ export const isOutage = (error: unknown): boolean => isUnavailable(error) || isT
 export async function* keepLeaseAlive(api: RemoteEtcd, id: LeaseId, options: KeepAliveOptions): AsyncGenerator<Renewal> {
   const { context, firstTimeoutMs, outageMsMin = 0, signal } = options;
   let giveUpAtMs = performance.now() + firstTimeoutMs;
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     const sentAtMs = performance.now();
     let pauseMs = backoffMs(failures++, RETRY_PAUSE_MS_MIN, RETRY_PAUSE_MS_MAX);
     try {

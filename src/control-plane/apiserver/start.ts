@@ -328,7 +328,7 @@ const FILL_AGAIN_MS = 1_000;
  * there are enough of them for a leader.
  */
 async function fill(cacher: Cacher, { clock, log }: ApiServerOptions, life: Life): Promise<void> {
-  for (let told = ""; !life.isStopping; ) {
+  for (let told = ""; !life.isStopping;) {
     try {
       return await cacher.start();
     } catch (error) {

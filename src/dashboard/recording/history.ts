@@ -27,9 +27,7 @@ const WATCH = { ...ALL, progressNotify: false, filters: [], prevKv: false, watch
 
 /** Why a watch is over, and where the next one begins. */
 type Over =
-  | { readonly kind: "forgotten" }
-  | { readonly kind: "lost"; readonly why: string; readonly next: number }
-  | { readonly kind: "stopped" };
+  { readonly kind: "forgotten" } | { readonly kind: "lost"; readonly why: string; readonly next: number } | { readonly kind: "stopped" };
 
 /** Writes the store's state at the oldest revision that it still knows, and each change since then, until it is stopped. */
 export class HistoryRecorder {

@@ -37,7 +37,7 @@ export class FrameReader {
 
   /** Returns false if the bytes are no HTTP/2. */
   read(bytes: Uint8Array): boolean {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += this.#headBytes < FRAME_HEADER_BYTES ? this.#readHead(bytes, at) : this.#readPayload(bytes, at);
       if (this.#keptBytes > HEADER_BYTES_MAX) return false;
       if (this.#headBytes === FRAME_HEADER_BYTES && this.#readBytes === this.#frame.length && !this.#finishFrame()) return false;

@@ -42,7 +42,7 @@ class MessageReader {
   }
 
   read(bytes: Uint8Array): boolean {
-    for (let at = 0; at < bytes.length && this.#body !== "rest"; ) {
+    for (let at = 0; at < bytes.length && this.#body !== "rest";) {
       if (this.#body !== undefined) {
         const bodyBytes = this.#body.read(bytes.subarray(at), (piece) => this.#handlers.body?.(piece));
         if (typeof bodyBytes === "string") return bodyBytes === "more";

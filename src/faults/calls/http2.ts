@@ -15,7 +15,7 @@ class MessageCounter {
   /** Returns the number of messages that begin in this piece. */
   count(piece: Uint8Array): number {
     let begun = 0;
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       if (this.#prefixBytes < MESSAGE_PREFIX_BYTES) {
         // The prefix is a flag for compression, and then the length.
         if (this.#prefixBytes++ === 0) begun++;

@@ -114,7 +114,7 @@ export class WriteAudit {
 
   /** Reads the master's history page by page, and yields the writes that it lacks. `writes` must be sorted by revision. */
   async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
-    for (let remaining = writes; remaining[0] !== undefined; ) {
+    for (let remaining = writes; remaining[0] !== undefined;) {
       const from = remaining[0].revision;
       const to = Math.min(from + PAGE_REVISIONS_MAX - 1, remaining.at(-1)?.revision ?? from);
       const page = await this.#readHistory(master, { from, to });

@@ -14,17 +14,7 @@ export type Side = "api" | "store";
  * - "token": the check of an etcd auth token.
  */
 export type InjectionPoint =
-  | "write"
-  | "stored write"
-  | "watch"
-  | "list"
-  | "renewal"
-  | "call"
-  | "read"
-  | "page"
-  | "discovery"
-  | "token"
-  | "connection";
+  "write" | "stored write" | "watch" | "list" | "renewal" | "call" | "read" | "page" | "discovery" | "token" | "connection";
 
 export interface FaultDefinition {
   readonly injectionPoint: InjectionPoint;

@@ -2,20 +2,7 @@ import { type CelType, formatType, typeName } from "./celtypes.js";
 
 /** A value at run time: int is bigint, double is number, bytes are Uint8Array. */
 export type CelValue =
-  | null
-  | boolean
-  | bigint
-  | number
-  | string
-  | Uint8Array
-  | Uint
-  | Timestamp
-  | Duration
-  | CelList
-  | CelMap
-  | Optional
-  | TypeValue
-  | Opaque;
+  null | boolean | bigint | number | string | Uint8Array | Uint | Timestamp | Duration | CelList | CelMap | Optional | TypeValue | Opaque;
 export type Result = CelValue | CelError;
 
 /** A failed evaluation, as a value: && and || may absorb it. `message` is the text on the wire. */

@@ -101,7 +101,7 @@ export class Http2Connections {
       over();
     };
     try {
-      for (let refusals = 0; ; ) {
+      for (let refusals = 0; ;) {
         const connection = this.#connection();
         const connected = connection instanceof Promise ? await unlessAborted(connection, request.signal) : connection;
         if (connected === "http/1.1") {

@@ -55,7 +55,7 @@ function readIndex(): Index {
   const packages: PackageInfo[] = [];
   const lines = new Map<string, Line>();
   let current: PackageInfo = { name: "", apiVersion: "" };
-  for (let from = 1; from < MESSAGES.length; ) {
+  for (let from = 1; from < MESSAGES.length;) {
     const to = MESSAGES.indexOf("\n", from);
     if (MESSAGES[from] === "@") {
       const [name = "", apiVersion = ""] = MESSAGES.slice(from + 1, to).split(" ");

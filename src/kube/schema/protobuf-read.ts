@@ -152,7 +152,7 @@ function readInto(r: ProtoReader, schema: Schema, so: Json | undefined, depth: n
 }
 const isVarint = (type: ScalarType): boolean => type === "int32" || type === "int64" || type === "boolean";
 function readPacked(bytes: Bytes, type: ScalarType, list: Json[]): void {
-  for (let rest = bytes; rest.length > 0; ) {
+  for (let rest = bytes; rest.length > 0;) {
     const end = rest.findIndex((b) => b < 0x80) + 1;
     if (end === 0) throw brokenProtobuf("unexpected EOF");
     list.push(ofVarint(new ProtoReader(rest.subarray(0, end)).varint64(), type));

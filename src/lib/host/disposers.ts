@@ -1,4 +1,4 @@
-/** A stack of clean-up functions that run in reverse order. It replaces AsyncDisposableStack, which Node.js 20 and 22 do not have. */
+/** A stack of clean-up functions that run in reverse order. Unlike AsyncDisposableStack, it lets a second caller wait for the end. */
 export class Disposers {
   readonly #stack: (() => unknown)[] = [];
   #disposing: Promise<void> | undefined;

@@ -2,8 +2,8 @@ import { setMaxListeners } from "node:events";
 import { type Clock, pause } from "../../lib/host/index.js";
 
 /**
- * An AbortController that also aborts when one of its parent signals does, or after a timeout. AbortSignal.any is
- * avoided because, on Node.js 20, a long-lived parent keeps all derived signals in memory.
+ * An AbortController that also aborts when one of its parent signals does, or after a timeout. Unlike a signal of
+ * AbortSignal.any, it can convert a parent's reason and be detached from its parents.
  */
 export class AbortScope {
   readonly #controller = new AbortController();

@@ -24,7 +24,7 @@ export async function keyLevel(etcd: EtcdApi, below: string, from: string): Prom
   const entries: KeyEntry[] = [];
   const prefix = parseKeyName(below);
   const rangeEnd = below === "" ? END : prefixEnd(prefix);
-  for (let start = from === "" ? prefix : parseKeyName(from); ; ) {
+  for (let start = from === "" ? prefix : parseKeyName(from); ;) {
     const { kvs } = await etcd.range({}, rangeRequest({ key: start.length === 0 ? END : start, rangeEnd, limit: 1, keysOnly: true }));
     const key = kvs[0]?.key;
     if (key === undefined) return { below, entries };

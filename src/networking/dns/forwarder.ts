@@ -135,7 +135,7 @@ function askByTcp(query: Bytes, server: ServerAddress): Promise<Bytes> {
     socket.once("timeout", () => socket.destroy(new Error(`${server} does not answer`)));
     socket.once("error", reject);
     socket.once("close", () => reject(new Error(`${server} ended the connection`)));
-    socket.on("data", (part) => {
+    socket.on("data", (part: Buffer) => {
       parts.push(part);
       const all = concatBytes(parts);
       if (all.length < 2 || all.length < 2 + read16(all, 0)) return;

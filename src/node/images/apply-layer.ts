@@ -166,7 +166,7 @@ class LayerWriter {
     this.#bytes += bytes.length;
     this.#room.take(bytes.length);
     if (this.#bytes > UNPACKED_BYTES_MAX) throw new ImageFormatError(`layer: more than ${UNPACKED_BYTES_MAX} bytes`);
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#file.descriptor, bytes, at, bytes.length - at, this.#file.sizeBytes + at);
+    for (let at = 0; at < bytes.length;) at += writeSync(this.#file.descriptor, bytes, at, bytes.length - at, this.#file.sizeBytes + at);
     this.#file.sizeBytes += bytes.length;
   }
   /** Takes no room on the disk. */

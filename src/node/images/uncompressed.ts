@@ -10,12 +10,6 @@ const MAGIC_BYTES = 4;
 /** A frame with more content than this goes through a stream, so that it neither blocks the process nor fills its memory. */
 const SMALL_FRAME_BYTES_MAX = 1024 * 1024;
 
-/** These functions exist from Node.js 22.15 on. */
-interface NewerZlib {
-  readonly createZstdDecompress?: (options: { readonly chunkSize: number }) => Transform;
-  readonly zstdDecompressSync?: (frame: Bytes, options: { readonly maxOutputLength: number }) => Buffer;
-}
-
 interface ZstdFrame {
   /** The frame's bytes, if one chunk of the source holds all of them. */
   readonly whole: Bytes | undefined;
@@ -25,15 +19,13 @@ interface ZstdFrame {
 /** A source's bytes, uncompressed if it is compressed. Its first bytes tell, because media types are often wrong. */
 export async function* uncompressed(source: ByteSource): AsyncGenerator<Bytes> {
   const { begin, all } = await peek(source);
-  const { createZstdDecompress } = zlib as NewerZlib;
   if (begin.subarray(0, GZIP.length).equals(GZIP)) yield* through(zlib.createGunzip(CHUNKS), all);
   else if (!beginsZstdFrame(begin)) yield* all;
-  else if (createZstdDecompress === undefined) yield* (await import("./unzstd.js")).unzstd(all);
-  // Node.js 22 and 24 stop after the first frame, and podman's zstd:chunked has one for each file.
+  // Each frame's memory is checked before it is decompressed. Podman's zstd:chunked has a frame for each file.
   else
     for await (const { whole, pieces } of zstdFramesOf(all)) {
       const content = whole && smallContentOf(whole);
-      if (content === undefined) yield* through(createZstdDecompress(CHUNKS), pieces);
+      if (content === undefined) yield* through(zlib.createZstdDecompress(CHUNKS), pieces);
       else if (content.length > 0) yield content;
     }
 }
@@ -41,7 +33,7 @@ export async function* uncompressed(source: ByteSource): AsyncGenerator<Bytes> {
 /** Setting up a stream takes longer than decompressing a small file. If this fails, the stream reads the frame or reports its error. */
 function smallContentOf(frame: Bytes): Bytes | undefined {
   try {
-    return (zlib as NewerZlib).zstdDecompressSync?.(frame, { maxOutputLength: SMALL_FRAME_BYTES_MAX });
+    return zlib.zstdDecompressSync(frame, { maxOutputLength: SMALL_FRAME_BYTES_MAX });
   } catch {
     return undefined;
   }

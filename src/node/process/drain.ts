@@ -46,7 +46,7 @@ export function setCordon(client: RestClient, name: string, isCordoned: boolean)
 
 async function moveAll(client: RestClient, node: string): Promise<string | undefined> {
   let reason = "its pods take long to end";
-  for (const deadline = performance.now() + DRAIN_MS_MAX; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + DRAIN_MS_MAX; performance.now() < deadline;) {
     const { items } = await client.resource<Pod>(RESOURCES.pods).listAll({ fieldSelector: `spec.nodeName=${node}` });
     const guests = items.filter((pod) => pod.metadata.annotations?.[MIRROR] === undefined && ownerOf(pod) !== "DaemonSet");
     if (guests.length === 0) return undefined;

@@ -67,13 +67,12 @@ const asRoot = (command: string): string => (process.getuid?.() === 0 ? command 
 
 const gigabytes = (bytes: number): string => `${(bytes / 1024 ** 3).toFixed(1)} GB`;
 
+const NODE_MAJOR_MIN = 26;
+
 function checkNodeVersion(): Finding {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  // Earlier versions cannot `require` an ES module, such as jose.
-  const isSupported = (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
-  return isSupported
-    ? ok("Node is new enough (20.19)")
-    : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.12 or later is needed` };
+  return Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN
+    ? ok(`Node.js is new enough (${NODE_MAJOR_MIN} or later)`)
+    : { level: "bad", text: `Node.js ${process.versions.node} is too old: install ${NODE_MAJOR_MIN} or later` };
 }
 
 /** Warns if the clock shows a year before this program was written. */

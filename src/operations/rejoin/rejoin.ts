@@ -30,9 +30,7 @@ import { syncSchedulerConfigCopy, validateReferencedFiles } from "../start/index
 import { type ConnectionOptions, chooseHealthyClient, createClients, type RejoinTarget, toRejoinError } from "./clients.js";
 
 export type RejoinEvent =
-  | StartEvent
-  | { readonly kind: "otherMasterStarted"; readonly name: string }
-  | ({ readonly kind: "rejoined" } & Rejoined);
+  StartEvent | { readonly kind: "otherMasterStarted"; readonly name: string } | ({ readonly kind: "rejoined" } & Rejoined);
 
 export interface RejoinOptions extends ConnectionOptions {
   readonly dataDir: string;

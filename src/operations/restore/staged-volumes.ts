@@ -20,8 +20,7 @@ const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
 
 /** `missing` lists volumes that the cluster had, but whose files are neither in the backup nor in the directory. */
 export type RestoredVolumes =
-  | { readonly kind: "none" }
-  | { readonly kind: "restored" | "missing"; readonly volumes: readonly LocalVolume[] };
+  { readonly kind: "none" } | { readonly kind: "restored" | "missing"; readonly volumes: readonly LocalVolume[] };
 
 export interface StagedVolumes {
   /** Moves the volumes into the data directory, durably. */

@@ -45,9 +45,7 @@ export type RotationOutcome =
 
 /** The result of one iteration of the polling loop. */
 type StepResult =
-  | { readonly kind: "inProgress"; readonly rotation: Rotation }
-  | WaitReason
-  | Exclude<RotationOutcome, { kind: "timedOut" }>;
+  { readonly kind: "inProgress"; readonly rotation: Rotation } | WaitReason | Exclude<RotationOutcome, { kind: "timedOut" }>;
 
 export interface DriverOptions extends BeginOptions {
   /** The last phase to run. If it is not "drop", the command returns "paused" after it, and a later command continues the rotation. */

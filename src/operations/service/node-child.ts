@@ -59,7 +59,7 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   // WORKER_VARIABLE enables that, and is set only on workers. On masters, it would let anyone who may patch Nodes break the quorum.
   const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   let loggedRefusal: string | undefined;
-  for (let backoffMs = NODE_RESTART_MS_MIN; ; ) {
+  for (let backoffMs = NODE_RESTART_MS_MIN; ;) {
     const startedAtMs = performance.now();
     // `bundledScriptPath` returns the path of a program in this package.
     const child = startChild(process.execPath, [bundledScriptPath("trimast.js"), ...getArgs()], {

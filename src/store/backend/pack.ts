@@ -73,13 +73,13 @@ const uint16At = (bytes: Bytes, at: number): number => (bytes[at] as number) | (
 /** All pairs of a verified pack; values are views of it. */
 export function pairsOf(stored: Buffer): Pair[] {
   const pairs: Pair[] = [];
-  for (const cursor = new PackCursor(stored); cursor.next(); ) pairs.push([cursor.key(), cursor.value()]);
+  for (const cursor = new PackCursor(stored); cursor.next();) pairs.push([cursor.key(), cursor.value()]);
   return pairs;
 }
 
 /** Searches the pairs in [from, to). Returns a view. */
 export function valueIn(bytes: Buffer, from: number, to: number, key: SpaceKey): Bytes | undefined {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const keyAt = at + PAIR_HEAD_BYTES;
     const keyLength = bytes.readUInt16LE(at);
     const valueAt = keyAt + keyLength;

@@ -63,7 +63,7 @@ export class Reclaimer {
     const dead = this.#dead;
     if (dead === undefined || dead.bytes < usedBytes * RECLAIM_SHARE) return false;
     this.#dead = undefined;
-    for (let { from } = dead; from < dead.to && !this.#isClosed; ) {
+    for (let { from } = dead; from < dead.to && !this.#isClosed;) {
       const next = directory.at(directory.find(from) + RECLAIM_PACKS);
       const to = next === undefined || next > dead.to ? dead.to : next;
       await db.compactRange(from, to);

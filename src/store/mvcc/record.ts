@@ -237,7 +237,7 @@ export class StoredKeyValue implements KeyValue {
 /** Decodes a piece of a large response. The results are views of it, so it must not be released. */
 export function keyValuesIn(piece: Bytes): StoredKeyValue[] {
   const kvs: StoredKeyValue[] = [];
-  for (let end = 0; end < piece.length; ) {
+  for (let end = 0; end < piece.length;) {
     at = end + 1;
     const size = readVarint(piece);
     end = at + size;

@@ -87,8 +87,7 @@ function validateOp(op: RequestOp, opsMax: number, depth: number): EtcdCode | un
 
 /** A request's range in the form that the index uses. */
 export type KeySpan =
-  | { readonly kind: "point"; readonly key: Bytes }
-  | { readonly kind: "span"; readonly from: string; readonly to: string | undefined };
+  { readonly kind: "point"; readonly key: Bytes } | { readonly kind: "span"; readonly from: string; readonly to: string | undefined };
 
 export function keySpan(range: { readonly key: Bytes; readonly rangeEnd: Bytes }): KeySpan {
   if (range.rangeEnd.length === 0) return { kind: "point", key: range.key };

@@ -25,7 +25,7 @@ export class PackedEntries {
 
   /** Adds the entries that follow the last pack: at most PACK_ENTRIES, and at most PACK_BYTES unless there is only one. */
   add(entries: readonly Entry[]): void {
-    for (let from = 0; from < entries.length; ) {
+    for (let from = 0; from < entries.length;) {
       const to = endOfRun(entries, from);
       const size = sizeOf(entries, from, to);
       check(size <= PACK_BYTES || to - from === 1, "only one entry may be larger than a pack");

@@ -74,7 +74,7 @@ function scanSegment({ segmentNumber, bytes, header }: Segment, identity: WalIde
 
   let lastBatchEnd = SEGMENT_HEADER_BYTES;
   let hasEndMarker = false;
-  for (let offset = lastBatchEnd; offset + SECTOR_BYTES <= bytes.length; ) {
+  for (let offset = lastBatchEnd; offset + SECTOR_BYTES <= bytes.length;) {
     const batch = readCompleteBatch(bytes, offset, seed, header);
     if (batch === undefined) {
       offset += SECTOR_BYTES;

@@ -120,7 +120,7 @@ export class SegmentSupply {
   }
 
   async #fill(file: DiskFile, sizeBytes: number): Promise<void> {
-    for (let at = 0; at < sizeBytes; ) {
+    for (let at = 0; at < sizeBytes;) {
       if (this.#closed) throw new DiskError("ECANCELED", this.#directory, "prepare a segment in");
       const overduePieces = Math.ceil((this.#dueFraction * sizeBytes - at) / FILL_CHUNK_BYTES);
       const end = Math.min(sizeBytes, at + FILL_CHUNK_BYTES * Math.min(Math.max(overduePieces, 1), FILL_PIECES_MAX));

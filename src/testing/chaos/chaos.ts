@@ -196,7 +196,7 @@ function createScenario(
 
 async function followJournals(read: (beforeMs: number) => boolean, { signal, wait }: StageOptions): Promise<void> {
   // The newest entries are left for the next read, because another master may still write an entry that precedes them.
-  for (await wait(READ_EVERY_MS); !signal.aborted; ) await wait(read(Date.now() - READ_EVERY_MS) ? READ_EVERY_MS : 0);
+  for (await wait(READ_EVERY_MS); !signal.aborted;) await wait(read(Date.now() - READ_EVERY_MS) ? READ_EVERY_MS : 0);
 }
 
 function describeDefaultWait(fault: FaultRecord | undefined): string | undefined {

@@ -12,7 +12,7 @@ export async function recordStore(etcd: EtcdApi, clock: Clock, file: string): Pr
   mkdirSync(dirname(resolve(file)), { recursive: true });
   const descriptor = openSync(file, "w", CLUSTER_LIMITS.FILE_MODE);
   const save = (block: Bytes): void => {
-    for (let at = 0; at < block.length; ) at += writeSync(descriptor, block, at);
+    for (let at = 0; at < block.length;) at += writeSync(descriptor, block, at);
   };
   try {
     const nowMs = (): number => clock.wallMs();

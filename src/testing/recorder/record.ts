@@ -45,7 +45,7 @@ export async function recordCluster(options: RecordOptions): Promise<RecordedFac
   let bytes = 0;
   let revision = 0;
   const save = (block: Bytes): void => {
-    for (let at = 0; at < block.length; ) at += writeSync(descriptor, block, at);
+    for (let at = 0; at < block.length;) at += writeSync(descriptor, block, at);
     bytes += block.length;
   };
   try {

@@ -86,7 +86,7 @@ async function isComplete(command: string, shell: ShellName | undefined): Promis
 
 /** Returns the index of the last line of the command that begins at `first`. */
 async function findEnd(lines: readonly string[], first: number, shell: ShellName | undefined): Promise<number> {
-  for (let index = first; index < lines.length; ) {
+  for (let index = first; index < lines.length;) {
     if (await isComplete(lines.slice(first, index + 1).join("\n"), shell)) return index;
     // Skip to the end of a here-document, to avoid starting a process for each line of a long manifest.
     const delimiter = HERE_DOCUMENT.exec(lines[index] ?? "")?.[1];

@@ -17,8 +17,7 @@ interface ConfigMap {
   readonly metadata: { readonly name: string; readonly resourceVersion: string };
 }
 type ApiEvent =
-  | { readonly type: "ADDED"; readonly object: ConfigMap }
-  | { readonly type: "ERROR"; readonly object: { readonly code: number } };
+  { readonly type: "ADDED"; readonly object: ConfigMap } | { readonly type: "ERROR"; readonly object: { readonly code: number } };
 interface StoreEvents {
   readonly result?: { readonly events?: readonly { readonly kv: { readonly value: string; readonly mod_revision: string } }[] };
 }

@@ -56,7 +56,7 @@ export async function playRound(options: SessionOptions, steps: (session: Sessio
 export function* randomSteps(session: Session, seed: number, commands: number): Iterable<Step> {
   let draws = 0;
   const draw: Draw = (limit) => createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32LE() % limit;
-  for (let left = commands; left > 0; ) {
+  for (let left = commands; left > 0;) {
     const step = drawStep(draw, session);
     left -= countCommands(step);
     yield step;

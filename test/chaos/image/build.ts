@@ -1,17 +1,16 @@
 // Builds the Dockerfile on a stand-in for the official image of Node.js, which is made of this machine's own programs.
-import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { attempt, IMAGE, podman, run } from "./podman.js";
 
 const BASE = "localhost/stand-in-base";
-const NODE_24 = ".clients/node-24/path/node";
 /** The Dockerfile and the image need the first six. The others are for the checks. */
 const PROGRAMS = ["sh", "env", "flock", "mkdir", "chmod", "true", "cat", "sleep", "pgrep"];
 /** Native modules load these, and Node.js itself may not. */
 const MORE_LIBRARIES = /\/lib(dl|rt|pthread|util|gcc_s|stdc\+\+)\.so\.\d+$/;
 
 async function importBase(root: string): Promise<void> {
-  // Node.js 24 refuses to copy a link a second time, and many programs share one loader.
+  // Node.js refuses to copy a link a second time, and many programs share one loader.
   const copy = (from: string, to = from): void => cpSync(realpathSync(from), join(root, to), { recursive: true, dereference: true });
   const addProgram = async (path: string, to: string): Promise<void> => {
     copy(path, to);
@@ -21,7 +20,7 @@ async function importBase(root: string): Promise<void> {
   symlinkSync("usr/bin", join(root, "bin"));
   for (const word of (await run(["ldconfig", "-p"])).split(/\s+/)) if (word.startsWith("/") && MORE_LIBRARIES.test(word)) copy(word);
   // Node.js keeps its path, because it may find its libraries relative to it.
-  const node = realpathSync(existsSync(NODE_24) ? NODE_24 : process.execPath);
+  const node = realpathSync(process.execPath);
   const npm = join(dirname(node), "../lib/node_modules/npm");
   await addProgram(node, node);
   copy(npm);

@@ -98,7 +98,7 @@ const BOUNDS: readonly EtcdCase[] = [
       ),
     );
     const seen: string[] = [];
-    for (let from = "k", more = true; more; ) {
+    for (let from = "k", more = true; more;) {
       const page = await s.get(from, "l", { limit: 300 });
       seen.push(...page.kvs.map((kv) => s.name(kv.key)));
       from = `${seen.at(-1)}\0`;

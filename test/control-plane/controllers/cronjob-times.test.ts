@@ -1,6 +1,6 @@
 // Compares the plan with a plain model of Kubernetes' `mostRecentScheduleTime` and `nextScheduleTimeDuration`, which shares no code with it.
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { plan } from "../../../src/control-plane/controllers/cronjob/plan.js";
 import type { CronJob } from "../../../src/kube/api/index.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatKeyName, parseKeyName } from "../../../src/master/dashboard/key-names.js";
 import { RUN_SEED } from "../../kit/seeds.js";
@@ -9,9 +9,9 @@ test.each([
   [Buffer.from("\\xff"), "\\x5cxff"],
 ])("%j is shown as %s", (key, name) => expect(formatKeyName(key)).toBe(name));
 
-test("every key has a name that leads back to it", () => {
+test("every key has a name that leads back to it", async () => {
   const piece = fc.oneof(fc.uint8Array({ maxLength: 4 }), fc.string({ unit: "binary", maxLength: 2 }), fc.constant("\\x"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const key = Buffer.concat(pieces.map((each) => Buffer.from(each)));
       expect(parseKeyName(formatKeyName(key))).toEqual(key);

@@ -4,8 +4,7 @@ import { isKind, type Kind, type Kinds } from "./history.js";
 import type { Life, Past } from "./past.js";
 
 export type Verdict =
-  | { readonly kind: "kept" }
-  | { readonly kind: "broken"; readonly text: string; readonly exception: Exception | undefined };
+  { readonly kind: "kept" } | { readonly kind: "broken"; readonly text: string; readonly exception: Exception | undefined };
 /** Judges the latest change of an object. Returns undefined if the rule does not apply to it. */
 export type Rule<T extends ApiObject = ApiObject> = (life: Life<T>, past: Past) => Verdict | undefined;
 

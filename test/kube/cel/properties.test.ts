@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CelList, CelMap, type CelType, type CelValue, compile, evaluate, Optional } from "../../../src/kube/cel/index.js";
 import { FUNCTIONS } from "../../../src/kube/cel/libraries.js";
@@ -54,8 +54,8 @@ function fits(value: CelValue, type: CelType): boolean {
   return true;
 }
 
-test("an expression that is checked gives a value of its type, or an error", () => {
-  fc.assert(
+test("an expression that is checked gives a value of its type, or an error", async () => {
+  await fc.assert(
     fc.property(expressions, (expression) => {
       const compiled = compile(expression, environment);
       // fast-check fails if too few expressions compile.
@@ -71,12 +71,12 @@ test("an expression that is checked gives a value of its type, or an error", () 
   );
 });
 
-test("compiling never throws, whatever the text", () => {
+test("compiling never throws, whatever the text", async () => {
   const texts = fc.oneof(
     fc.string({ maxLength: 60 }),
     fc.string({ unit: fc.constantFrom(..."()[]{}.,+-*/%<>=!&|?:'\"\\ ax1_b\n`😀"), maxLength: 60 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       expect(["program", "errors"]).toContain(compile(text, environment).kind);
     }),
@@ -84,7 +84,7 @@ test("compiling never throws, whatever the text", () => {
   );
 });
 
-test("compiling never throws when characters of an expression are changed, left out or added", () => {
+test("compiling never throws when characters of an expression are changed, left out or added", async () => {
   const changes = fc.array(fc.tuple(fc.nat(200), fc.constantFrom("change", "drop", "add"), fc.string({ minLength: 1, maxLength: 1 })), {
     maxLength: 4,
   });
@@ -93,7 +93,7 @@ test("compiling never throws when characters of an expression are changed, left 
       const place = now.length === 0 ? 0 : at % now.length;
       return now.slice(0, place) + (kind === "drop" ? "" : char) + now.slice(kind === "add" ? place : place + 1);
     }, text);
-  fc.assert(
+  await fc.assert(
     fc.property(expressions, changes, (expression, edits) => {
       expect(["program", "errors"]).toContain(compile(mutate(expression, edits), environment).kind);
     }),
@@ -101,8 +101,8 @@ test("compiling never throws when characters of an expression are changed, left 
   );
 });
 
-test("evaluating twice gives the same, for the same cost", () => {
-  fc.assert(
+test("evaluating twice gives the same, for the same cost", async () => {
+  await fc.assert(
     fc.property(expressions, (expression) => {
       const compiled = compile(expression, environment);
       // fast-check fails if too few expressions compile.

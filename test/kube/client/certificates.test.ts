@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createSecureServer, type Http2SecureServer, type Http2Session } from "node:http2";
+import { createSecureServer, type Http2SecureServer, type Http2Session, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ beforeEach(async () => {
   [sessions, refused] = [[], ""];
   server = createSecureServer({ cert: own.certPem, key: own.keyPem, ca: ca.certPem, requestCert: true });
   server.on("session", (session) => sessions.push(session));
-  server.on("stream", (stream, { ":path": path }) => {
+  server.on("stream", (stream: ServerHttp2Stream, { ":path": path }) => {
     const { subject } = (stream.session as Http2Session & { readonly socket: TLSSocket }).socket.getPeerCertificate();
     stream.respond({ ":status": subject.CN === refused ? 401 : 200 });
     if (path !== "/watch") return void stream.end(subject.CN);

@@ -28,7 +28,7 @@ async function open(serve: Serve, settings: { readonly maxConcurrentStreams?: nu
     sessions.add(session);
     session.on("error", () => {});
   });
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: ServerHttp2Stream, headers) => {
     stream.on("error", () => {});
     serve(stream, String(headers[":path"]));
   });

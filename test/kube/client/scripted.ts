@@ -41,9 +41,7 @@ export class Feed {
   }
 }
 export type Answer =
-  | { readonly status?: number; readonly headers?: Readonly<Record<string, string>>; readonly body: object }
-  | Feed
-  | Error;
+  { readonly status?: number; readonly headers?: Readonly<Record<string, string>>; readonly body: object } | Feed | Error;
 
 /** Answers in the order of the script; asked for more, it waits. */
 export class ScriptedTransport implements Transport {

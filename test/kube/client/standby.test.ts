@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, InformerFactory, type RestClient } from "../../../src/kube/client/index.js";
@@ -29,7 +29,7 @@ test.each([
   const toggle = (name: string) => objects.create({ metadata: { name }, ...more } as never).catch(() => objects.delete(name));
   const names = fc.array(fc.constantFrom(..."abcd"), { maxLength: 10 });
   await fc.assert(
-    fc.asyncProperty(names, names, async (before, during) => {
+    fc.property(names, names, async (before, during) => {
       for (const name of before) await toggle(name);
       const parts = { client, clock: createNodeClock(), random: createNodeRandom(), log: SILENT };
       const [standby, awake] = [new InformerFactory(parts), new InformerFactory(parts)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   addQuantities,
@@ -76,8 +76,8 @@ const anyText = fc
   .map((parts) => parts.join(""));
 
 describe("any quantity", () => {
-  test("keeps its value in print, and its print in print", () => {
-    fc.assert(
+  test("keeps its value in print, and its print in print", async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         const q = parseQuantity(text);
         const printed = formatQuantity(q);
@@ -90,8 +90,8 @@ describe("any quantity", () => {
     );
   });
 
-  test("comes back from adding and taking away", () => {
-    fc.assert(
+  test("comes back from adding and taking away", async () => {
+    await fc.assert(
       fc.property(anyText, anyText, (a, b) => {
         const [x, y] = [parseQuantity(a), parseQuantity(b)];
         expect(compareQuantities(subtractQuantities(addQuantities(x, y), y), x)).toBe(0);

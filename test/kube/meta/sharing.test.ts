@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sharing } from "../../../src/kube/meta/index.js";
 
@@ -26,8 +26,8 @@ describe("sharing", () => {
     const known = pod("a", "Running");
     expect(sharing(pod("a", "Running"), known)).toBe(known);
   });
-  it("says what was said, whatever is known, and changes nothing of that", () => {
-    fc.assert(
+  it("says what was said, whatever is known, and changes nothing of that", async () => {
+    await fc.assert(
       fc.property(json, json, fc.boolean(), (value, other, isAlike) => {
         const known = isAlike ? { ...other, ...structuredClone(value) } : other;
         const [said, knew] = [structuredClone(value), structuredClone(known)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalTime, formatDuration, formatTime, parseDuration, parseTime } from "../../../src/kube/meta/index.js";
 
@@ -21,8 +21,8 @@ test("a micro time has exactly six digits", () => {
   expect(canonicalTime("2026-01-01T00:00:00.123Z", "microTime")).toBeUndefined();
 });
 
-test("any instant comes back from its text", () => {
-  fc.assert(
+test("any instant comes back from its text", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -62_135_596_799, max: 253_402_300_799 }), (seconds) => {
       expect(parseTime(String(formatTime({ seconds, nanoseconds: 0 }, "time")), "time")).toEqual({ seconds, nanoseconds: 0 });
     }),
@@ -42,8 +42,8 @@ test.each([
 
 test.each(["", "5", "s", "1x", "1h-2m", "9999999h"])("%j is no duration", (text) => expect(parseDuration(text)).toBeUndefined());
 
-test("any duration comes back from its text", () => {
-  fc.assert(
+test("any duration comes back from its text", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(1n << 62n), max: 1n << 62n }), (ns) => {
       expect(parseDuration(formatDuration(ns))).toBe(ns);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
 import { ApplyConflicts, ApplyProblem, apply } from "../../../src/kube/patch/index.js";
@@ -9,19 +9,19 @@ const data = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.constantFrom("1", 
 const dataOf = (object: KubeObject): JsonObject => (object["data"] ?? {}) as JsonObject;
 
 describe("apply", () => {
-  test("the same again changes nothing, times neither", () => {
-    fc.assert(
+  test("the same again changes nothing, times neither", async () => {
+    await fc.assert(
       fc.property(data, (given) => {
         const once = applyBy(CONFIG_MAP, undefined, { data: given });
         expect(applyBy(CONFIG_MAP, once, { data: given }, { now: "2031-01-01T00:00:00Z" })).toEqual(once);
       }),
     );
   });
-  test("conflicts exactly where another owns a field and has it otherwise", () => {
-    fc.assert(
+  test("conflicts exactly where another owns a field and has it otherwise", async () => {
+    await fc.assert(
       fc.property(data, data, (mine, theirs) => {
         const live = applyBy(CONFIG_MAP, undefined, { data: mine });
-        const clashes = Object.keys(theirs).filter((k) => k in mine && mine[k] !== theirs[k]);
+        const clashes = (Object.keys(theirs) as (keyof typeof theirs)[]).filter((k) => k in mine && mine[k] !== theirs[k]);
         let found: readonly string[] = [];
         try {
           const next = applyBy(CONFIG_MAP, live, { data: theirs }, { manager: "two" });
@@ -35,8 +35,8 @@ describe("apply", () => {
       }),
     );
   });
-  test("what is left out goes, unless another owns it too", () => {
-    fc.assert(
+  test("what is left out goes, unless another owns it too", async () => {
+    await fc.assert(
       fc.property(data, data, data, (first, other, second) => {
         const live = applyBy(CONFIG_MAP, undefined, { data: first });
         const shared = applyBy(CONFIG_MAP, live, { data: other }, { manager: "two", force: true });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { pathText } from "../../../src/kube/patch/elements.js";
 import {
@@ -30,8 +30,8 @@ const paths = fc.array(path, { maxLength: 6 });
 const members = (fields: Fields): readonly string[] => pathsOf(fields).map((p) => p.join(" "));
 
 describe("a set of fields", () => {
-  test("holds exactly the paths that were put in", () => {
-    fc.assert(
+  test("holds exactly the paths that were put in", async () => {
+    await fc.assert(
       fc.property(paths, (given) => {
         const fields = fieldsOf(given);
         expect(new Set(members(fields))).toEqual(new Set(given.map((p) => p.join(" "))));
@@ -39,8 +39,8 @@ describe("a set of fields", () => {
       }),
     );
   });
-  test("unites, intersects and subtracts as a set of paths does", () => {
-    fc.assert(
+  test("unites, intersects and subtracts as a set of paths does", async () => {
+    await fc.assert(
       fc.property(paths, paths, (left, right) => {
         const [a, b] = [fieldsOf(left), fieldsOf(right)];
         const [as, bs] = [new Set(members(a)), new Set(members(b))];
@@ -52,8 +52,8 @@ describe("a set of fields", () => {
       }),
     );
   });
-  test("comes back from its stored form, which does not depend on how it was made", () => {
-    fc.assert(
+  test("comes back from its stored form, which does not depend on how it was made", async () => {
+    await fc.assert(
       fc.property(paths, (given) => {
         const fields = inOrder(fieldsOf(given));
         expect(JSON.stringify(inOrder(fieldsOf([...given].reverse())))).toBe(JSON.stringify(fields));

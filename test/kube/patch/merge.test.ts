@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import {
@@ -22,8 +22,8 @@ const json = fc.letrec<{ value: Json; object: JsonObject }>((tie) => ({
 }));
 
 describe("merge patch", () => {
-  test("never changes its input, and once is as good as twice", () => {
-    fc.assert(
+  test("never changes its input, and once is as good as twice", async () => {
+    await fc.assert(
       fc.property(json.object, json.object, (document, patch) => {
         const before = JSON.stringify([document, patch]);
         const once = applyMergePatch(document, patch);
@@ -32,15 +32,15 @@ describe("merge patch", () => {
       }),
     );
   });
-  test("an empty patch changes nothing", () => {
-    fc.assert(
+  test("an empty patch changes nothing", async () => {
+    await fc.assert(
       fc.property(json.object, (document) => {
         expect(applyMergePatch(document, {})).toEqual(document);
       }),
     );
   });
-  test("no null of a patch is left in the object", () => {
-    fc.assert(
+  test("no null of a patch is left in the object", async () => {
+    await fc.assert(
       fc.property(json.object, (patch) => {
         expect(JSON.stringify(applyMergePatch({}, patch))).not.toContain(":null");
       }),

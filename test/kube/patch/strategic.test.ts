@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import { applyStrategicPatch, PatchError, strategicMismatch } from "../../../src/kube/patch/index.js";
@@ -190,8 +190,8 @@ describe("what strategic merge refuses", () => {
 const containers = fc.uniqueArray(fc.record({ name: fc.constantFrom("a", "b", "c", "d"), image: fc.constantFrom("1", "2") }), {
   selector: (c) => c.name,
 });
-test("a patch never changes its input, and carrying it out twice changes nothing more", () => {
-  fc.assert(
+test("a patch never changes its input, and carrying it out twice changes nothing more", async () => {
+  await fc.assert(
     fc.property(containers, containers, (live, given) => {
       const [document, patch] = [pod({ containers: live }), pod({ containers: given })];
       const before = JSON.stringify([document, patch]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import { setKey } from "../../../src/kube/meta/index.js";
 import { BuiltinField } from "../../../src/kube/schema/build.js";

@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { copyJson, encodeJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.js";
 import {
@@ -31,12 +31,12 @@ const same = (a: unknown, b: unknown): void => {
 
 fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 500 });
 describe("any object of any kind", () => {
-  test("in its normal form is its own normal form", () => {
-    fc.assert(fc.property(decoded, ([kind, object]) => same(toNormalForm(object as Json, kind, IGNORE).object, object)));
+  test("in its normal form is its own normal form", async () => {
+    await fc.assert(fc.property(decoded, ([kind, object]) => same(toNormalForm(object as Json, kind, IGNORE).object, object)));
   });
 
-  test("comes back from JSON, protobuf and YAML", () => {
-    fc.assert(
+  test("comes back from JSON, protobuf and YAML", async () => {
+    await fc.assert(
       fc.property(decoded, ([kind, object]) => {
         same(decodeJson(encodeJson(object), kind, IGNORE).object, object);
         same(decodeProtobuf(encodeProtobuf(object, kind), kind), object);
@@ -45,8 +45,8 @@ describe("any object of any kind", () => {
     );
   });
 
-  test("is not changed by being decoded", () => {
-    fc.assert(
+  test("is not changed by being decoded", async () => {
+    await fc.assert(
       fc.property(kindAndBody, ([kind, body]) => {
         const before = copyJson(body);
         const given = copyJson(before);
@@ -56,8 +56,8 @@ describe("any object of any kind", () => {
     );
   });
 
-  test("has defaults that are in the normal form, and that are all there the second time", () => {
-    fc.assert(
+  test("has defaults that are in the normal form, and that are all there the second time", async () => {
+    await fc.assert(
       fc.property(decoded, ([kind, object]) => {
         const once = applyDefaults(kind, object, "2026-01-01T00:00:00Z");
         same(toNormalForm(once as Json, kind, IGNORE).object, once);
@@ -87,9 +87,9 @@ describe("damaged bodies", () => {
     }
   };
 
-  test.each(["json", "yaml", "protobuf"] as const)("of %s are refused with a DecodeError or are objects", (format) => {
+  test.each(["json", "yaml", "protobuf"] as const)("of %s are refused with a DecodeError or are objects", async (format) => {
     const bytesOf = { json: "json", yaml: "yaml", protobuf: "pb" } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(
         damaged((g) => Buffer.from(g[bytesOf[format]])),
         ([kind, bytes]) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { Json } from "../../../src/kube/meta/index.js";
@@ -18,18 +18,18 @@ const nested = (keys: readonly string[]) =>
       ),
     );
 
-test("deeply nested values are written as the library would write them whole", () => {
+test("deeply nested values are written as the library would write them whole", async () => {
   const options = { version: "1.1", sortMapEntries: true, indentSeq: false, lineWidth: 0, singleQuote: true } as const;
   const property = fc.property(
     nested(["a", "z"]),
     (value) => void expect(encodeYaml(value)).toBe(stringify(value, options).replaceAll("'y'", '"y"')),
   );
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
-test("deeply nested values with awkward keys are read back unchanged", () => {
+test("deeply nested values with awkward keys are read back unchanged", async () => {
   const keys = ["", "1", "a: b", "two\nlines", "k".repeat(1_100)];
-  fc.assert(
+  await fc.assert(
     fc.property(nested(keys), (value) => void expect(parse(encodeYaml(value))).toEqual(value)),
     { numRuns: 20 },
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { crc32c, crc32cOfLatin1 } from "../../../src/lib/base/index.js";
 import { property } from "../../kit/property.js";

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { bigintIfAltered, encodeJson, indentJson, parseJson } from "../../../src/lib/base/index.js";
 
-test("a bigint changes nothing about how the rest of a value is encoded", () => {
+test("a bigint changes nothing about how the rest of a value is encoded", async () => {
   const values = fc.anything({ withDate: true, withBoxedValues: true, withMap: true, withSparseArray: true, withNullPrototype: true });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(undefined, 2, "\t"), (value, indent) => {
       const siblings = { url: new URL("https://example.com/a"), keyed: { toJSON: (key: string) => key }, method() {} };
       expect(encodeJson({ value, ...siblings, n: 5n }, undefined, indent)).toBe(
@@ -21,8 +21,8 @@ test("a replacer applies beside a bigint, and a cycle is refused", () => {
   expect(() => encodeJson(cycle)).toThrow(/circular/);
 });
 
-test("every 64-bit integer survives a round trip, at any position in the text", () => {
-  fc.assert(
+test("every 64-bit integer survives a round trip, at any position in the text", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), fc.string(), (integer, padding) => {
       for (const text of [`${integer}`, `[${JSON.stringify(padding)},{"__proto__":${integer}}]`])
         for (const read of [undefined, bigintIfAltered]) expect(encodeJson(parseJson(text, read))).toBe(text);

@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NumberMap } from "../../../src/lib/base/index.js";
 import { property } from "../../kit/property.js";

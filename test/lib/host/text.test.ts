@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { textOf } from "../../../src/lib/base/index.js";
 import { readText } from "../../../src/lib/host/text/index.js";
@@ -43,16 +43,16 @@ describe("a file of text", () => {
     expect(readSettingsText(directory)).toBe(TEXT);
   });
   test("that holds the sign for what could not be read keeps it", () => expect(textOf(Buffer.from("a\ufffdb"))).toBe("a\ufffdb"));
-  test("comes back as it was saved, or not at all", () => {
+  test("comes back as it was saved, or not at all", async () => {
     const text = fc.string({ unit: "grapheme" }).filter((t) => !t.includes("\0") && !t.startsWith("\ufeff"));
-    fc.assert(
+    await fc.assert(
       fc.property(
         text,
         fc.boolean(),
         (one, isBig) => void expect([textOf(Buffer.from(one)), textOf(utf16(one, isBig))]).toEqual([one, one]),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 8 }), (bytes) => {
         let read: string;
         try {

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createSecureServer } from "node:http2";
+import { createSecureServer, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -125,7 +125,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_name, trusts) => {
   test.each(OF_SERVERS)("with a bundle of $name: $isTrusted", async ({ shown, bundle, isTrusted }) => {
     const server = createSecureServer({ key: shown.keyPem, cert: shown.certPem, allowHTTP1: true });
     const trailers = { "content-type": "application/grpc", "grpc-status": "5", "grpc-message": "reached" };
-    server.on("stream", (stream) => stream.on("error", () => {}).respond(trailers, { endStream: true }));
+    server.on("stream", (stream: ServerHttp2Stream) => stream.on("error", () => {}).respond(trailers, { endStream: true }));
     expect(await trusts(await listening(server), bundle.certPem)).toBe(isTrusted);
   });
 });

@@ -124,7 +124,7 @@ describe("connections", () => {
       dial: async (to, signal) => {
         targets.push(to);
         const socket = await dialTcp(target, signal);
-        return Duplex.from({ readable: socket, writable: socket });
+        return Duplex.from({ readable: socket, writable: socket } as never);
       },
     });
     const pod = { host: "10.1.2.3", port: 443, tls: { ...target.tls, servername: "localhost" } };

@@ -58,7 +58,7 @@ beforeAll(async () => {
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "esm",
     external: ["level"],
     banner,

@@ -49,7 +49,7 @@ describe.each(PROTOCOLS)("a body in pieces over %s", (protocol) => {
     );
     const down = await clientOf(protocol, field).begin({ path: "/large", body: "" }).down;
     const other = clientOf(protocol, field);
-    for (let before = -1; before !== made; ) {
+    for (let before = -1; before !== made;) {
       before = made;
       for (let i = 0; i < 5; i++) await ask(other, { method: "POST", path: "/echo", body: "x" });
     }

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { revokedSerials } from "../../../src/lib/pki/codec/index.js";
 import { issue, makeCa, selfSigned } from "../../../src/lib/pki/index.js";

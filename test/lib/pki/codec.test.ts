@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { objectIdText } from "../../../src/lib/pki/codec/der-read.js";
 import {
@@ -18,8 +18,8 @@ import {
 } from "../../../src/lib/pki/codec/index.js";
 
 describe("DER", () => {
-  test("what is written is read, whatever its length", () => {
-    fc.assert(
+  test("what is written is read, whatever its length", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 70_000 }), { maxLength: 3 }), (parts) => {
         const list = readElements(readDer(sequence(...parts.map(octets)), SEQUENCE("list")).content);
         expect(list?.map(({ content }) => Buffer.from(content))).toEqual(parts.map((part) => Buffer.from(part)));
@@ -53,8 +53,8 @@ describe("DER", () => {
 });
 
 describe("PEM", () => {
-  test("what is written is read, in lines of 64 characters", () => {
-    fc.assert(
+  test("what is written is read, in lines of 64 characters", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), (bytes) => {
         const pem = writePem("X", bytes);
         expect(Math.max(...pem.split("\n").map((line) => line.length))).toBeLessThanOrEqual(64);

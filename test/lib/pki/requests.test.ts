@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   explicit,
@@ -128,10 +128,10 @@ describe("the parser", () => {
     expect(parseRequest("")).toEqual({ kind: "wrong", why });
   });
 
-  test("answers whatever is cut off or changed, and so does the reader of names", () => {
+  test("answers whatever is cut off or changed, and so does the reader of names", async () => {
     const body = bytesOf(JANES_REQUEST);
     const block = (bytes: Uint8Array): string => writePem("CERTIFICATE REQUEST", bytes);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(body.length - 1), fc.integer({ min: 0, max: 255 }), (at, byte) => {
         const changed = Uint8Array.from(body);
         changed[at] = byte;

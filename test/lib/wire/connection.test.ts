@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ExpiryBudget } from "../../../src/lib/wire/grpc/expiries.js";
 import { COST, FloodGuard } from "../../../src/lib/wire/http2/flood.js";
@@ -274,8 +274,8 @@ describe("flow control of what we send", () => {
     expect(sent(peer)).toEqual([1]);
   });
 
-  test("whatever the windows, what arrives is what was sent, in frames no longer than allowed", () => {
-    fc.assert(
+  test("whatever the windows, what arrives is what was sent, in frames no longer than allowed", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(60_000), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 50_000 }), { maxLength: 30 }),
@@ -319,9 +319,9 @@ describe("flow control of what we send", () => {
     expect(sent(peer)).toEqual([2, 2]);
   });
 
-  test("whatever several streams say, and whenever it is taken, each arrives in its order and within its windows", () => {
+  test("whatever several streams say, and whenever it is taken, each arrives in its order and within its windows", async () => {
     const step = fc.record({ id: fc.constantFrom(1, 3), size: fc.nat(9_000), isTaken: fc.boolean(), last: fc.nat(9) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.integer({ min: 0, max: 40_000 }), (steps, window) => {
         const peer = new Recorder().receive(HELLO.subarray(0, 24), settings([4, window])).receive(head(1), head(3));
         const said = new Map<number, Buffer[]>([
@@ -562,8 +562,8 @@ describe("pieces and damage", () => {
     expect(play([...CONVERSATION].map((b) => Buffer.from([b])))).toEqual(WHOLE);
   });
 
-  test("cut anywhere at random, a conversation is the same", () => {
-    fc.assert(
+  test("cut anywhere at random, a conversation is the same", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(CONVERSATION.length), { maxLength: 12 }), (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), CONVERSATION.length];
         expect(play(at.slice(1).map((end, i) => CONVERSATION.subarray(at[i], end)))).toEqual(WHOLE);
@@ -584,9 +584,9 @@ describe("pieces and damage", () => {
       }
   });
 
-  test("random frames are survived", () => {
+  test("random frames are survived", async () => {
     const any = fc.tuple(fc.nat(11), fc.nat(255), fc.oneof(fc.nat(9), fc.nat()), fc.uint8Array({ maxLength: 40 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any, { maxLength: 30 }), (frames) => {
         for (const role of ["server", "client"] as const) {
           const peer = new Recorder(role).receive(role === "server" ? HELLO : settings());

@@ -70,7 +70,7 @@ export interface Frame {
 export function framesOf(bytes: Uint8Array): Frame[] {
   const b = Buffer.from(bytes);
   const frames: Frame[] = [];
-  for (let at = 0; at + 9 <= b.length; ) {
+  for (let at = 0; at + 9 <= b.length;) {
     const length = b.readUIntBE(at, 3);
     frames.push({
       type: b[at + 3] as number,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { HUFFMAN_LENGTHS } from "../../../src/lib/wire/http2/hpack-tables.js";
 import { huffmanDecode } from "../../../src/lib/wire/http2/huffman.js";
@@ -140,9 +140,9 @@ function huffmanEncode(text: string): Buffer {
   return Buffer.from((out.match(/.{8}/g) ?? []).map((byte) => Number.parseInt(byte, 2)));
 }
 
-test("Huffman: every text comes back, and the codes are the RFC's", () => {
+test("Huffman: every text comes back, and the codes are the RFC's", async () => {
   expect(huffmanEncode("www.example.com").toString("hex")).toBe("f1e3c2e5f23a6ba0ab90f4ff");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const text = Buffer.from(bytes).toString("latin1");
       const coded = huffmanEncode(text);
@@ -152,9 +152,9 @@ test("Huffman: every text comes back, and the codes are the RFC's", () => {
 });
 
 const value = fc.uint8Array({ maxLength: 60 }).map((b) => Buffer.from(b).toString("latin1"));
-test("encodeHeaders is undone by the decoder", () => {
+test("encodeHeaders is undone by the decoder", async () => {
   const name = fc.oneof(fc.constantFrom(":status", ":path", "content-type", "grpc-status"), fc.stringMatching(/^[a-z-]{1,40}$/));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(name, value), { maxLength: 20 }), (list) => {
       expect(new HpackDecoder().decode(encodeHeaders(list))).toEqual(list);
     }),
@@ -192,13 +192,13 @@ describe("blocks that repeat", () => {
     expect(encoder.encode(head)).toEqual(encodeHeaders(HEAD));
   });
 
-  test("mean what they are, in any order, for a decoder that sees them all, and never more than the table holds", () => {
+  test("mean what they are, in any order, for a decoder that sees them all, and never more than the table holds", async () => {
     const field = fc.tuple(
       fc.constantFrom(":status", "content-type", "grpc-status", "x-long"),
       fc.oneof(value, fc.constant("y".repeat(1_500))),
     );
     const blocks = fc.array(fc.array(field, { maxLength: 4 }), { minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, fc.array(fc.nat(), { maxLength: 40 }), (lists, order) => {
         const encoder = new HpackEncoder();
         // Evicting would change the indices: this decoder holds exactly what a peer holds.
@@ -213,8 +213,8 @@ describe("blocks that repeat", () => {
   });
 });
 
-test("random blocks decode or are refused, and never throw", () => {
-  fc.assert(
+test("random blocks decode or are refused, and never throw", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 5 }), (blocks) => {
       const decoder = new HpackDecoder();
       for (const block of blocks) if (decoder.decode(block) === "compression") return;

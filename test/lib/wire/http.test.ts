@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type HttpExchange, type HttpHandler, HttpServerSession } from "../../../src/lib/wire/http/index.js";
 import { ERROR, encodeHeaders, type HeaderList, HpackDecoder, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
@@ -264,8 +264,8 @@ describe("requests in pieces", () => {
     expect(play([...CONVERSATION].map((b) => Buffer.from([b])))).toEqual(WHOLE);
   });
 
-  test("are the same cut anywhere at random", () => {
-    fc.assert(
+  test("are the same cut anywhere at random", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(CONVERSATION.length), { maxLength: 12 }), (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), CONVERSATION.length];
         expect(play(at.slice(1).map((end, i) => CONVERSATION.subarray(at[i], end)))).toEqual(WHOLE);
@@ -273,9 +273,9 @@ describe("requests in pieces", () => {
     );
   });
 
-  test("a body is the same in whatever frames it comes", () => {
+  test("a body is the same in whatever frames it comes", async () => {
     const pieces = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, fc.boolean(), (parts, announced) => {
         const body = Buffer.concat(parts);
         const server = greeted().receive(head(1, announced ? [["content-length", String(body.length)]] : []));

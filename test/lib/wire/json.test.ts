@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as etcd from "../../../src/lib/wire/gen/etcd-rpc.js";
 import { JSON_ENUMS, JSON_MESSAGES } from "../../../src/lib/wire/gen/json.js";
@@ -23,8 +23,8 @@ function plain(value: JsonValue): unknown {
 const JSON_TEXT = fc.json({ noUnicodeString: false } as fc.JsonSharedConstraints);
 
 describe("JSON", () => {
-  test("what JSON.parse reads is read the same, white space or not", () => {
-    fc.assert(
+  test("what JSON.parse reads is read the same, white space or not", async () => {
+    await fc.assert(
       fc.property(JSON_TEXT, fc.constantFrom(0, 1, "\t"), (text, space) => {
         const again = JSON.stringify(JSON.parse(text), null, space);
         expect(plain(parseJson(again))).toEqual(JSON.parse(again));
@@ -32,11 +32,11 @@ describe("JSON", () => {
     );
   });
 
-  test("malformed text throws JsonError and nothing else, exactly where JSON.parse throws", () => {
+  test("malformed text throws JsonError and nothing else, exactly where JSON.parse throws", async () => {
     const damaged = fc
       .tuple(JSON_TEXT, fc.nat(), fc.oneof(fc.constant(""), fc.constantFrom(...'{}[]",:\\0-.eEtfn \u0000'), fc.string()))
       .map(([text, at, by]) => text.slice(0, at % (text.length + 1)) + by + text.slice((at % (text.length + 1)) + 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(damaged, fc.string()), (text) => {
         let ours: unknown;
         let theirs = true;
@@ -131,9 +131,9 @@ describe("protobuf's JSON", () => {
   test("there are messages to try", () => expect(TYPES.length).toBeGreaterThan(50));
 
   for (const type of TYPES)
-    test(`${type}: bytes to text to bytes loses nothing`, () => {
+    test(`${type}: bytes to text to bytes loses nothing`, async () => {
       const codec = CODECS[type] as Codec;
-      fc.assert(
+      await fc.assert(
         fc.property(messageOf(type), (message) => {
           const bytes = codec.encode(message).finish();
           const text = messageToJson(type, codec.decode(Reader.create(bytes)));
@@ -170,7 +170,7 @@ describe("protobuf's JSON", () => {
       else expect(messageFromJson(type, parseJson(text))).toEqual(read);
     });
 
-  test("text of any shape is a message or a JsonError", () => {
+  test("text of any shape is a message or a JsonError", async () => {
     const key = fc.constantFrom(
       "key",
       "range_end",
@@ -199,7 +199,7 @@ describe("protobuf's JSON", () => {
         fc.dictionary(key, tie("tree"), { maxKeys: 5 }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("RangeRequest", "TxnRequest", "PutRequest", "LeaseGrantRequest"), tree, (type, value) => {
         const text = JSON.stringify(value) as string | undefined;
         fc.pre(text !== undefined);
@@ -214,8 +214,8 @@ describe("protobuf's JSON", () => {
     );
   });
 
-  test("damaged messages decode or throw RangeError or a plain Error, and never hang", () => {
-    fc.assert(
+  test("damaged messages decode or throw RangeError or a plain Error, and never hang", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...TYPES), fc.uint8Array({ maxLength: 60 }), (type, bytes) => {
         try {
           (CODECS[type] as Codec).decode(Reader.create(bytes));

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { borrowExactly } from "../../../src/lib/base/index.js";
 import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
@@ -43,7 +43,7 @@ function echo(method: "finish" | "write" = "finish") {
   return { connection, isReleased: () => !response.equals(BODY) };
 }
 
-test("a large message is the same wherever its frames are cut, and its response outlasts a closed window", () => {
+test("a large message is the same wherever its frames are cut, and its response outlasts a closed window", async () => {
   const property = fc.property(fc.array(fc.nat(REQUEST.length), { maxLength: 30, size: "max" }), (cuts) => {
     const { connection } = echo();
     const at = [0, ...cuts.sort((a, b) => a - b), REQUEST.length];
@@ -52,7 +52,7 @@ test("a large message is the same wherever its frames are cut, and its response 
     const data = framesOf(connection.takeOutput() ?? Buffer.alloc(0)).filter(({ type }) => type === TYPE.data);
     return Buffer.concat(data.map(({ payload }) => payload)).equals(MESSAGE);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeMessage, encodeMessage, MessageReader, timeoutMs } from "../../../src/lib/wire/grpc/index.js";
 import { message } from "./frames.js";
@@ -11,9 +11,9 @@ const hexes = (got: ReturnType<MessageReader["push"]>): readonly string[] => {
   return got.map((m) => `${m.compressed ? 1 : 0}:${Buffer.from(m.bytes).toString("hex")}`);
 };
 
-test("messages in any pieces are those of the whole", () => {
+test("messages in any pieces are those of the whole", async () => {
   const piece = fc.tuple(fc.uint8Array({ maxLength: 2_000 }), fc.nat(1));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 6 }), fc.array(fc.integer({ min: 1, max: 700 }), { minLength: 1 }), (messages, cuts) => {
       const all = Buffer.concat(messages.map(([bytes, flag]) => message(bytes, flag)));
       const reader = new MessageReader(4_000);
@@ -56,8 +56,8 @@ test("grpc-timeout: digits and a unit, nothing else", () => {
   expect(["", "1", "S", "-1S", "123456789S", "1.5S", "1s", " 1S", "1S "].map(timeoutMs)).toEqual(Array(9).fill(undefined));
 });
 
-test("grpc-message: any text comes back, and what travels is printable ASCII", () => {
-  fc.assert(
+test("grpc-message: any text comes back, and what travels is printable ASCII", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (text) => {
       const coded = encodeMessage(text);
       expect(coded).toMatch(/^[ -~]*$/);

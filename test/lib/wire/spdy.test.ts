@@ -1,5 +1,5 @@
 import { createDeflate, inflateSync, constants as zlib } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { utf8 } from "../../../src/lib/base/index.js";
 import { DICTIONARY, DICTIONARY_ID } from "../../../src/lib/wire/spdy/dictionary.js";
@@ -52,7 +52,7 @@ describe("header compression", () => {
 
   test("any bytes come back, whatever zlib makes of them", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ minLength: 1, maxLength: 2_000 }), { minLength: 1, maxLength: 4 }),
         fc.integer({ min: 0, max: 9 }),
         async (blocks, level) => {
@@ -108,7 +108,7 @@ describe("sessions", () => {
     expect(server.receive(client.output()).map((e) => e.kind)).toEqual(["data", "ended"]);
   });
 
-  test("the same events come, however the bytes are cut", () => {
+  test("the same events come, however the bytes are cut", async () => {
     const { client } = pair();
     const [a, b] = [client.open(headers({ x: "1" })), client.open(headers({ y: "2" }))];
     client.send(a, new Uint8Array(100));
@@ -126,7 +126,7 @@ describe("sessions", () => {
     };
     const whole = gist(new SpdySession({ side: "server" }).receive(bytes));
     expect(whole).toEqual(["opened 1", "opened 3", "reset 1", "ended 3", "1: 100", "3: 5"]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(bytes.length), { maxLength: 8 }), (cuts) => {
         const at = [0, ...cuts.sort((p, q) => p - q), bytes.length];
         const server = new SpdySession({ side: "server" });
@@ -144,13 +144,13 @@ describe("sessions", () => {
     expect(server.output().length).toBe(0);
   });
 
-  test("flipped bytes never throw, and what is broken stays broken", () => {
+  test("flipped bytes never throw, and what is broken stays broken", async () => {
     const { client } = pair();
     const id = client.open(headers({ streamtype: "error", port: "80" }));
     client.send(id, utf8("data"));
     client.end(id);
     const good = client.output();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), fc.uint8Array({ maxLength: 64 }), (at, by, more) => {
         const bytes = Buffer.concat([good, more]);
         bytes[at] = (bytes[at] as number) ^ by;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Reader, readCounter, readUint64, Writer } from "../../../src/lib/wire/protobuf.js";
 import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../src/lib/wire/varint.js";
@@ -9,8 +9,8 @@ const safe = fc.oneof(
   fc.nat(53).map((bits) => 2 ** bits - 1),
 );
 
-test("varints are protobufjs's, byte for byte, and of the size that was said", () => {
-  fc.assert(
+test("varints are protobufjs's, byte for byte, and of the size that was said", async () => {
+  await fc.assert(
     fc.property(safe, (value) => {
       const out = new Uint8Array(12);
       const end = putVarint(out, 0, value);
@@ -21,16 +21,16 @@ test("varints are protobufjs's, byte for byte, and of the size that was said", (
   );
 });
 
-test("ids of all 64 bits come back", () => {
-  fc.assert(
+test("ids of all 64 bits come back", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(1n << 63n), max: (1n << 64n) - 1n }), (id) => {
       expect(readUint64(Reader.create(idVarint(id)))).toBe(BigInt.asUintN(64, id));
     }),
   );
 });
 
-test("fields are protobufjs's, and absent when zero or empty", () => {
-  fc.assert(
+test("fields are protobufjs's, and absent when zero or empty", async () => {
+  await fc.assert(
     fc.property(safe, fc.uint8Array({ maxLength: 300 }), (value, bytes) => {
       const out = new Uint8Array(fieldSize(value) + bytesFieldSize(bytes.length));
       const end = putBytesField(out, putField(out, 0, 8, value), 18, bytes);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { equalBytes, utf8, utf8Text } from "../../../src/lib/base/index.js";
 import {
@@ -40,7 +40,7 @@ describe("messages", () => {
     ]);
   });
 
-  test("the same events come, however the bytes are cut", () => {
+  test("the same events come, however the bytes are cut", async () => {
     const bytes = Buffer.concat([
       binaryMessage(new Uint8Array(300), KEY),
       pingFrame(utf8("p"), KEY),
@@ -50,7 +50,7 @@ describe("messages", () => {
     ]);
     const whole = gist(server().push(bytes));
     expect(whole).toEqual(["binary 300", "ping", "text 2", "close"]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(bytes.length), { maxLength: 8 }), (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), bytes.length];
         const reader = server();
@@ -84,9 +84,9 @@ describe("what a peer must not do ends it", () => {
     expect(pieces.flatMap((p) => reader.push(p))).toEqual([{ kind: "broken", code: 1009, why: expect.any(String) }]);
   });
 
-  test("flipped bytes never throw, and no message is larger than the limit", () => {
+  test("flipped bytes never throw, and no message is larger than the limit", async () => {
     const good = Buffer.concat([binaryMessage(utf8("some words"), KEY), textMessage("more", KEY), closeFrame(1000, "", KEY)]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), fc.uint8Array({ maxLength: 300 }), (at, by, more) => {
         const bytes = Buffer.concat([good, more]);
         bytes[at] = (bytes[at] as number) ^ by;

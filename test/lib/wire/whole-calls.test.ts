@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type GrpcCall, GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
 import { END_HEADERS, END_STREAM, frame, HELLO, message, requestHead, settings, TYPE, uint32 } from "./frames.js";
@@ -88,13 +88,13 @@ describe("unary calls that come whole are answered like all others", () => {
     { name: "data for a stream that never began", say: [head(1), data(1, "a"), data(7, "b")] },
   ];
   for (const c of cases)
-    test(`${c.name}, in one chunk and cut anywhere`, () => {
+    test(`${c.name}, in one chunk and cut anywhere`, async () => {
       // The first call of a connection tells its head; those behind it can be whole.
       const hello = Buffer.concat([HELLO, head(1), data(1, "first")]);
       const say = Buffer.concat(c.say.map(laterBy(2)));
       const expected = said([hello, say], false).out;
       expect(said([hello, say], true).out).toEqual(expected);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(fc.nat(say.length), { maxLength: 4 }), (cuts) => {
           const at = [0, ...cuts.sort((a, b) => a - b), say.length];
           const pieces = at.slice(1).map((to, i) => say.subarray(at[i], to));

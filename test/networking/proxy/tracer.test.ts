@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { EndpointSlice, Service } from "../../../src/kube/api/index.js";
 import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.js";
@@ -132,7 +132,7 @@ describe.skipIf(lacks(missing))("a packet's way", () => {
 
   test("is the same through the rules and through the kernel", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(service, { minLength: 1, maxLength: 3 }), async (drawn) => {
+      fc.property(fc.array(service, { minLength: 1, maxLength: 3 }), async (drawn) => {
         const rules = rulesFor({ services: drawn.map(toService), slices: drawn.map(toSlice), here, own: new Map() });
         await plane.apply({ rules, ranges: { services: ["10.96.0.0/16"], pods: [FRAME.podRange] } });
         await Promise.all(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nextAddress, parseRange, parseSecondRange, secondAddress } from "../../../src/node/containers/addresses.js";
 import { routedAddresses } from "../../../src/node/containers/routed-addresses.js";

@@ -4,8 +4,6 @@ import { ZstdFrames } from "../../../src/node/images/format/index.js";
 import { uncompressed } from "../../../src/node/images/uncompressed.js";
 import { storedZstd } from "./zstd.js";
 
-// The decompressor depends on the version of Node.js, so test/integration/node-versions.test.ts runs this file with several.
-
 /** What zstd -19 makes of five lines. */
 const COMPRESSED = Buffer.from("KLUv/QRoTQEA+EEgbGF5ZXIsIGFuZCB3aGF0IGlzIGJlbG93IGl0LgoCAINUUYxeQQJDiDPw", "base64");
 const LINES = "A layer, a layer, a layer, and what is below it.\n".repeat(5);

@@ -11,9 +11,7 @@ import {
 } from "./objects.js";
 
 export type PodState =
-  | { readonly kind: "waiting"; readonly reason: string }
-  | { readonly kind: "running" }
-  | { readonly kind: "exited"; readonly code: number };
+  { readonly kind: "waiting"; readonly reason: string } | { readonly kind: "running" } | { readonly kind: "exited"; readonly code: number };
 
 export interface Facts {
   readonly state: PodState;

@@ -10,7 +10,7 @@ export function diffLines(sides: { readonly expected: readonly string[]; readonl
     for (let j = actual.length - 1; j >= 0; j--)
       lengths[i * width + j] = expected[i] === actual[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
   const lines: string[] = [];
-  for (let i = 0, j = 0; i < expected.length || j < actual.length; ) {
+  for (let i = 0, j = 0; i < expected.length || j < actual.length;) {
     if (expected[i] === actual[j]) [i, j] = [i + 1, j + 1];
     else if (j < actual.length && (i === expected.length || common(i, j + 1) >= common(i + 1, j)))
       lines.push(`    got      ${actual[j++]}`);

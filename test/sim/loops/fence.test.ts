@@ -109,7 +109,7 @@ async function play(story: Story) {
     for (const node of nodes) interceptFencedWrites(node, story, () => refused++);
     await Promise.all(nodes.map((node) => masters.start(node)));
     for (const node of nodes) campaign(stage, masters, node, random.fork(node.name), story);
-    for (const endMs = stage.world.nowMs + RUN_MS; stage.world.nowMs < endMs; ) {
+    for (const endMs = stage.world.nowMs + RUN_MS; stage.world.nowMs < endMs;) {
       const { clock } = pick(random, nodes);
       await stage.sleep(random.below(500));
       if (story.hasTakeovers) clock.pause();

@@ -208,7 +208,7 @@ history("a collector waits for the watches that a later discovery has begun, and
   await h.of(RESOURCES.secrets).delete("owner", { propagationPolicy: "Orphan" });
   const late = holding(() => h.sleep(3_000));
   h.gateOf = (request) => (isOfCollector(request) && request.url.includes("/configmaps") ? late : undefined);
-  for (const before = failures; failures === before; ) await h.sleep(10);
+  for (const before = failures; failures === before;) await h.sleep(10);
   h.answerOf = () => undefined;
   await h.of(RESOURCES.customResourceDefinitions, "").create(THINGS_DEFINITION);
   await h.sleep(12_000);

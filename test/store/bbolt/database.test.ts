@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { fnv1a, type Meta, metaPage, PAGE_BYTES, readMeta } from "../../../src/store/bbolt/format.js";
 import {
@@ -67,8 +67,8 @@ const pairs = fc
 const contents = fc.dictionary(fc.stringMatching(/^[a-z]{1,12}$/), pairs, { maxKeys: 6, noNullPrototype: true });
 
 describe("database of bbolt's", () => {
-  test("random buckets are read back as they were written", () => {
-    fc.assert(
+  test("random buckets are read back as they were written", async () => {
+    await fc.assert(
       fc.property(contents, (content) => {
         const file = write(content);
         expect(file.length).toBe(fileBytes(pass(content).layout));
@@ -118,7 +118,7 @@ describe("database of bbolt's", () => {
     expect(() => open(file)).toThrow(DatabaseDamaged);
   });
 
-  test("what is cut or changed gives other pairs or an error of its own, never a crash or an endless walk", () => {
+  test("what is cut or changed gives other pairs or an error of its own, never a crash or an endless walk", async () => {
     const file = write({ a: numbered(400, 40), b: numbered(5, 5_000) });
     const attempt = (bytes: Buffer): void => {
       try {
@@ -128,7 +128,7 @@ describe("database of bbolt's", () => {
       }
     };
     for (let length = 0; length < file.length; length += 1_111) attempt(file.subarray(0, length));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const bad = Buffer.from(file);
         bad[at] = (bad[at] as number) ^ change;

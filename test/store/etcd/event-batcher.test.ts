@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WatchResponse } from "../../../src/store/etcd/api/index.js";
 import { EventBatcher } from "../../../src/store/etcd/rpc/event-batcher.js";
@@ -32,7 +32,7 @@ test("a single watcher does not wait, and nor do more bytes than the limit", () 
   expect(sent.map(({ revisions }) => revisions)).toEqual([[2], [3]]);
 });
 
-test("however watchers are grouped, each gets every revision once and in order", () => {
+test("however watchers are grouped, each gets every revision once and in order", async () => {
   const cuts = fc.array(fc.constantFrom(1, 10, 15), { maxLength: 12 });
   const property = fc.property(cuts, (cutAt) => {
     const { sent, batcher } = recording();
@@ -41,7 +41,7 @@ test("however watchers are grouped, each gets every revision once and in order",
     for (const id of idsOf(0, 30))
       expect(sent.flatMap(({ ids, revisions }) => (ids.includes(id) ? revisions : []))).toEqual([...cutAt.keys()]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("all streams together hold back a limited number of bytes, in each turn anew", async () => {

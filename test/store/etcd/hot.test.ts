@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clusterId, index, leaseId, memberId, revision, term } from "../../../src/lib/base/index.js";
 import { KeyValue } from "../../../src/lib/wire/gen/etcd-kv.js";
@@ -166,7 +166,7 @@ property([header, watched, fc.array(fc.nat(40_000).map(BigInt), { minLength: 1, 
     const a = { ...response, events, header: h, watchId: ids[0] as bigint };
     const reader = new MessageReader(1 << 20);
     const heard: Buffer[] = [];
-    for (let next = 0; next < ids.length; ) {
+    for (let next = 0; next < ids.length;) {
       const framed = watchResponsesFramed(a, ids, next);
       expect(framed.next).toBeGreaterThan(next);
       expect(framed.messages.length <= 16 * 1024 || framed.next === next + 1).toBe(true);

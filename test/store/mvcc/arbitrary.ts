@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fromLatin1, leaseId } from "../../../src/lib/base/index.js";
 import type { Compare, CompareTarget, RangeRequest, RequestOp, TxnRequest } from "../../../src/store/etcd/api/index.js";
 import type { MvccCommand } from "../../../src/store/mvcc/index.js";

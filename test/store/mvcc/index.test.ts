@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromLatin1, latin1, type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { KeyTable } from "../../../src/store/mvcc/index/key-table.js";
@@ -130,10 +130,10 @@ test("RevisionLog keeps order and links while most of it is removed and its bloc
   expect(rest).toEqual(kept.slice(kept.length >> 1).map((r) => r.main));
 });
 
-test("SpanTree finds exactly the spans over a key, after any insertions and removals", () => {
+test("SpanTree finds exactly the spans over a key, after any insertions and removals", async () => {
   const letter = fc.constantFrom("a", "b", "c", "d", "e", "f");
   const span = fc.record({ from: letter, to: fc.option(letter, { nil: undefined }) }).filter((s) => s.to === undefined || s.from < s.to);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(span, { maxLength: 60, size: "max" }), (spans) => {
       const tree = new SpanTree<{ from: string; to: string | undefined }>();
       const inside = new Map<string, { from: string; to: string | undefined }>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { putRequest } from "../../../src/store/etcd/api/index.js";
 import type { Mvcc, MvccCommand } from "../../../src/store/mvcc/index.js";
@@ -52,8 +52,8 @@ const world = (): World => ({ ...fresh(), model: new Model({ minLeaseTtl: 2 }) }
 const RUNS = { numRuns: 400 };
 
 describe("against the model", () => {
-  test("any commands with reads, sweeps and restarts between them give the model's answers and state", () => {
-    fc.assert(
+  test("any commands with reads, sweeps and restarts between them give the model's answers and state", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 90, size: "max" }), (steps) => {
         const w = world();
         for (const s of steps) take(w, s);
@@ -69,8 +69,8 @@ describe("against the model", () => {
     );
   });
 
-  test("equal commands give equal stored bytes, whatever is read or watched on one side", () => {
-    fc.assert(
+  test("equal commands give equal stored bytes, whatever is read or watched on one side", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), (steps) => {
         const one = world();
         const other = world();
@@ -96,8 +96,8 @@ describe("against the model", () => {
     );
   });
 
-  test("the hash does not depend on how far the sweep is, nor on restarts, nor on the size of a step", () => {
-    fc.assert(
+  test("the hash does not depend on how far the sweep is, nor on restarts, nor on the size of a step", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), fc.integer({ min: 1, max: 5 }), (steps, records) => {
         const w = world();
         for (const s of steps) take(w, s);
@@ -115,8 +115,8 @@ describe("against the model", () => {
     );
   });
 
-  test("a compaction keeps the hash that its revision had before, even if nobody has asked for it", () => {
-    fc.assert(
+  test("a compaction keeps the hash that its revision had before, even if nobody has asked for it", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: "max" }), (steps) => {
         const w = world();
         for (const s of steps) take(w, s);

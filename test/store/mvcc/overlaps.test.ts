@@ -40,7 +40,7 @@ function byPairs(ops: readonly RequestOp[]): Writes | undefined {
   return all;
 }
 
-test("overlaps are those that comparing each pair finds", () => {
+test("overlaps are those that comparing each pair finds", async () => {
   const key = fc.constantFrom(..."abcdefgh");
   const plain = fc.oneof(
     key.map(put),
@@ -50,7 +50,7 @@ test("overlaps are those that comparing each pair finds", () => {
     const nested = depth === 0 ? [] : [fc.tuple(branch(depth - 1), branch(depth - 1)).map(([a, b]) => txn(a, b))];
     return fc.array(fc.oneof(plain, ...nested), { maxLength: 3 });
   };
-  fc.assert(
+  await fc.assert(
     fc.property(branch(3), (ops) => hasOverlap(ops) === (byPairs(ops) === undefined)),
     { numRuns: 20_000 },
   );

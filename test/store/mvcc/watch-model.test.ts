@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromLatin1 } from "../../../src/lib/base/index.js";
 import type { WatchCreateRequest } from "../../../src/store/etcd/api/index.js";
@@ -173,8 +173,8 @@ function checkWhole(seen: Seen): void {
   expect(open).toBeUndefined();
 }
 
-test("every watcher sees exactly the model's events, in order, in whole revisions, however it pauses and whatever is compacted", () => {
-  fc.assert(
+test("every watcher sees exactly the model's events, in order, in whole revisions, however it pauses and whatever is compacted", async () => {
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 120, size: "max" }), (actions) => {
       const model = new Model({ minLeaseTtl: 2 });
       const store = fresh(FRAGMENTS);
@@ -201,8 +201,8 @@ test("every watcher sees exactly the model's events, in order, in whole revision
   );
 });
 
-test("progress is never announced before an event that it covers", () => {
-  fc.assert(
+test("progress is never announced before an event that it covers", async () => {
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 80, size: "max" }), (actions) => {
       const store = fresh();
       const model = new Model({ minLeaseTtl: 2 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Bug, index, seededRandom, term, utf8 } from "../../../src/lib/base/index.js";
 import { createRaft, type Effects, type Message, type Raft, type RaftEvent } from "../../../src/store/raft/index.js";
@@ -65,8 +65,8 @@ function play(events: readonly RaftEvent[], leaseReads: boolean): Effects[] {
 }
 
 describe("any events", () => {
-  test("no message makes a member break its own invariants, and the same events give the same effects", () => {
-    fc.assert(
+  test("no message makes a member break its own invariants, and the same events give the same effects", async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), fc.boolean(), (events, leaseReads) => {
         try {
           expect(play(events, leaseReads)).toEqual(play(events, leaseReads));

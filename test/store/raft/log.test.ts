@@ -34,14 +34,14 @@ function grow(log: RaftLog, model: Entry[], to: number, inTerm: number, make = e
 }
 
 describe("the log", () => {
-  test("is the same to its readers where it is packed, where it is not, and where it was cut", () => {
+  test("is the same to its readers where it is packed, where it is not, and where it was cut", async () => {
     const step = fc.record({
       grow: fc.integer({ min: 1, max: 900 }),
       newTerm: fc.boolean(),
       cut: fc.double({ min: 0, max: 1, noNaN: true }),
     });
     const ask = fc.tuple(fc.double({ min: 0, max: 1, noNaN: true }), fc.integer({ min: 0, max: 700 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), fc.array(ask, { minLength: 5, maxLength: 5 }), (steps, asks) => {
         const log = new RaftLog(snapshotAt(0, 0), [], index(0));
         const model: Entry[] = [];

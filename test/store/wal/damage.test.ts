@@ -119,7 +119,7 @@ describe("the last batch torn", () => {
     const wal = await create();
     let at = 0;
     if (recycled) {
-      for (; at < 13; ) {
+      for (; at < 13;) {
         await append(wal, entry(++at, "old".repeat(900)));
         await wal.cut({ index: index(at), term: term(1) });
       }

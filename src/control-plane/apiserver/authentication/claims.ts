@@ -5,8 +5,7 @@ import type { Check, IssuerConfig, Mapping } from "./config.js";
 import { SKEW_SECONDS } from "./limits.js";
 
 export type Judged =
-  | { readonly kind: "user"; readonly user: User; readonly untilMs: number }
-  | { readonly kind: "refused"; readonly why: string };
+  { readonly kind: "user"; readonly user: User; readonly untilMs: number } | { readonly kind: "refused"; readonly why: string };
 
 /** Why a token is refused. */
 class Refusal extends Error {}

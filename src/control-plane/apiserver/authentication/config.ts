@@ -7,8 +7,7 @@ import { readConfiguration, type Section } from "./section.js";
 
 /** What a claim becomes: its text behind a prefix, or whatever an expression makes of all claims. */
 export type Mapping =
-  | { readonly kind: "claim"; readonly claim: string; readonly prefix: string }
-  | { readonly kind: "expression"; readonly rule: Rule };
+  { readonly kind: "claim"; readonly claim: string; readonly prefix: string } | { readonly kind: "expression"; readonly rule: Rule };
 export interface Check {
   readonly rule: Rule;
   readonly message: string;

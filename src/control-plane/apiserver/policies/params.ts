@@ -13,13 +13,10 @@ import { objectsIn } from "./subject.js";
 
 /** The source of a policy's parameters: none, a served resource, or an unknown kind. */
 export type ParamSource =
-  | { readonly kind: "none" }
-  | { readonly kind: "resource"; readonly found: Found }
-  | { readonly kind: "unknown"; readonly why: string };
+  { readonly kind: "none" } | { readonly kind: "resource"; readonly found: Found } | { readonly kind: "unknown"; readonly why: string };
 /** undefined: the policy is evaluated without parameters. */
 type Params =
-  | { readonly kind: "params"; readonly params: readonly (KubeObject | undefined)[] }
-  | { readonly kind: "error"; readonly why: string };
+  { readonly kind: "params"; readonly params: readonly (KubeObject | undefined)[] } | { readonly kind: "error"; readonly why: string };
 
 function paramKindOf(spec: JsonObject): GroupVersionKind | undefined {
   const given = objectAt(spec, "paramKind");

@@ -150,7 +150,7 @@ export class ObjectStore {
     const lease = !ttlSeconds ? NO_LEASE : await this.#leases.take(ttlSeconds);
     const own = utf8(key);
     const untilMs = this.clock.monotonicMs() + PARENT_CHANGES_MS_MAX;
-    for (let renewals = 0, parents = within; ; ) {
+    for (let renewals = 0, parents = within; ;) {
       const known = fence && this.#fences.revision(fence, () => this.get(fence.key));
       const held = known instanceof Promise ? await known : known;
       const compare = [modIs(own, from)];

@@ -8,8 +8,7 @@ export interface TokenSource {
 }
 /** What a token stands for, without the audiences that it is for. */
 export type Identified =
-  | { readonly kind: "user"; readonly user: User; readonly untilMs?: number }
-  | { readonly kind: "refused"; readonly why: string };
+  { readonly kind: "user"; readonly user: User; readonly untilMs?: number } | { readonly kind: "refused"; readonly why: string };
 
 /** Tokens that were made for this API and say nothing of other servers. They are worth nothing where another audience is asked for. */
 export const forApiServerAudience = (identify: (token: string) => Promise<Identified | undefined>): TokenSource => ({

@@ -40,8 +40,7 @@ export interface HoldingNode {
 }
 /** `verify`: only if the server says too that the node does not use the volume. */
 export type DetachPlan =
-  | { readonly kind: "wait"; readonly againMs: number | undefined }
-  | { readonly kind: "detach"; readonly verify: boolean };
+  { readonly kind: "wait"; readonly againMs: number | undefined } | { readonly kind: "detach"; readonly verify: boolean };
 export function planDetach({ isMounted, isReady, isOutOfService, waitedMs }: HoldingNode): DetachPlan {
   const isLate = waitedMs > UNMOUNT_MS_MAX;
   const isForced = isOutOfService || (isLate && !isReady);

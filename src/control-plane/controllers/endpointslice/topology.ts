@@ -33,8 +33,7 @@ export function sharesOf(nodes: readonly Node[]): Shares | undefined {
 
 /** By address: for which zone an endpoint is; or why there are no hints. */
 export type Hints =
-  | { readonly kind: "zones"; readonly zones: ReadonlyMap<string, string> }
-  | { readonly kind: "none"; readonly why: string };
+  { readonly kind: "zones"; readonly zones: ReadonlyMap<string, string> } | { readonly kind: "none"; readonly why: string };
 const none = (why: string): Hints => ({ kind: "none", why });
 
 /** Each endpoint is for its own zone, but for those that zones with too few get from zones with too many. */

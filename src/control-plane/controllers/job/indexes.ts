@@ -13,7 +13,7 @@ export function parseIndexes(text: string | undefined, below: number): ReadonlyS
 export function formatIndexes(indexes: ReadonlySet<number>): string {
   const sorted = [...indexes].sort((a, b) => a - b);
   const parts: string[] = [];
-  for (let i = 0; i < sorted.length; ) {
+  for (let i = 0; i < sorted.length;) {
     let last = i;
     while (sorted[last + 1] === (sorted[last] as number) + 1) last++;
     const [from, to] = [sorted[i] as number, sorted[last] as number];

@@ -77,7 +77,7 @@ class NamespaceController implements RunningController {
     }
   }
   async #retried(ns: Namespace, write: (now: Namespace) => Promise<Namespace>): Promise<Namespace> {
-    for (let now = ns; ; ) {
+    for (let now = ns; ;) {
       try {
         return await write(now);
       } catch (error) {

@@ -3,12 +3,7 @@ import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.
 import type { PodInfo } from "../cycle/index.js";
 
 export type StorageKind =
-  | "persistentvolumes"
-  | "persistentvolumeclaims"
-  | "storageclasses"
-  | "csinodes"
-  | "csidrivers"
-  | "csistoragecapacities";
+  "persistentvolumes" | "persistentvolumeclaims" | "storageclasses" | "csinodes" | "csidrivers" | "csistoragecapacities";
 /** An event in the cluster that may make a waiting pod schedulable. */
 export type ClusterEvent =
   /** Pods that have a node. */

@@ -6,8 +6,7 @@ import { LINK_MS, SESSION_MS } from "./limits.js";
 
 /** The identity of the page: a user that the API knows, or that of a bearer token of the API. */
 export type Holder =
-  | { readonly kind: "user"; readonly name: string; readonly groups: readonly string[] }
-  | { readonly kind: "token"; readonly token: string };
+  { readonly kind: "user"; readonly name: string; readonly groups: readonly string[] } | { readonly kind: "token"; readonly token: string };
 
 export interface OpenLink {
   /** It opens the page once. */

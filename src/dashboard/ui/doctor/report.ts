@@ -23,7 +23,7 @@ const keepNewest = <T>({ omitted, items }: Newest<T>): Newest<T> => ({
 
 async function readNewestChanges(): Promise<Newest<Change>> {
   let newest: Newest<Change> = { omitted: 0, items: [] };
-  for (let from: number | undefined = 1; from !== undefined; ) {
+  for (let from: number | undefined = 1; from !== undefined;) {
     const page: HistoryPage = await fetchJson<HistoryPage>(`/trimast/history?from=${from}`);
     newest = keepNewest({ ...newest, items: [...newest.items, ...page.changes.map(withoutValues)] });
     from = page.next;

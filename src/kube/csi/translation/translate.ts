@@ -12,13 +12,7 @@ interface Around {
   readonly annotations: Readonly<Record<string, string>>;
 }
 export type CloudField =
-  | "gcePersistentDisk"
-  | "awsElasticBlockStore"
-  | "cinder"
-  | "azureDisk"
-  | "azureFile"
-  | "vsphereVolume"
-  | "portworxVolume";
+  "gcePersistentDisk" | "awsElasticBlockStore" | "cinder" | "azureDisk" | "azureFile" | "vsphereVolume" | "portworxVolume";
 interface Translation<Field extends CloudField> {
   readonly driver: string;
   /** The part of Kubernetes that the driver took over: a provisioner's name in StorageClasses. */

@@ -39,8 +39,7 @@ export interface YamlReadError {
   readonly col: number;
 }
 export type YamlReadResult =
-  | { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter; readonly text: string }
-  | YamlReadError;
+  { readonly kind: "document"; readonly document: Document; readonly lines: LineCounter; readonly text: string } | YamlReadError;
 
 interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,

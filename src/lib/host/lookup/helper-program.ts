@@ -6,8 +6,7 @@ export interface Query {
 }
 
 export type Outcome =
-  | { readonly addresses: LookupAddress[] }
-  | { readonly error: Pick<NodeJS.ErrnoException, "message" | "code" | "errno" | "syscall"> };
+  { readonly addresses: LookupAddress[] } | { readonly error: Pick<NodeJS.ErrnoException, "message" | "code" | "errno" | "syscall"> };
 
 /** The helper reads a `Query` with an ID from each line of its input, and writes a `Reply` on each line of its output. */
 export type Reply = Outcome & { readonly id: number };

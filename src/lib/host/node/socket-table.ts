@@ -33,7 +33,7 @@ export async function* readSocketTable(path: string): AsyncIterable<string> {
   const slices = Array.from({ length: TABLE_READ_BYTES / TABLE_SLICE_BYTES }, sliceAt);
   const file = await open(path);
   try {
-    for (let partialRow = ""; ; ) {
+    for (let partialRow = ""; ;) {
       // Yarn's Plug'n'Play replaces FileHandle with a class whose `readv` throws.
       const { bytesRead } = await promisify(readv)(file.fd, slices);
       if (bytesRead === 0) return;
@@ -82,7 +82,7 @@ export async function* findClients(connections: readonly AddressPairs[], read: R
 /** Returns the columns of each row that contains this address. Other rows are not parsed. */
 function findRowsWithAddress(rows: string, server: string): readonly (readonly string[])[] {
   const matchingRows: string[][] = [];
-  for (let offset = rows.indexOf(server); offset >= 0; ) {
+  for (let offset = rows.indexOf(server); offset >= 0;) {
     const end = rows.indexOf("\n", offset);
     const row = rows.slice(rows.lastIndexOf("\n", offset) + 1, end);
     matchingRows.push(row.trim().split(/ +/, INODE_COLUMN + 1));

@@ -57,7 +57,7 @@ export class Archive {
 
   #readAt(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const count = readSync(this.fd, bytes, done, length - done, position + done);
       if (count === 0) throw new Error(`${this.#path} is truncated: install the package again`);
       done += count;

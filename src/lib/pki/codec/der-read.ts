@@ -87,7 +87,7 @@ export function readFields(content: Bytes, ...expected: readonly (Expected | und
 export function readElements(bytes: Bytes): readonly DerElement[] | undefined {
   const elements: DerElement[] = [];
   try {
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       const rest = bytes.subarray(offset);
       const element = cut(rest, readHeader(rest, "any"));
       elements.push(element);

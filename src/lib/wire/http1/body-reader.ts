@@ -42,7 +42,7 @@ export class BodyReader {
   }
 
   #readChunks(bytes: Bytes, part: (bytes: Bytes) => void): number | "more" | "malformed" {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#state === "data") {
         const end = Math.min(bytes.length, at + this.#leftBytes);
         part(bytes.subarray(at, end));

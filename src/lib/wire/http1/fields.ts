@@ -29,7 +29,7 @@ export function partLines(lines: string, apart: Pick<ReadonlySet<string>, "has">
   const found: (readonly [string, string])[] = [];
   let kept = "";
   let keptTo = 0;
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const end = lines.indexOf("\r\n", at);
     const colon = lines.indexOf(":", at);
     const name = lines.slice(at, colon).toLowerCase();
@@ -46,7 +46,7 @@ export function partLines(lines: string, apart: Pick<ReadonlySet<string>, "has">
 /** `lines`: those of `partLines`. */
 export function readFields(lines: string): Record<string, string | string[]> {
   const fields: Record<string, string | string[]> = {};
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const end = lines.indexOf("\r\n", at);
     const colon = lines.indexOf(":", at);
     const name = lines.slice(at, colon).toLowerCase();

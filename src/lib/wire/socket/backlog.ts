@@ -15,7 +15,7 @@ export async function acceptBacklog(server: Server): Promise<void> {
   const deadlineMs = performance.now() + ACCEPT_BACKLOG_MS_MAX;
   // The current turn may already have polled the socket.
   await nextTurn();
-  for (let isQuiet = false; !isQuiet && performance.now() < deadlineMs; ) {
+  for (let isQuiet = false; !isQuiet && performance.now() < deadlineMs;) {
     const beganMs = performance.now();
     hasAccepted = false;
     await nextTurn();

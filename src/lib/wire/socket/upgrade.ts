@@ -27,15 +27,11 @@ export function hasUnanswered(request: IncomingMessage, socket: Socket): boolean
 export const hasBody = ({ headers }: IncomingMessage): boolean =>
   headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 
-/** The last major version of Node.js that is known to hand over the socket itself with every upgrade, and a body as its first bytes. */
-const RAW_UPGRADES_NODE_MAX = 24;
-
 /**
- * Newer versions of Node.js parse the body of an upgrade and pass a wrapper instead of the socket, so its memory would not be counted. On
- * those versions, such a request is served as an ordinary one if `applies` returns true.
+ * Node.js parses the body of an upgrade and passes a wrapper instead of the socket, so its memory would not be counted. Such a request
+ * is therefore served as an ordinary one if `applies` returns true.
  */
 export function declineUpgradesWithBody(server: Server, applies: (request: IncomingMessage) => boolean = () => true): void {
-  if (Number.parseInt(process.versions.node, 10) <= RAW_UPGRADES_NODE_MAX) return;
   Object.assign(server, { shouldUpgradeCallback: (request: IncomingMessage) => !(hasBody(request) && applies(request)) });
 }
 

@@ -239,15 +239,5 @@ class KeyReloader {
   }
 }
 
-interface Deferred {
-  readonly promise: Promise<void>;
-  resolve(): void;
-  reject(error: Error): void;
-}
-function deferred(): Deferred {
-  let [resolve, reject]: [() => void, (error: Error) => void] = [() => {}, () => {}];
-  const promise = new Promise<void>((onResolved, onRejected) => {
-    [resolve, reject] = [onResolved, onRejected];
-  });
-  return { promise, resolve, reject };
-}
+type Deferred = PromiseWithResolvers<void>;
+const deferred = (): Deferred => Promise.withResolvers();

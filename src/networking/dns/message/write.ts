@@ -80,7 +80,7 @@ class Writer {
     this.#bytes[at + 1] = value & 0xff;
   }
   putName(name: string): void {
-    for (let rest = name; rest !== ""; ) {
+    for (let rest = name; rest !== "";) {
       const known = this.#names.get(rest);
       if (known !== undefined) {
         this.put16(POINTER | known);

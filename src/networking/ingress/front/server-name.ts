@@ -23,7 +23,7 @@ export function readServerName(bytes: Bytes): string | undefined | "more" {
 function readMessage(bytes: Bytes): Buffer | undefined | "more" {
   const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const parts: Buffer[] = [];
-  for (let at = 0; at < all.length; ) {
+  for (let at = 0; at < all.length;) {
     if (all[at] !== RECORD_HANDSHAKE) return undefined;
     if (at + RECORD_HEADER_BYTES > all.length) break;
     const end = at + RECORD_HEADER_BYTES + all.readUInt16BE(at + RECORD_HEADER_BYTES - 2);

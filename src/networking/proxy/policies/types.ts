@@ -6,8 +6,7 @@ export interface AddressBlock {
   readonly except: readonly string[];
 }
 export type Peers =
-  | { readonly kind: "all" }
-  | { readonly kind: "some"; readonly pods: readonly string[]; readonly blocks: readonly AddressBlock[] };
+  { readonly kind: "all" } | { readonly kind: "some"; readonly pods: readonly string[]; readonly blocks: readonly AddressBlock[] };
 
 /** From `first` to `last`. */
 export interface PortRange {
@@ -22,8 +21,7 @@ export interface NamedPlace {
   readonly port: number;
 }
 export type Ports =
-  | { readonly kind: "all" }
-  | { readonly kind: "some"; readonly ranges: readonly PortRange[]; readonly places: readonly NamedPlace[] };
+  { readonly kind: "all" } | { readonly kind: "some"; readonly ranges: readonly PortRange[]; readonly places: readonly NamedPlace[] };
 
 /** One rule of one policy: lets connections through that have one of the peers and one of the ports. */
 export interface Gate {

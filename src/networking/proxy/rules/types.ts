@@ -9,9 +9,7 @@ export interface Backend {
 }
 /** What becomes of a new connection. `drop` is silence: there are endpoints, but a policy keeps them from this node. */
 export type Target =
-  | { readonly kind: "to"; readonly backends: readonly Backend[] }
-  | { readonly kind: "refuse" }
-  | { readonly kind: "drop" };
+  { readonly kind: "to"; readonly backends: readonly Backend[] } | { readonly kind: "refuse" } | { readonly kind: "drop" };
 export type Protocol = "tcp" | "udp" | "sctp";
 
 /** One port of one service, as this node carries it out. */

@@ -103,9 +103,7 @@ export interface Device {
   readonly permissions: string;
 }
 export type SecurityProfile =
-  | { readonly kind: "runtimeDefault" }
-  | { readonly kind: "unconfined" }
-  | { readonly kind: "localhost"; readonly path: string };
+  { readonly kind: "runtimeDefault" } | { readonly kind: "unconfined" } | { readonly kind: "localhost"; readonly path: string };
 export interface SecurityContext {
   readonly privileged: boolean;
   readonly addCapabilities: readonly string[];

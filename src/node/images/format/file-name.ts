@@ -9,7 +9,7 @@ export function nameText(bytes: Bytes): string {
   const text = utf8Text(bytes);
   if (!text.includes("\ufffd") || equalBytes(utf8(text), bytes)) return text;
   const parts: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const piece = bytes.subarray(at, at + lengthOf(bytes[at] ?? 0));
     const char = utf8Text(piece);
     const isText = equalBytes(utf8(char), piece);

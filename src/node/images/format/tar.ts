@@ -207,7 +207,7 @@ function extendedNumber(extended: Extended, key: string): number | undefined {
 
 /** Records of `LENGTH KEY=VALUE\n`, where LENGTH counts all of the record. */
 function readPaxRecords(bytes: Bytes, into: Extended, attributes: Map<string, Bytes>): void {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const blank = asBuffer(bytes).indexOf(0x20, at);
     const length = Number(blank < 0 ? "" : latin1(bytes.subarray(at, blank)));
     const record = blank < 0 ? NO_BYTES : bytes.subarray(blank + 1, at + length - 1);

@@ -37,7 +37,7 @@ export class ZstdFrames {
   }
 
   check(bytes: Bytes): void {
-    for (let at = 0; at < bytes.length; ) at += this.checkFrame(bytes.subarray(at));
+    for (let at = 0; at < bytes.length;) at += this.checkFrame(bytes.subarray(at));
   }
   /** Stops at the end of a frame, and returns the number of bytes that it has read. */
   checkFrame(bytes: Bytes): number {

@@ -138,7 +138,7 @@ async function tailPosition(file: FileHandle, size: number, count: number): Prom
   if (count === 0) return size;
   let left = count;
   const buffer = Buffer.allocUnsafe(READ_BYTES);
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const start = Math.max(0, end - READ_BYTES);
     const { bytesRead } = await file.read(buffer, 0, end - start, start);
     for (let i = bytesRead - 1; i >= 0; i--) {

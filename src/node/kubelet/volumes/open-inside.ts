@@ -50,7 +50,7 @@ export async function readInside(root: string, path: string, bytesMax: number): 
 /** The file may grow meanwhile. */
 async function readAtMost(file: FileHandle, path: string, bytesMax: number): Promise<Buffer> {
   const buffer = Buffer.alloc(bytesMax + 1);
-  for (let length = 0; length <= bytesMax; ) {
+  for (let length = 0; length <= bytesMax;) {
     const { bytesRead } = await file.read(buffer, length, buffer.length - length, length);
     if (bytesRead === 0) return buffer.subarray(0, length);
     length += bytesRead;

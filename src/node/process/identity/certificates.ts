@@ -97,7 +97,7 @@ export async function requestCertificate(client: RestClient, wanted: Wanted): Pr
   const made = await createOnce(() => client.json<CertificateSigningRequest>({ method: "POST", path: REQUESTS, body }), read);
   await requested?.(made);
   let askMs = ASK_MS;
-  for (const deadline = clock.monotonicMs() + waitMs; clock.monotonicMs() < deadline && signal?.aborted !== true; ) {
+  for (const deadline = clock.monotonicMs() + waitMs; clock.monotonicMs() < deadline && signal?.aborted !== true;) {
     const { status } = await read();
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
     if (refusal !== undefined)

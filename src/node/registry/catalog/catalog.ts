@@ -73,7 +73,7 @@ export class Catalog {
   }
   async *#below(prefix: string, options: { readonly limit: number; readonly keysOnly?: boolean }): AsyncGenerator<KeyValue> {
     const rangeEnd = prefixEnd(utf8(prefix));
-    for (let key: Bytes = utf8(prefix); ; ) {
+    for (let key: Bytes = utf8(prefix); ;) {
       const { kvs, more } = await this.#etcd.range(this.#context(), rangeRequest({ key, rangeEnd, ...options }));
       yield* kvs;
       const last = kvs.at(-1);

@@ -31,7 +31,7 @@ export interface RecordFile {
 export function readRecords(file: Buffer, path: string): RecordFile {
   const records: Buffer[][] = [];
   let fragments: Buffer[] = [];
-  for (let offset = 0; offset < file.length; ) {
+  for (let offset = 0; offset < file.length;) {
     if (blockEnd(offset) - offset < HEADER_BYTES) {
       offset = blockEnd(offset);
       continue;

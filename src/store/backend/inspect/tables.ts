@@ -83,7 +83,7 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
   if (!(offset >= 0 && offset + size <= bytes)) throw new BackendDamaged(`${path}: a block lies outside the file`);
   const buffer = Buffer.allocUnsafe(size);
   // A read that meets a bad sector returns the bytes before it; only the next one reports the errno.
-  for (let filledBytes = 0; filledBytes < size; ) {
+  for (let filledBytes = 0; filledBytes < size;) {
     const { bytesRead } = await withDiskErrors(path, "read", () =>
       file.read(buffer, filledBytes, size - filledBytes, offset + filledBytes),
     );

@@ -26,7 +26,7 @@ export class LogRecords {
 
   /** `isLast`: a record that was being written at a crash ends it; anywhere else that is damage. */
   *read(segment: Buffer, isLast: boolean): Generator<LogRecord> {
-    for (let at = 0; at + HEAD_BYTES <= segment.length; ) {
+    for (let at = 0; at + HEAD_BYTES <= segment.length;) {
       const length = segment.readUIntLE(at, 6) + segment.readUInt8(at + 6) * 2 ** 48;
       const flags = segment.readUInt8(at + 7);
       if (length === 0) return;
@@ -78,7 +78,7 @@ function parseRecord(bytes: Buffer): (LogRecord & { readonly crc: number }) | un
 
 /** Files grow by sectors: one that still is all zeros was never written. */
 function isTorn(segment: Buffer, from: number, end: number): boolean {
-  for (let at = from; at < end; ) {
+  for (let at = from; at < end;) {
     const next = Math.min(end, (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES);
     if (segment.subarray(at, next).every((byte) => byte === 0)) return true;
     at = next;

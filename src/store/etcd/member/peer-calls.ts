@@ -140,7 +140,7 @@ export interface LeaderQuestion<T> {
 
 /** Calls the current leader, and retries until the request ends. The call must be safe to repeat. */
 export async function askLeader<T>(member: AskLeaderPort, call: CallInit, options: LeaderQuestion<T>): Promise<T> {
-  for (let isRepeated = false; ; ) {
+  for (let isRepeated = false; ;) {
     if (hasEnded(options.context)) throw new EtcdError("requestCanceled");
     const leader = member.status.leader;
     try {

@@ -75,7 +75,7 @@ class WatcherSizes {
 
 function deliverAlike(rpc: RpcStream, stream: WatchStream | undefined, response: WatchResponse, ids: readonly bigint[]): void {
   let isRead = true;
-  for (let next = 0; next < ids.length; ) {
+  for (let next = 0; next < ids.length;) {
     const framed = watchResponsesFramed(response, ids, next);
     isRead = (rpc.writeFramed?.(framed.messages) ?? true) && isRead;
     next = framed.next;

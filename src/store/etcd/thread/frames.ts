@@ -56,7 +56,7 @@ export function putFrame(out: Buffer, at: number, { kind, call, number, body }: 
 export function decodeFrames(bytes: Bytes): readonly Frame[] {
   const from = asBuffer(bytes);
   const frames: Frame[] = [];
-  for (let at = 0; at < from.length; ) {
+  for (let at = 0; at < from.length;) {
     const length = from.readUInt32LE(at + 9);
     const end = at + HEAD_BYTES + length;
     frames.push({

@@ -6,7 +6,8 @@ import { BATCH_BYTES_MAX, GATHER_MS, TEXT_BYTES_MAX } from "./limits.js";
 type Message = string | Bytes;
 /** The part of a MessagePort that is used. */
 export interface Port {
-  postMessage(message: Message, transfer?: readonly ArrayBuffer[]): void;
+  postMessage(message: Message): void;
+  postMessage(message: Message, transfer: ArrayBuffer[]): void;
   on(event: "message", listener: (message: Message) => void): unknown;
   close(): void;
 }

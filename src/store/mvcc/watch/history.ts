@@ -102,7 +102,7 @@ function chainSince(store: Store, { target, next }: HistoryRequest): readonly nu
   const slot = store.table.find(fromLatin1(target.from));
   if (slot === NONE) return [];
   const chain: number[] = [];
-  for (let pos = store.table.head[slot] as number; pos !== NONE && store.log.main(pos) >= next; ) {
+  for (let pos = store.table.head[slot] as number; pos !== NONE && store.log.main(pos) >= next;) {
     if (chain.length === CATCH_UP_CHAIN_MAX) return undefined;
     chain.push(pos);
     pos = store.log.older(pos);

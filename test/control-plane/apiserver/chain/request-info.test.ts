@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.js";
 
@@ -66,12 +66,12 @@ test.each([
   expect(requestInfo("POST", path)).toMatchObject({ isResource: false, verb: "post" });
 });
 
-test("no URL makes it throw, whatever is escaped how", () => {
+test("no URL makes it throw, whatever is escaped how", async () => {
   const segment = fc.oneof(
     fc.constantFrom("api", "apis", "v1", "namespaces", "watch", "proxy", "pods", "%", "%2F", "%zz", ""),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(segment), fc.string(), (path, query) => {
       requestInfo("GET", `/${path.join("/")}?${query}`);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { copyJson, type Json, type JsonObject, type KubeObject } from "../../../../src/kube/meta/index.js";
 import { applySchemaDefaults, decodeJson, prune, pruneNulls } from "../../../../src/kube/schema/index.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Correlated } from "../../../../src/control-plane/apiserver/custom/values/correlation.js";
 import { fitsFormat } from "../../../../src/control-plane/apiserver/custom/values/formats.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lackingRules } from "../../../../src/control-plane/apiserver/rbac/coverage.js";
 import { allowsPath, allowsResource, type PolicyRule } from "../../../../src/control-plane/apiserver/rbac/rules.js";
@@ -30,8 +30,8 @@ function naive(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): Read
   return lacking;
 }
 
-test("rights are lacking exactly where a request would be refused", () => {
-  fc.assert(
+test("rights are lacking exactly where a request would be refused", async () => {
+  await fc.assert(
     fc.property(fc.array(rule, { maxLength: 4 }), fc.array(rule, { maxLength: 3 }), (held, wanted) => {
       const lacking = lackingRules(held, wanted).flatMap(({ verbs, apiGroups: [group], resources: [resource], resourceNames: [name] }) =>
         verbs.map((verb) => JSON.stringify([verb, group, resource, name])),

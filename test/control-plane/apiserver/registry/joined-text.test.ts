@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { joinedJson, keepText } from "../../../../src/control-plane/apiserver/registry/joined-text.js";
 import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";

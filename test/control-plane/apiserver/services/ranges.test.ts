@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   candidateIps,
@@ -75,7 +75,7 @@ test("node ports to try are in the range, those that people like to name come la
 
 describe("the node port that a dry run shows", () => {
   test("is outside the range when the service names none", () => expect(dryRunPort([])).toBe(32_769));
-  test("is none that the service names", () => {
-    fc.assert(fc.property(fc.array(fc.integer({ min: 30_000, max: 32_767 })), (named) => !named.includes(dryRunPort(named))));
+  test("is none that the service names", async () => {
+    await fc.assert(fc.property(fc.array(fc.integer({ min: 30_000, max: 32_767 })), (named) => !named.includes(dryRunPort(named))));
   });
 });

@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sought } from "../../../../src/control-plane/apiserver/storage/differences.js";
 import { Packer } from "../../../../src/control-plane/apiserver/storage/packed.js";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
 import { SORTED_RUN_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";

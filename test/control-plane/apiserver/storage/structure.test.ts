@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { unknownVersion } from "../../../../src/control-plane/apiserver/registry/index.js";
 import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
@@ -60,7 +60,7 @@ property([thing])("JSON that is made without decoding is the object with its rev
   const [json, item] = [cached(object).storedJsonBytes(decode), cached(object).storedItem(decode)];
   if (json !== undefined) expect(JSON.parse(utf8Text(json))).toEqual(whole);
   if (item !== undefined) expect(JSON.parse(typeof item === "string" ? item : utf8Text(concatBytes(item)))).toEqual(asItem);
-  const isUsual = !("8080" in object) && object.metadata.name === "a" && object.metadata.uid !== undefined;
+  const isUsual = !Object.hasOwn(object, "8080") && object.metadata.name === "a" && object.metadata.uid !== undefined;
   if (isUsual) expect([json, item]).not.toContain(undefined);
 });
 

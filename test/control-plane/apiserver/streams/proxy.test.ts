@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { refusedBy } from "../../../../src/control-plane/apiserver/streams/errors.js";
 import { withLinks } from "../../../../src/control-plane/apiserver/streams/html.js";
@@ -75,8 +75,8 @@ describe("links in a page", () => {
     ["not in a tag that never ends", `<a href="/x"><a href="/y`, `<a href="[/x]"><a href="/y`],
     ["two in one tag", `<video poster=/p src="/v">`, `<video poster=[/p] src="[/v]">`],
   ])("%s", (_name, html, wanted) => expect(shown(html)).toBe(wanted));
-  test("whatever the page is, nothing but links changes, and it takes no longer than its length", () => {
-    fc.assert(
+  test("whatever the page is, nothing but links changes, and it takes no longer than its length", async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom("<", ">", "a", " ", "=", '"', "'", "/", "!", "-", "href", "<a href=", "<script>", "</script>") }),
         (html) => {

@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
-import { generateKeyPairSync, type JsonWebKey } from "node:crypto";
-import fc from "fast-check";
+import { generateKeyPairSync, type webcrypto } from "node:crypto";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import {
   bootstrapTokens,
@@ -44,8 +44,8 @@ describe("the key", () => {
     expect(fresh.verify(token)).toEqual(claims());
   });
 
-  test("any claims survive", () => {
-    fc.assert(
+  test("any claims survive", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), fc.array(fc.string()), fc.integer({ min: 0, max: 4e9 }), (sub, aud, exp) => {
         expect(key.verify(key.sign(claims({ sub, aud, exp })))).toEqual(claims({ sub, aud, exp }));
       }),
@@ -110,7 +110,7 @@ describe("the key", () => {
   });
 
   test("the published key set has no private part", () => {
-    const [jwk] = (key.jwks() as unknown as { keys: (JsonWebKey & { kid: string })[] }).keys;
+    const [jwk] = (key.jwks() as unknown as { keys: (webcrypto.JsonWebKey & { kid: string })[] }).keys;
     expect(jwk).toMatchObject({ kty: "EC", crv: "P-256", kid: key.id, use: "sig", alg: "ES256" });
     expect(jwk).not.toHaveProperty("d");
   });

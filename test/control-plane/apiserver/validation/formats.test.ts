@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { configKey, envName, percent, portName } from "../../../../src/control-plane/apiserver/validation/formats/names.js";
 import {
@@ -39,9 +39,9 @@ describe("addresses", () => {
     ]);
     expect(ipWarnings("p", "::ffff:1.2.3.4")).toEqual(['p: non-standard IP address "::ffff:1.2.3.4" is invalid: use "1.2.3.4"']);
   });
-  test("what is written is read again as the same bytes", () => {
+  test("what is written is read again as the same bytes", async () => {
     const bytes = fc.oneof(...[4, 16].map((n) => fc.array(fc.constantFrom(0, 0, 1, 255), { minLength: n, maxLength: n })));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (b) => {
         expect(parseIp(formatIp(b))?.bytes).toEqual(b);
       }),

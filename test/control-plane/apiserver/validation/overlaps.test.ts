@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { overlapWarnings } from "../../../../src/control-plane/apiserver/validation/pods/overlaps.js";
 
 const warningsOf = (paths: readonly string[]): readonly string[] =>
   overlapWarnings([{ name: "v", configMap: { name: "m", items: paths.map((path) => ({ path })) } }]);
 
-test("each file is compared with those before it: the same, above or below", () => {
+test("each file is compared with those before it: the same, above or below", async () => {
   const path = fc.array(fc.constantFrom("a", "b", ""), { minLength: 1, maxLength: 4 }).map((parts) => parts.join("/"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(path, { maxLength: 8 }), (paths) => {
       const plain = paths.map((p) => p.replace(/\/+$/, ""));
       const expected = plain.flatMap((late, i) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { qosClass } from "../../../../src/control-plane/apiserver/validation/index.js";
 import { jsonDiff } from "../../../../src/control-plane/apiserver/validation/shared/diff.js";
@@ -177,9 +177,9 @@ describe("differences", () => {
     const value = (n: number) => ({ a: 1, b: 2, c: 3, d: 4, e: n, f: 6 });
     expect(jsonDiff(value(5), value(7))).toBe('@@ -3,6 +3,6 @@\n  "b": 2,\n  "c": 3,\n  "d": 4,\n- "e": 5,\n+ "e": 7,\n  "f": 6\n }\n');
   });
-  test("the lines of both sides are all there", () => {
+  test("the lines of both sides are all there", async () => {
     const lists = fc.array(fc.integer({ min: 0, max: 3 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(lists, lists, (a, b) => {
         const lines = jsonDiff(a, b).split("\n");
         const added = lines.filter((l) => l.startsWith("+")).length;

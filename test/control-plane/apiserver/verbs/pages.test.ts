@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
 import { randomUUID } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX, PAGE_KEYS_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { encodeContinue } from "../../../../src/control-plane/apiserver/verbs/continue-token.js";
@@ -44,26 +44,31 @@ describe("the pages of a list", () => {
     const changes = fc.array(change, { maxLength: 4 });
     const asked = fc.record({ limit: fc.integer({ min: 1, max: 3 }), labelSelector: fc.constantFrom("", "color=red") });
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { minLength: 8 }), fc.infiniteStream(changes), asked, async (first, later, query) => {
-        const { path, maps } = await newMaps();
-        const write = async (all: typeof first): Promise<void> => {
-          for (const { name, color } of all) {
-            const object = { metadata: { name, labels: { color } } } as never;
-            await (color === undefined ? maps.delete(name).catch(() => {}) : maps.create(object).catch(() => maps.update(object)));
+      fc.property(
+        fc.array(change, { minLength: 8 }),
+        fc.iterator(changes, { minLength: Number.POSITIVE_INFINITY }),
+        asked,
+        async (first, later, query) => {
+          const { path, maps } = await newMaps();
+          const write = async (all: typeof first): Promise<void> => {
+            for (const { name, color } of all) {
+              const object = { metadata: { name, labels: { color } } } as never;
+              await (color === undefined ? maps.delete(name).catch(() => {}) : maps.create(object).catch(() => maps.update(object)));
+            }
+          };
+          await write(first);
+          const whole = await list(path, { labelSelector: query.labelSelector });
+          const seen: ApiObject[] = [];
+          for (let page = await list(path, query); ; page = await list(path, { ...query, continue: page.metadata.continue })) {
+            seen.push(...page.items);
+            const left = whole.items.length - seen.length;
+            expect(page.metadata.remainingItemCount).toBe(query.labelSelector === "" && left > 0 ? left : undefined);
+            if (!page.metadata.continue) break;
+            await write(later.next().value ?? []);
           }
-        };
-        await write(first);
-        const whole = await list(path, { labelSelector: query.labelSelector });
-        const seen: ApiObject[] = [];
-        for (let page = await list(path, query); ; page = await list(path, { ...query, continue: page.metadata.continue })) {
-          seen.push(...page.items);
-          const left = whole.items.length - seen.length;
-          expect(page.metadata.remainingItemCount).toBe(query.labelSelector === "" && left > 0 ? left : undefined);
-          if (!page.metadata.continue) break;
-          await write(later.next().value);
-        }
-        expect(seen).toEqual(whole.items);
-      }),
+          expect(seen).toEqual(whole.items);
+        },
+      ),
       { numRuns: 40 },
     );
     expect(await storePages()).toBe(before);

@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { History } from "../../../../src/control-plane/apiserver/storage/history.js";
 import { INDEXED_OBJECTS_MIN } from "../../../../src/control-plane/apiserver/storage/limits.js";
@@ -73,7 +73,7 @@ test("pages and watches that use an index show what the selector wants of all ob
     follow().catch(() => {});
     return seen;
   });
-  const later = fc.sample(change, 600);
+  const later = await fc.sample(change, { numRuns: 600 });
   for (let round = 0; round < 4; round++) {
     for (const [i, [namespace, query, wants]] of SELECTIONS.entries()) {
       for (const one of later.splice(0, 4)) await write(one);
@@ -81,7 +81,7 @@ test("pages and watches that use an index show what the selector wants of all ob
       await until("the watch has them", () => String(versionsOf(watched[i]?.values() ?? []).toSorted()) === String(expected.toSorted()));
       const path = namespace === undefined ? "/api/v1/pods" : `/api/v1/namespaces/${namespace}/pods`;
       const listed: Pod[] = [];
-      for (let token: string | undefined = ""; token !== undefined; ) {
+      for (let token: string | undefined = ""; token !== undefined;) {
         const page: { items: Pod[]; metadata: { continue?: string } } = await client.json({
           method: "GET",
           path,

@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Cluster, fitErrorText, podInfo, preempt, schedule, scoresOf } from "../../../../src/control-plane/scheduler/cycle/index.js";
 import type { KubeObject } from "../../../../src/kube/meta/index.js";
@@ -161,9 +161,9 @@ describe("counts that are kept from cycle to cycle", () => {
   test.each([
     ["any nodes", fc.boolean()],
     ["nodes without taints", fc.constant(false)],
-  ] as const)("they are what counting everything anew gives, whatever happened before: %s", (_, tainted) => {
+  ] as const)("they are what counting everything anew gives, whatever happened before: %s", async (_, tainted) => {
     const command = commands(tainted);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), fc.array(command, { maxLength: 10 }), (history, more) => {
         const world = new World();
         for (const c of history) world.do(c);

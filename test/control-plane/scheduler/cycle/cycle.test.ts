@@ -1,5 +1,5 @@
 // Tier change: it is too slow for the quick tier.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   diagnosisOf,
@@ -266,8 +266,8 @@ describe("which node is best", () => {
     expect(drawn.sort()).toEqual(["n1", "n2", "n3"]);
   });
 
-  test("scores lie between 0 and 100 times their weight", () => {
-    fc.assert(
+  test("scores lie between 0 and 100 times their weight", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(6), fc.nat(8)), { minLength: 2, maxLength: 6 }), fc.nat(3), (used, asked) => {
         const nodes = used.map((_, i) => node(`n${i}`, { labels: { [ZONE]: `z${i % 2}` } }));
         const pods = Object.fromEntries(
@@ -315,7 +315,7 @@ describe("making room", () => {
     const pods = { n1: [pod("mid", at(5, "4"))], n2: [pod("low", at(1, "4"))] };
     expect(victims(pod("p", at(8, "1")), { nodes: two, pods })).toEqual(["n2", "low"]);
   });
-  test("what is remembered of other nodes changes no choice", () => {
+  test("what is remembered of other nodes changes no choice", async () => {
     const worlds = fc.array(fc.nat(3), { minLength: 2, maxLength: 12 });
     const changes = fc.array(fc.record({ node: fc.nat(11), priority: fc.nat(3), from: fc.nat(11) }), { minLength: 1, maxLength: 8 });
     const asked = podInfo(pod("p", at(8, "1")));
@@ -331,7 +331,7 @@ describe("making room", () => {
       pods.forEach((p, i) => void cluster.addPod(p, `n${i}`));
       return { cluster, pods };
     };
-    fc.assert(
+    await fc.assert(
       fc.property(worlds, changes, (priorities, steps) => {
         const now = [...priorities];
         const { cluster, pods } = filled(now);
@@ -393,9 +393,9 @@ describe("making room", () => {
   });
 });
 
-test("whatever comes, no node is overfull", () => {
+test("whatever comes, no node is overfull", async () => {
   const amount = fc.nat(4);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(amount, amount), { maxLength: 30 }), (asked) => {
       const cluster = clusterOf({ nodes: two });
       asked.forEach(([cpu, memory], i) => {

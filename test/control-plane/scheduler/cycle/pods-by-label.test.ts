@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Cluster, podInfo } from "../../../../src/control-plane/scheduler/cycle/index.js";
 import { INDEXED_LABELS_MAX } from "../../../../src/control-plane/scheduler/cycle/limits.js";
@@ -75,7 +75,7 @@ test("labels beyond those that are indexed are counted all the same", () => {
   for (const key of keys) expect(counted(cluster, `${key}=yes`).onNodes).toEqual([1, 0, 0]);
 });
 
-test("whatever came and went, a count is that of the pods that match", () => {
+test("whatever came and went, a count is that of the pods that match", async () => {
   const labels = fc.dictionary(fc.constantFrom("a", "b", "constructor"), fc.constantFrom("x", "y", "z"));
   const selectors = ["a=x", "a in (x,y)", "a in (x,x),b=y", "a!=x", "b", "!a,b=z", "a notin (x),constructor=y", "constructor=z"];
   const step = fc.oneof(
@@ -83,7 +83,7 @@ test("whatever came and went, a count is that of the pods that match", () => {
     fc.record({ remove: fc.nat(10) }),
     fc.record({ ask: fc.constantFrom(...selectors) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const cluster = emptyCluster();
       const placed: { readonly info: ReturnType<typeof place>; readonly on: string }[] = [];

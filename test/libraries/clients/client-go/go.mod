@@ -1,5 +1,5 @@
 module watcher
 
-go 1.26
+go 1.27
 
-require k8s.io/client-go v0.37.4
+require k8s.io/client-go v0.38.0

@@ -1,5 +1,5 @@
 module watcher
 
-go 1.26
+go 1.27
 
 require go.etcd.io/etcd/client/v3 v3.7.5

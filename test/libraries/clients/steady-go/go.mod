@@ -1,8 +1,8 @@
 module steady
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/v3 v3.7.5
-	k8s.io/client-go v0.37.4
+	k8s.io/client-go v0.38.0
 )

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { layerEntryOf, TarReader } from "../../../../src/node/images/format/index.js";
 import { property } from "../../../kit/property.js";

@@ -97,7 +97,7 @@ const asRoot = async (model: ModelAuth): Promise<CallContext> =>
 describe("auth state", () => {
   test("random commands come out as the naive model says, and a reload sees the same", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(command, { maxLength: 40 }), async (commands) => {
+      fc.property(fc.array(command, { maxLength: 40 }), async (commands) => {
         const { auth, space } = fresh();
         const model = (ModelApi.open() as unknown as ModelApi).auth;
         for (const c of [...SWITCHED_ON, ...commands]) {

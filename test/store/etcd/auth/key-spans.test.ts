@@ -16,8 +16,8 @@ const range = fc
 const show = (r: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }): string => JSON.stringify([[...r.key], [...r.rangeEnd]]);
 
 describe("key spans", () => {
-  test("cover exactly the ranges of which every key is in some permission", () => {
-    fc.assert(
+  test("cover exactly the ranges of which every key is in some permission", async () => {
+    await fc.assert(
       fc.property(fc.array(range, { maxLength: 8 }), range, (granted, asked) => {
         const permissions = granted.map((g): Permission => ({ type: "read", ...g }));
         const expected = coversByBruteForce(permissions, "read", asked);

@@ -92,7 +92,7 @@ test("a client may ping for each piece of a large answer that it reads, however 
   const reader = await said(field, request(1, "/t.T/Big", Buffer.from(String(bytes))));
   const received = (): number => reader.frames.reduce((sum, f) => sum + (f.type === TYPE.data ? f.payload.length : 0), 0);
   const whole = message(Buffer.alloc(bytes)).length;
-  for (let seen = 0; seen < whole && !reader.has(TYPE.goaway); ) {
+  for (let seen = 0; seen < whole && !reader.has(TYPE.goaway);) {
     await until("more data, or an end", async () => received() > seen || reader.has(TYPE.goaway));
     const more = received() - seen;
     seen += more;

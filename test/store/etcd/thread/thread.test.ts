@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
 import { MessageChannel } from "node:worker_threads";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import { NO_LEASE } from "../../../../src/lib/base/index.js";
 import { prefixEnd, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";

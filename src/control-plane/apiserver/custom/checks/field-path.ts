@@ -12,7 +12,7 @@ export function fieldPath(text: string, schema: Structural, options: { readonly 
   const tokens = text.match(TOKENS) ?? [];
   const steps: { name: string; isKey: boolean }[] = [];
   let node = schema;
-  for (let i = 0; i < tokens.length; ) {
+  for (let i = 0; i < tokens.length;) {
     const token = tokens[i] as string;
     let name = tokens[i + 1];
     if (token === "[") {

@@ -202,8 +202,7 @@ class Run {
   }
 }
 type MessageOutcome =
-  | { readonly kind: "text"; readonly text: string | undefined }
-  | { readonly kind: "invalid" | "internal"; readonly why: string };
+  { readonly kind: "text"; readonly text: string | undefined } | { readonly kind: "invalid" | "internal"; readonly why: string };
 
 const at_ = ({ current, nearest }: At): Pick<At, "current" | "nearest"> => ({ current, nearest });
 /** The header is converted, so it is never the same one. */

@@ -20,8 +20,7 @@ const READ: ParseOptions & SchemaOptions & { readonly version: "1.1" } = {
 };
 
 export type Read =
-  | { readonly kind: "object"; readonly value: Fields }
-  | { readonly kind: "wrong"; readonly message: string; readonly line: number };
+  { readonly kind: "object"; readonly value: Fields } | { readonly kind: "wrong"; readonly message: string; readonly line: number };
 
 export function readYaml(text: string): Read {
   const lineCounter = new LineCounter();

@@ -47,9 +47,7 @@ export function appendIncarnation(lineage: Lineage, survivor: MemberId, { random
 }
 
 type LineageComparison =
-  | { readonly kind: "same" }
-  | { readonly kind: "newer"; readonly newerIncarnations: Lineage }
-  | { readonly kind: "olderOrUnrelated" };
+  { readonly kind: "same" } | { readonly kind: "newer"; readonly newerIncarnations: Lineage } | { readonly kind: "olderOrUnrelated" };
 
 /** Tells how `lineage` relates to `reference`. For example, [A, B, C] is newer than [A], by the incarnations [B, C]. */
 export function compareLineages(lineage: Lineage, reference: Lineage): LineageComparison {

@@ -17,7 +17,7 @@ export async function* rangeChunks(context: CallContext, range: WithHeader<Range
   const { records, header, more, count } = range;
   if (records === undefined) return yield range;
   const staysEncoded = context.largeRead !== undefined && !context.needsKeyValues;
-  for (let bytesLeft = records.bytes; bytesLeft > 0; ) {
+  for (let bytesLeft = records.bytes; bytesLeft > 0;) {
     if (hasEnded(context)) throw new EtcdError("requestCanceled");
     const piece = await nextPiece(records);
     bytesLeft -= piece.length;

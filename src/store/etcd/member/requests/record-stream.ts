@@ -32,7 +32,7 @@ export class MemberRecordStream implements RecordStream {
 
   async next(): Promise<Bytes | undefined> {
     const { member, clock } = this.#deps;
-    for (let waitedMs = 0; waitedMs < STATE_WAIT_MS_MAX && !this.#isClosed; ) {
+    for (let waitedMs = 0; waitedMs < STATE_WAIT_MS_MAX && !this.#isClosed;) {
       const piece = this.#records.take();
       if (piece !== undefined || !this.#records.hasUnreadRecords) return piece;
       if (member.hasState) await this.#readAhead();

@@ -94,9 +94,7 @@ export interface ResumePlan {
 }
 
 export type StartupPlan =
-  | { readonly kind: "bootstrap" }
-  | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
-  | ResumePlan;
+  { readonly kind: "bootstrap" } | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string } | ResumePlan;
 
 /** Decides whether the member bootstraps, resumes from its data (and how it repairs that data), or must not start. */
 export function planStartup(onDisk: DiskContents): StartupPlan {
