@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
 import { parse } from "yaml";
 import { type ApiObject, RESOURCES, type Resource, type TypedResource } from "../../src/kube/api/index.js";
+import { asNewConnection } from "../../src/lib/wire/socket/index.js";
 import { WebSocketReader } from "../../src/lib/wire/websocket/index.js";
 import { until } from "./until.js";
 
@@ -204,7 +205,7 @@ export class MachineApi {
     const socket = await this.#dial(host, Number(server.port));
     const secure = connect({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) });
     secure.setNoDelay().setTimeout(SILENCE_MS_MAX, () => secure.destroy(new Error(`${method} ${path}: no response`)));
-    const sent = request({ method, path, headers: { host: server.host, ...headers }, createConnection: () => secure });
+    const sent = request({ method, path, headers: { host: server.host, ...headers }, createConnection: () => asNewConnection(secure) });
     // After the response has begun, its own stream reports errors.
     return sent.on("error", () => {});
   }

@@ -2,7 +2,7 @@ import type { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 import type { Socket } from "node:net";
 import { connect } from "node:tls";
-import { connectThrough } from "../../lib/wire/socket/index.js";
+import { asNewConnection, connectThrough } from "../../lib/wire/socket/index.js";
 import type { HttpsOptions } from "./https-options.js";
 import { CONNECT_MS_MAX } from "./limits.js";
 import { TransportError } from "./transport.js";
@@ -30,7 +30,7 @@ export function withProxy(agent: HttpAgent, options: HttpsOptions): HttpAgent {
   if (options.proxy === undefined) return agent;
   const open = (to: Place, done: Connected): undefined => {
     tunnelTo(to, options).then(
-      ({ socket }) => done(null, agent instanceof HttpsAgent ? connect({ ...to, ...(socket && { socket }) }) : socket),
+      ({ socket }) => done(null, asNewConnection(agent instanceof HttpsAgent ? connect({ ...to, ...(socket && { socket }) }) : socket)),
       (error: Error) => done(error),
     );
   };

@@ -2,6 +2,7 @@ import http from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Bytes } from "../base/index.js";
+import { asNewConnection } from "../wire/socket/index.js";
 import { connect, type Dial, dialTcp, type Target } from "./connect.js";
 
 /** One request to another server. */
@@ -136,7 +137,7 @@ class DialingAgent extends http.Agent {
 
   override createConnection(options: http.ClientRequestArgs, done?: (error: Error | null, socket: Duplex) => void): undefined {
     connect(this.#dial, (options as DialingOptions).outgoing).then(
-      (socket) => done?.(null, socket),
+      (socket) => done?.(null, asNewConnection(socket)),
       (error: Error) => done?.(error, undefined as unknown as Duplex),
     );
   }

@@ -1,5 +1,5 @@
 // Where they are shared with the store's port.
-export { buildHandshakeHeaders, isWebSocket, protocolOf, WebSocketStream } from "../wire/socket/index.js";
+export { asNewConnection, buildHandshakeHeaders, isWebSocket, protocolOf, WebSocketStream } from "../wire/socket/index.js";
 export type { ListenAt } from "./address.js";
 export { answerText } from "./answer-text.js";
 export { type Answered, type ClientOptions, HttpClient, type OutgoingRequest } from "./client.js";

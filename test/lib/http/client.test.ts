@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import http, { type IncomingMessage } from "node:http";
 import net, { type AddressInfo, type Socket } from "node:net";
 import { Duplex, PassThrough } from "node:stream";
@@ -118,6 +119,20 @@ describe("a request", () => {
 });
 
 describe("connections", () => {
+  test("that are new may have unread bytes, as they do when a server sends TLS session tickets", async () => {
+    const server = net.createServer((socket) => socket.resume());
+    const port = await listening(server);
+    const client = new HttpClient({
+      dial: async (to, signal) => {
+        const [[accepted], socket] = await Promise.all([once(server, "connection"), dialTcp(to, signal)]);
+        // The event loop does not poll between this write and the request, so the bytes are certainly unread.
+        accepted.write("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 5\r\n\r\nearly");
+        return socket;
+      },
+    });
+    expect(await textOf(client.send({ target: { host: "127.0.0.1", port }, ...get("/") }))).toBe("early");
+  });
+
   test("lead where `dial` leads them, through any stream", async () => {
     const targets: Target[] = [];
     const through = new HttpClient({

@@ -13,6 +13,7 @@ export {
 export { logExceededLimits, reportExceededLimit } from "./limit-log.js";
 export { CONNECTIONS_BYTES_MAX, FIRST_REQUEST_MS_MAX } from "./limits.js";
 export { ConnectionMemoryBudget, getMemoryBudget } from "./memory.js";
+export { asNewConnection } from "./new-connection.js";
 export { OpenSockets } from "./open-sockets.js";
 export { ResponseQueue } from "./response-queue.js";
 export { type Drained, Http2Socket, Http2Sockets, type Http2SocketsOptions, type Session, type SessionEvents } from "./sockets.js";

@@ -2,6 +2,7 @@ import http, { type ClientRequest } from "node:http";
 import type { Socket } from "node:net";
 import tls from "node:tls";
 import type { Clock } from "../../../lib/host/index.js";
+import { asNewConnection } from "../../../lib/wire/socket/index.js";
 import type { AddressAndPort, NodeNetwork } from "../../network/index.js";
 import { BackendConnections } from "./backend-connections.js";
 import { CONNECT_TIMES, HEADER_BYTES_MAX, KEEP_ALIVE_MS } from "./limits.js";
@@ -54,7 +55,7 @@ export class Backends {
   upgrade(to: Backend, { method, authority, path, headers }: Outgoing): ClientRequest {
     const createConnection: http.ClientRequestArgs["createConnection"] = (_options, done) => {
       tryEndpoints(to, (one) => this.#connect(one)).then(
-        (socket) => done(null, socket),
+        (socket) => done(null, asNewConnection(socket)),
         (error: Error) => done(error, undefined as never),
       );
       return undefined;

@@ -6,7 +6,7 @@ import tls from "node:tls";
 import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.js";
 import { encodeJson, KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
 import { parseHostAndPort, utf8Text } from "../../../lib/base/index.js";
-import { forwardStream } from "../../../lib/http/index.js";
+import { asNewConnection, forwardStream } from "../../../lib/http/index.js";
 import { type CriApi, CriError } from "../../cri/api/index.js";
 import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.js";
 import { FINE, failed, type Outcome, unknown } from "./outcome.js";
@@ -190,7 +190,7 @@ async function request(target: Target, url: string, headers: Readonly<Record<str
   if (bridge instanceof Error) return new Error(requestText(bridge, host, port));
   return new Promise((resolve) => {
     // Node takes `createConnection` only where no agent is named.
-    const way = bridge === undefined ? { agent: false as const } : { createConnection: () => over(bridge, isSecure) };
+    const way = bridge === undefined ? { agent: false as const } : { createConnection: () => asNewConnection(over(bridge, isSecure)) };
     // The kubelet's client takes lines without a carriage return.
     const options = { headers, rejectUnauthorized: false, insecureHTTPParser: true, ...way };
     const sent = (isSecure ? https : http).get(url, options, (response) => {
