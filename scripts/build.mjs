@@ -16,7 +16,7 @@ import { licensesText } from "./licenses.mjs";
 const ROOT = resolve(import.meta.dirname, "..");
 const OUT = join(ROOT, "dist");
 const ENTRY = join(OUT, "trimast.js");
-const { dependencies, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const { dependencies, engines, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 /** Every file that has gone into a bundle. */
 const inputs = [];
@@ -188,7 +188,8 @@ const readPage = (out) =>
 async function buildPrograms(out) {
   const folder = join(out, "program");
   const parts = await buildParts(folder);
-  const loader = await bundleWhole(join(ROOT, "src/lib/host/start/load.ts"), { define: { "import.meta.dirname": "__dirname" } });
+  const define = { "import.meta.dirname": "__dirname", NODE_MAJOR_MIN: engines.node.replace(">=", "") };
+  const loader = await bundleWhole(join(ROOT, "src/lib/host/start/load.ts"), { define });
   writeFileSync(join(folder, "load.cjs"), loader);
   const { archiveName, packArchive, spareCopyPrefix } = createRequire(import.meta.url)(join(folder, "load.cjs"));
   const files = new Map([...parts, ...(await buildSpareCopies(parts, spareCopyPrefix)), ...readPage(out)]);

@@ -193,18 +193,13 @@ A cluster's file lists its masters and their settings: [cluster-configs](../../c
 
 ## Change a setting
 
-This file raises the store's limit on the size of a request. A file always lists the masters, with the addresses that they already have.
-These are the default ones; for other clusters, \`trimast config print\` shows them.
+This file raises the store's limit on the size of a request. It leaves out \`masters\`, and so fits a cluster with the usual three.
+For another cluster, list the masters as \`trimast config print\` shows them.
 
 \`\`\`yaml
 apiVersion: trimast.dev/v1alpha1
 kind: Cluster
 spec:
-  masters:
-    - { name: m1, client: 127.0.0.1:2379, peer: 127.0.0.1:2380, apiserver: 127.0.0.1:16443 }
-    - { name: m2, client: 127.0.0.1:22379, peer: 127.0.0.1:22380, apiserver: 127.0.0.1:26443 }
-    - { name: m3, client: 127.0.0.1:32379, peer: 127.0.0.1:32380, apiserver: 127.0.0.1:36443 }
-  front: 127.0.0.1:6443
   store: { maxRequest: 8Mi }
 \`\`\`
 

@@ -142,10 +142,14 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends wine wine64
+          build="node-$(node --version)-win-x64"
+          curl --fail --silent --show-error --output "$RUNNER_TEMP/node.zip" "https://nodejs.org/dist/$(node --version)/$build.zip"
+          unzip -q "$RUNNER_TEMP/node.zip" -d "$RUNNER_TEMP"
+          echo "WINDOWS_NODE=$RUNNER_TEMP/$build" >>"$GITHUB_ENV"
       - name: protoc, for the Rust client
         if: endsWith(matrix.command, 'libraries')
         run: |
           sudo apt-get update
           sudo apt-get install -y protobuf-compiler
       - name: ${{ matrix.command }}
-        run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "TRIMAST_SEED=$TRIMAST_SEED" bash -c "source .ci/install && npm ci && $COMMAND"
+        run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "TRIMAST_SEED=$TRIMAST_SEED" "WINDOWS_NODE=$WINDOWS_NODE" bash -c "source .ci/install && npm ci && $COMMAND"

@@ -94,6 +94,7 @@ describe("kv arguments", () => {
     ["del", "caf\ufffd"],
     ["get", "a", "b", "--prefix"],
     ["get", "a", "--keys-only", "-o", "value"],
+    ["txn", "--then", "get a --keys-only", "-o", "value"],
     ["watch", "a", "--prefix", "--from-key"],
     ["put", "a", "1", "--lease", "xyz"],
   ])("kv %s %j %j is refused before it connects", async (...args) => {

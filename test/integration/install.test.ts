@@ -191,8 +191,9 @@ describe("the packed package", () => {
     test("those that are tests pass", async ({ skip }) => {
       if (!isThere) skip("no registry can be reached");
       const files = EXAMPLES.filter((example) => example.isTest).map(({ file }) => `${file}.js`);
-      const { stdout } = await node([join(MODULES, "vitest/vitest.mjs"), "run", "--testTimeout=90000", "--reporter=json", ...files]);
-      const { testResults } = JSON.parse(stdout.slice(stdout.indexOf('{"num'))) as { testResults: { status: string }[] };
+      const report = join(folder, "report.json");
+      await node([join(MODULES, "vitest/vitest.mjs"), "run", "--testTimeout=90000", "--reporter=json", `--outputFile=${report}`, ...files]);
+      const { testResults } = JSON.parse(readFileSync(report, "utf8")) as { testResults: { status: string }[] };
       expect(testResults.map((result) => result.status)).toEqual(files.map(() => "passed"));
     });
 

@@ -1,5 +1,5 @@
 // `npm run windows` installs the packed package and runs journey.ts, without containers, on the Windows build of Node.js under Wine. It
-// needs `wine`, and `micromamba` to install that build. Set WINDOWS_NODE to the directory of another build to use that instead.
+// needs `wine`, and the directory of that build in WINDOWS_NODE.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -8,7 +8,6 @@ import { join, resolve } from "node:path";
 import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.js";
 import { Project } from "./project.js";
 
-const NODE_PACKAGE = "nodejs=26";
 /** Unlike the real cmd.exe, Wine's expands variables again in the value of `%*`, so arguments with `%` are left out. */
 const BATCH_ARGUMENTS = ODD_ARGUMENTS.filter((argument) => !argument.includes("%"));
 
@@ -16,10 +15,9 @@ const run = (program: string, args: readonly string[], options: object = {}): st
   execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], ...options });
 
 function windowsNode(): string {
-  const folder = resolve(process.env["WINDOWS_NODE"] ?? ".clients/node-windows");
-  const create = ["create", "--yes", "--prefix", folder, "--platform", "win-64", "--channel", "conda-forge", NODE_PACKAGE];
-  if (!existsSync(join(folder, "node.exe"))) run("micromamba", create, { env: { ...process.env, CONDA_OVERRIDE_WIN: "10" } });
-  return folder;
+  const folder = process.env["WINDOWS_NODE"];
+  assert(folder && existsSync(join(folder, "node.exe")), "set WINDOWS_NODE to the unpacked Windows archive of Node.js 26");
+  return resolve(folder);
 }
 
 function installPackage(project: Project, base: string): void {

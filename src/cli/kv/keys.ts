@@ -90,9 +90,13 @@ function printResult(output: Output, result: OpResult, request: RequestOp | unde
   }
 }
 
-export async function get(key: string, end: string | undefined, flags: KeyFlags, out: Out): Promise<ExitCode> {
-  if (flags.keysOnly && flags.output === "value")
+function refuseEmptyOutput(isKeysOnly: boolean, { output }: KvFlags): void {
+  if (isKeysOnly && output === "value")
     throw new CliError("TE0002", "--keys-only with -o value would print nothing", { fix: "leave out one of them" });
+}
+
+export async function get(key: string, end: string | undefined, flags: KeyFlags, out: Out): Promise<ExitCode> {
+  refuseEmptyOutput(flags.keysOnly === true, flags);
   const request = await parsing("get", () => parseRead([key, end], flags));
   return withStore(flags, async ({ api, context }) => {
     const range = await api.calls.unary(LAZY_RANGE, context, fromRange(request), true);
@@ -127,6 +131,7 @@ export async function del(key: string, end: string | undefined, flags: KeyFlags,
 export async function txn(flags: KvFlags & TxnFlags, out: Out): Promise<ExitCode> {
   const hasFlags = flags.if || flags.then || flags.else;
   const request = await parsing("txn", async () => (hasFlags ? parseTxnFlags(flags) : parseTxnInput(await readInput())));
+  for (const op of [...request.success, ...request.failure]) refuseEmptyOutput(op.kind === "range" && op.keysOnly === true, flags);
   return withStore(flags, async ({ api, context }) => {
     const { header, succeeded, responses } = await api.txn(context, request);
     if (flags.output === "json") return printJson(out, { revision: header.revision, succeeded, responses: responses.map(opJson) });

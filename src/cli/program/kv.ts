@@ -32,7 +32,11 @@ function addUpkeep(program: Command, out: Out, done: Done): void {
 
 function connected(command: Command): Command {
   return withConnection(command).addOption(
-    new Option("-o, --output <format>", "output format; value leaves out keys and labels").choices(["text", "json", "value"]),
+    new Option("-o, --output <format>", "output format; value leaves out keys, and prints only a lease's ID or seconds").choices([
+      "text",
+      "json",
+      "value",
+    ]),
   );
 }
 export function withConnection(

@@ -466,6 +466,7 @@ export const SPEC_KEY_DEFINITIONS = {
       schema: { minItems: 1, maxItems: MASTERS_MAX },
     }),
     about: "1, 3 or 5 masters; 2 or 4 while a cluster grows",
+    defaultNote: "the usual ones, under `up` and `run`",
     missing: "`masters` is missing: it lists the masters",
   }),
   store: key({ type: section(STORE), about: "settings of the etcd-compatible store" }),

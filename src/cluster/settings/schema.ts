@@ -11,9 +11,12 @@ export const clusterSchema = (): JsonSchema => ({
   ...mappingOf(FILE),
 });
 
+/** A key that some commands need and others supply has a note on its default, and an editor must accept a file without it. */
+const isRequired = (row: Key<unknown>): boolean => "missing" in row && row.defaultNote === undefined;
+
 function mappingOf(keys: Keys): JsonSchema {
   const rows = Object.entries(keys).map(([setting, row]) => ({ row, name: row.key ?? setting }));
-  const required = rows.filter(({ row }) => "missing" in row).map(({ name }) => name);
+  const required = rows.filter(({ row }) => isRequired(row)).map(({ name }) => name);
   return {
     type: "object",
     additionalProperties: false,
@@ -35,7 +38,7 @@ function typeSchema(type: Key<unknown>["type"]): JsonSchema {
 function defaultText(row: Key<unknown>): string {
   const fixed = row.default ?? row.assumed;
   if (fixed !== undefined) return `\`${fixed}\``;
-  return "missing" in row ? "required" : (row.defaultNote ?? "");
+  return isRequired(row) ? "required" : (row.defaultNote ?? "");
 }
 
 /** A line of docs/setup/configuration.md. */

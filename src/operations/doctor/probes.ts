@@ -34,7 +34,6 @@ export interface DoctorOptions {
 export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonly Finding[]> {
   return [
     ok(`trimast v${VERSION}, node ${process.version}, ${platform()} ${release()} ${process.arch}`),
-    checkNodeVersion(),
     ok(`${cpus().length} processors, ${gigabytes(totalmem())} memory, ${gigabytes(freemem())} free`),
     checkClock(),
     checkDisk(dataDir),
@@ -66,14 +65,6 @@ async function checkContainerSupport(): Promise<readonly Finding[]> {
 const asRoot = (command: string): string => (process.getuid?.() === 0 ? command : `sudo ${command}`);
 
 const gigabytes = (bytes: number): string => `${(bytes / 1024 ** 3).toFixed(1)} GB`;
-
-const NODE_MAJOR_MIN = 26;
-
-function checkNodeVersion(): Finding {
-  return Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN
-    ? ok(`Node.js is new enough (${NODE_MAJOR_MIN} or later)`)
-    : { level: "bad", text: `Node.js ${process.versions.node} is too old: install ${NODE_MAJOR_MIN} or later` };
-}
 
 /** Warns if the clock shows a year before this program was written. */
 function checkClock(): Finding {

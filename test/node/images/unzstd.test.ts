@@ -39,11 +39,13 @@ test("a frame of few bytes may have more content than is decompressed in one cal
   expect(content.equals(Buffer.concat([Buffer.alloc(20 * 128 * 1024, "A"), Buffer.from(LINES)]))).toBe(true);
 });
 
-test("many small frames cannot each ask for much memory", () => {
+test("many small frames cannot each ask for much memory", async () => {
   const frames = (count: number, windowLog: number): Buffer =>
     Buffer.concat(Array.from({ length: count }, () => storedZstd(Buffer.alloc(0), { windowLog })));
-  expect(() => new ZstdFrames().check(frames(10_000, 27))).toThrow("too many frames");
-  expect(() => new ZstdFrames().check(frames(100_000, 23))).not.toThrow();
+  await expect(read(frames(10_000, 27), 65_536)).rejects.toThrow("too many frames");
+  // Decompressing this many frames would take seconds, so they are only checked.
+  const [checker, usual] = [new ZstdFrames(), frames(1, 23)];
+  expect(Array.from({ length: 100_000 }, () => checker.checkFrame(usual)).at(-1)).toBe(usual.length);
 });
 
 test("what is cut off, broken or wants too much memory is refused", async () => {

@@ -47,7 +47,7 @@ function installedMajor(name: string): string | undefined {
 
 /**
  * Outside of node_modules, where esbuild does not read tsconfig.json.
- * It takes today's packages, so package.json keeps what only earlier releases need: uplot, for their dashboards.
+ * It takes today's packages, so package.json keeps what only earlier releases need: uplot for their dashboards, and fzstd for images.
  */
 function build(commit: string, place: string): void {
   const checkout = mkdtempSync(join(tmpdir(), "trimast-release-"));

@@ -131,9 +131,27 @@ function showSource(error: unknown): void {
   if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", applySourceMaps(error.stack, __dirname));
 }
 
+/** The build takes this from `engines` in package.json. */
+declare const NODE_MAJOR_MIN: number;
+
+/** npm only warns of an old Node.js, which would fail later with an obscure error. Bun and Deno report versions of their own choice. */
+function refuseOldNode(): void {
+  if ("Bun" in globalThis || "Deno" in globalThis || Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN) return;
+  console.error(`Trimast needs Node.js ${NODE_MAJOR_MIN} or later, but ${process.execPath} is ${process.versions.node}.`);
+  process.exit(1);
+}
+
+/**
+ * Node.js cuts small buffers from shared slabs, and one buffer that is kept holds its whole slab. With the default slabs of 64 KiB, open
+ * streams held half as much memory again as the connections' budget allows.
+ */
+const BUFFER_SLAB_BYTES = 8 * 1024;
+
 let parts: Parts | undefined;
 /** The entry files in `dist` call this function. A worker thread passes the descriptor of its process's archive. */
 export function run(program: string, build: string, fd?: number): void {
+  refuseOldNode();
+  Buffer.poolSize = BUFFER_SLAB_BYTES;
   ensureHome();
   parts ??= openParts(new Archive(__dirname, build, fd), build);
   parts.run(program);

@@ -36,9 +36,6 @@ export class ZstdFrames {
     return this.#state === "frame" && this.#shift === 0 && this.#skipped === 0;
   }
 
-  check(bytes: Bytes): void {
-    for (let at = 0; at < bytes.length;) at += this.checkFrame(bytes.subarray(at));
-  }
   /** Stops at the end of a frame, and returns the number of bytes that it has read. */
   checkFrame(bytes: Bytes): number {
     let at = 0;
