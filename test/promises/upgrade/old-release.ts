@@ -33,9 +33,12 @@ function missingFor(commit: string): string | undefined {
   } catch {
     return `the history has no commit ${commit}: a shallow clone, or no clone`;
   }
-  const [other] = Object.entries(manifest.dependencies).filter(([name, range]) => majorOf(range) !== installedMajor(name));
+  const [other] = Object.entries(manifest.dependencies).filter(([name, range]) => findInstalled(name, range) === undefined);
   return other && `it needs ${other.join(" ")}, which is not installed`;
 }
+/** An earlier major version of a library is installed under an alias, such as `commander-14`. */
+const findInstalled = (name: string, range: string): string | undefined =>
+  [name, `${name}-${majorOf(range)}`].find((folder) => installedMajor(folder) === majorOf(range));
 const majorOf = (range: string): string | undefined => /\d+/.exec(range)?.[0];
 function installedMajor(name: string): string | undefined {
   try {
@@ -58,8 +61,19 @@ function build(commit: string, place: string): void {
     execFileSync(process.execPath, ["scripts/build.mjs"], { cwd: checkout, stdio: "ignore" });
     mkdirSync(unfinished, { recursive: true });
     for (const part of PARTS) cpSync(join(checkout, part), join(unfinished, part), { recursive: true });
+    linkAliases(unfinished);
     if (!existsSync(place)) renameSync(unfinished, place);
   } finally {
     for (const folder of [checkout, unfinished]) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function linkAliases(release: string): void {
+  const { dependencies }: Manifest = JSON.parse(readFileSync(join(release, "package.json"), "utf8"));
+  for (const [name, range] of Object.entries(dependencies)) {
+    const alias = findInstalled(name, range) ?? name;
+    if (alias === name) continue;
+    mkdirSync(join(release, "node_modules"), { recursive: true });
+    symlinkSync(join(ROOT, "node_modules", alias), join(release, "node_modules", name));
   }
 }
