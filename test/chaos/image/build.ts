@@ -25,8 +25,10 @@ async function importBase(root: string): Promise<void> {
   await addProgram(node, node);
   copy(npm);
   for (const folder of ["usr/local/bin", "etc", "root", "tmp"]) mkdirSync(join(root, folder), { recursive: true });
+  // The loader needs its cache to find libraries outside its usual folders.
+  copy("/etc/ld.so.cache");
   await run(["chmod", "1777", join(root, "tmp")]);
-  symlinkSync(node, join(root, "usr/local/bin/node"));
+  if (node !== "/usr/local/bin/node") symlinkSync(node, join(root, "usr/local/bin/node"));
   symlinkSync(join(npm, "bin/npm-cli.js"), join(root, "usr/local/bin/npm"));
   // npm must trust what this machine trusts.
   const authorities = process.env["NODE_EXTRA_CA_CERTS"];
