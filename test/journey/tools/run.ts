@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CHECKS, type CheckName, runCheck, writePrograms } from "./checks.js";
 
-const LIBRARIES = "vitest@4 vite@7 jest@30 esbuild @grpc/grpc-js @grpc/proto-loader";
+const LIBRARIES = "vitest vite jest esbuild @grpc/grpc-js @grpc/proto-loader";
 /** These do not depend on the package manager. */
 const ONLY_WITH_NPM: readonly string[] = ["pytest", "Bun", "Deno", "the CommonJS copy"] satisfies CheckName[];
 
