@@ -5,6 +5,8 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const program = resolve(process.argv[2] ?? "dist/trimast.js");
+// The program would otherwise replace this stream with one of its own.
+Object.defineProperty(process, "stdout", { value: process.stdout });
 const print = process.stdout.write.bind(process.stdout);
 const exit = process.exit.bind(process);
 const pages = {};

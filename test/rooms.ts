@@ -66,6 +66,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // HTTPS for every server and client but the store's: no Kubernetes here.
   "lib/http": {
     may: [
+      "lib/host/trust",
       "lib/host/lookup",
       "lib/base",
       "lib/host",
@@ -112,7 +113,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Calls as methods of EtcdApi, whatever carries them.
   "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
   "store/etcd/rpc/client": {
-    may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"],
+    may: ["lib/host/trust", "lib/base", "lib/host", "lib/host/proxy", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"],
     node: true,
   },
   "store/etcd/thread": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/stub"] },
@@ -126,6 +127,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/host/cgroups": { may: [], node: true },
   // How a bundled program loads: before all else, so without any of it.
   "lib/host/start": { may: [], node: true },
+  "lib/host/trust": { may: ["lib/base"], node: true },
   "lib/host/text": { may: ["lib/base"], node: true },
   "lib/host/lookup": { may: ["lib/host/programs"], node: true },
   "lib/host/proxy": { may: ["lib/base/ip"], node: true },
@@ -234,6 +236,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "kube/cel": { may: ["lib/base", "kube/meta"], pure: true },
   "kube/client": {
     may: [
+      "lib/host/trust",
       "lib/base",
       "lib/base/yaml",
       "lib/host",
@@ -1433,6 +1436,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/grpc-proxy": {
     may: [
+      "lib/host/trust",
       "cluster/settings",
       "lib/base",
       "lib/host",
@@ -1544,6 +1548,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/etcd": {
     may: [
+      "lib/host/start",
+      "lib/host/trust",
       "cluster/lock",
       "cluster/control",
       "cluster/directory",
@@ -1571,6 +1577,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/etcdctl": {
     may: [
+      "lib/host",
       "lib/base",
       "lib/host/programs",
       "lib/wire",

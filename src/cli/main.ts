@@ -1,5 +1,12 @@
 import { replaceNodeLookup } from "../lib/host/lookup/index.js";
-import { applySourceMaps, handlePendingSignals } from "../lib/host/start/index.js";
+import {
+  applySourceMaps,
+  dieOfStopSignal,
+  handlePendingSignals,
+  ignoreHangupWithoutTerminal,
+  ignoreSignalsAsGoDoes,
+  keepPipeModes,
+} from "../lib/host/start/index.js";
 import { fullPlace } from "../operations/start/index.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
@@ -11,17 +18,24 @@ import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsE
 
 /** These commands run a master in their own process. */
 const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
+/** These commands take the place of programs that are written in Go. */
+const REPLACING_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "etcdctl", "kube-apiserver"]);
 
 /** Verbs load when they are used: a start must not wait for what it does not need. */
 async function main(): Promise<void> {
   const isEtcd = isNamedEtcd();
   if (isNamedEtcdctl()) process.argv.splice(2, 0, "etcdctl");
   if (process.argv[2] === "etcdctl" || process.argv[2] === "kv") recoverArgumentBytes();
-  if (isEtcd || SERVER_COMMANDS.has(process.argv[2])) {
+  const command = isEtcd ? "etcd" : process.argv[2];
+  if (REPLACING_COMMANDS.has(command) || command === "up") ignoreHangupWithoutTerminal();
+  if (REPLACING_COMMANDS.has(command)) ignoreSignalsAsGoDoes();
+  if (SERVER_COMMANDS.has(command)) {
     const { restartWithEngineSettings } = await import("../cluster/processes/index.js");
     await handlePendingSignals();
     restartWithEngineSettings();
   }
+  if (command === "etcd") dieOfStopSignal();
+  keepPipeModes();
   replaceNodeLookup();
   if (isEtcd) {
     showAsEtcd();
@@ -44,7 +58,7 @@ async function main(): Promise<void> {
   // Sockets that idle and terminal input would hold the process back; what was printed leaves first.
   process.stdout.write("", (error) => {
     concludeOutput(process.stdout.errored ?? error);
-    process.exit();
+    process.stderr.write("", () => process.exit());
   });
 }
 void main();

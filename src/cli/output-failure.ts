@@ -10,6 +10,9 @@ const FINISHING_COMMANDS: ReadonlySet<string | undefined> = new Set([
   ...["kill", "pause", "resume", "partition", "slow", "cut", "disk", "clock", "heal", "fault"],
 ]);
 
+/** These commands write only logs to standard output, and keep serving without them. */
+const SERVING_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "kube-apiserver"]);
+
 /**
  * Handles failed writes to standard output and standard error. Returns a function to call when the command has ended and its output has been
  * flushed. That function makes the exit code a failure if a result was lost, such as on a full disk.
@@ -18,6 +21,7 @@ export function watchOutput(command: string | undefined, hasEnded: () => boolean
   let failure: NodeJS.ErrnoException | undefined;
   const conclude = (flushError?: Error | null): void => {
     failure ??= flushError ?? undefined;
+    if (failure?.code === "EPIPE" && command === "etcdctl") process.exitCode = CLOSED_PIPE_EXIT;
     if (failure === undefined || failure.code === "EPIPE") return;
     process.stderr.write(`cannot write to standard output: ${failure.message}\n`);
     process.exitCode ||= EXIT.failed;
@@ -25,7 +29,7 @@ export function watchOutput(command: string | undefined, hasEnded: () => boolean
   process.stderr.on("error", () => {});
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     failure ??= error;
-    if (hasEnded() || FINISHING_COMMANDS.has(command)) return;
+    if (hasEnded() || FINISHING_COMMANDS.has(command) || SERVING_COMMANDS.has(command)) return;
     conclude();
     process.exit(error.code === "EPIPE" ? CLOSED_PIPE_EXIT : EXIT.failed);
   });

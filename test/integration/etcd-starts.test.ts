@@ -57,13 +57,13 @@ function begin(
 }
 const etcd = (args: readonly string[], env?: Readonly<Record<string, string>>) => begin(process.execPath, [PROGRAM, "etcd", ...args], env);
 
-async function end(child: ChildProcess): Promise<number | null> {
+async function end(child: ChildProcess): Promise<number | string | null> {
   if (child.exitCode === null && child.signalCode === null) {
     const ended = new Promise((done) => child.once("exit", done));
     child.kill("SIGTERM");
     await ended;
   }
-  return child.exitCode;
+  return child.exitCode ?? child.signalCode;
 }
 
 /** Flags of one member on free ports. */
@@ -195,7 +195,7 @@ some-day: soon
       const { child, said } = etcd([...flags, ...place]);
       await until(READY, () => said().includes(READY));
       expect(await roundTrip({ endpoints: [`http://127.0.0.1:${client}`] })).toBe("v");
-      expect(await end(child)).toBe(0);
+      expect(await end(child)).toBe("SIGTERM");
     }
     expect(readlinkSync(join(directory, "data", "member", "wal"))).toBe(join(directory, "fast", "log"));
     expect(readdirSync(join(directory, "fast", "log")).some((name) => name.endsWith(".wal"))).toBe(true);
@@ -242,7 +242,7 @@ describe.skipIf(lacks(missing))("systemd's Type=notify", () => {
       const { child } = etcd(flags, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "400000" });
       await until("ready", () => manager.said().includes("READY=1"));
       await until("the watchdog is fed", () => manager.said().split("WATCHDOG=1").length > 2);
-      expect(await end(child)).toBe(0);
+      expect(await end(child)).toBe("SIGTERM");
       await until("stopping", () => manager.said().includes("STOPPING=1"));
       expect(manager.said()).toContain(`READY=1 [${child.pid}]`);
     },

@@ -214,6 +214,7 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
   "operations/overview.md": "It begins with a table that leads to the page of each task.",
   "performance.md": NO_TASK,
   "security/outbound.md": NO_TASK,
+  "store/scripts.md": "It is a reference, whose rows test/beside/scripts plays.",
   "security/secrets.md": NO_TASK,
   "setup/cli.md": NO_TASK,
   "setup/glossary.md": NO_TASK,

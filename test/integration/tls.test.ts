@@ -180,7 +180,7 @@ describe("the program", () => {
   let directory = "";
   afterEach(async () => {
     for (const child of children.splice(0)) {
-      if (child.exitCode !== null) continue;
+      if (child.exitCode !== null || child.signalCode !== null) continue;
       const gone = new Promise((done) => child.once("exit", done));
       child.kill("SIGTERM");
       await gone;

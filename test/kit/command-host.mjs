@@ -11,6 +11,8 @@ const [program, endMark] = process.argv.slice(2);
 const CLOSING_MS = [0, 3, 10];
 const { cache: modules } = createRequire(import.meta.url);
 const { exit, stdout, stderr } = process;
+// The program would otherwise replace these streams with its own.
+Object.defineProperties(process, { stdout: { value: stdout }, stderr: { value: stderr } });
 
 function openFiles() {
   return readdirSync("/proc/self/fd").flatMap((fd) => {

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { getClusterNameOfDirectory, MasterFailed, masterDirectory } from "../../cluster/directory/index.js";
+import { ignoresHangup } from "../../lib/host/start/index.js";
 import { type UpEvent, type UpPlan, upCluster } from "../../operations/up/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { shellQuote } from "../hints.js";
@@ -24,6 +25,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   // Clusters with names run side by side.
   const flags = getClusterNameOfDirectory(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
   const report = createReport(out, { json: flags.json === true, dataDir });
+  const stopSignals = ["SIGINT", "SIGTERM", ...(ignoresHangup() ? [] : ["SIGHUP"])];
   let plan: UpPlan | undefined;
   const onEvent = (event: UpEvent): void => {
     switch (event.kind) {
@@ -31,7 +33,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
         plan = event.plan;
         return;
       case "stoppable":
-        if (owner === undefined) for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => event.stop("interrupted"));
+        if (owner === undefined) for (const name of stopSignals) process.on(name, () => event.stop("interrupted"));
         return;
       case "supervising":
         owner?.joined(event.nodes);

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
 import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.js";
+import { ignoresHangup } from "../../lib/host/start/index.js";
 import { type ExitCode, toCliError } from "../errors.js";
 import { LOST_BYTES, LOST_BYTES_FIX } from "../kv/arguments.js";
 import { errorText, type Out } from "../out.js";
@@ -29,6 +30,7 @@ export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCo
     writeOutput: (bytes) => out.printData(bytes),
     complain: (text) => out.complain(text),
     listenForStop: handleStopSignals(),
+    ignoresHangup: ignoresHangup(),
     findCluster: isLink ? undefined : (choice) => findCluster(choice, args),
   };
   return (await runEtcdctl(words, environment)) as ExitCode;

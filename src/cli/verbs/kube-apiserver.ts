@@ -31,9 +31,15 @@ async function serve(flags: Flags): Promise<void> {
     flags,
     controllers.filter((name) => name !== ""),
   );
-  // Before these handlers exist, a signal terminates the process immediately. So does a second signal of the same kind.
+  // Before these handlers exist, a signal terminates the process immediately. A second signal exits with 1, as in kube-apiserver.
+  let isStopping = false;
   await new Promise<void>((resolve, reject) => {
-    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => resolve());
+    const stop = (): void => {
+      if (isStopping) process.exit(EXIT.failed);
+      isStopping = true;
+      resolve();
+    };
+    for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, stop);
     running.ready.catch(reject);
   });
   await running.stop();

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
-import { tlsTrustOptions } from "../../lib/base/index.js";
 import { endpointOf, type Log } from "../../lib/host/index.js";
+import { clientTrustOptions } from "../../lib/host/trust/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { isTrue, listOf } from "./flags.js";
 import { urlsOfRecords } from "./srv-records.js";
@@ -27,7 +27,7 @@ function isOf(domain: string, url: string, ca: Buffer | undefined): Promise<bool
   if (endpoint.kind !== "tcp" || !endpoint.secure) return Promise.resolve(false);
   return new Promise((resolve) => {
     const { host, port } = endpoint;
-    const socket = connect({ host, port, servername: domain, timeout: HANDSHAKE_MS, ...tlsTrustOptions(ca) });
+    const socket = connect({ host, port, servername: domain, timeout: HANDSHAKE_MS, ...clientTrustOptions({ ca }) });
     const done = (isGood: boolean): void => {
       socket.destroy();
       resolve(isGood);

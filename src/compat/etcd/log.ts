@@ -1,7 +1,7 @@
-import { writeSync } from "node:fs";
 import { escapeControls } from "../../lib/base/index.js";
 import type { Log, LogFields, LogLevel } from "../../lib/host/index.js";
 import { withSourceStacks } from "../../lib/host/node/index.js";
+import { writeLogLine } from "../../lib/host/start/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 import { logFile, type Rotation, rotationOf } from "./log-files.js";
@@ -53,7 +53,7 @@ function oneOf<T extends string>(flag: string, value: string, known: readonly T[
 }
 
 /** Names that are no files. Under systemd, what a service writes there is in its journal. */
-const DESCRIPTORS: Readonly<Record<string, number>> = { default: 2, stderr: 2, "systemd/journal": 2, stdout: 1 };
+const DESCRIPTORS: Readonly<Record<string, 1 | 2>> = { default: 2, stderr: 2, "systemd/journal": 2, stdout: 1 };
 
 function outputsOf(settings: EtcdSettings): readonly ((line: string) => void)[] {
   const list = settings.get("log-outputs") || settings.get("log-output") || "default";
@@ -70,17 +70,8 @@ function outputsOf(settings: EtcdSettings): readonly ((line: string) => void)[] 
 
 function writerOf(name: string, rotation: Rotation | undefined): (line: string) => void {
   const fd = DESCRIPTORS[name];
-  return fd === undefined ? logFile(name, rotation) : toDescriptor(fd);
+  return fd === undefined ? logFile(name, rotation) : (line) => writeLogLine(fd, line);
 }
-const toDescriptor =
-  (fd: number) =>
-  (line: string): void => {
-    try {
-      writeSync(fd, line);
-    } catch {
-      // Closed, or a full pipe: losing a line beats dying of it.
-    }
-  };
 
 const plain = (fields: LogFields): Record<string, unknown> =>
   Object.fromEntries(Object.entries(fields).map(([k, v]) => [k, typeof v === "bigint" ? String(v) : v]));

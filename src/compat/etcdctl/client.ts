@@ -50,6 +50,7 @@ export class Client {
 
   async retry<A>(context: CallContext, isSafe: (error: unknown) => boolean, attempt: () => Promise<A>): Promise<A> {
     const { deadlineMonotonicMs = Number.POSITIVE_INFINITY, signal } = context;
+    let lastRefusal: unknown;
     for (let failures = 0; ; failures++) {
       try {
         if (performance.now() >= deadlineMonotonicMs) throw new RemoteError(GRPC.deadlineExceeded, "the timeout is not positive");
@@ -57,10 +58,12 @@ export class Client {
       } catch (error) {
         if (signal?.aborted) throw new CommandFailure(EXIT.error, "context canceled");
         if (!isSafe(error) && !isTimeout(error)) throw error;
+        if (!isTimeout(error)) lastRefusal = error;
         const pauseMs = backoffMs(failures, RETRY_PAUSE_MS_MIN, RETRY_PAUSE_MS_MAX);
         if (!isTimeout(error)) await sleep(Math.max(0, Math.min(pauseMs, deadlineMonotonicMs - performance.now())));
         if (!isTimeout(error) && performance.now() + 1 < deadlineMonotonicMs) continue;
-        // Scripts look for etcdctl's words, and people need the cause.
+        // Scripts look for etcdctl's words, and people need the cause, which an attempt that the deadline cut short does not have.
+        if (lastRefusal !== undefined && lastRefusal !== error) this.#settings.warn(`an earlier attempt failed: ${messageOf(lastRefusal)}`);
         this.#settings.warn(`the last attempt failed: ${messageOf(error)}`);
         throw new CommandFailure(EXIT.error, "context deadline exceeded", { cause: error });
       }

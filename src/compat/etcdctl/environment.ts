@@ -20,6 +20,8 @@ export interface Environment {
   complain(text: string): void;
   /** From this call on, SIGINT and SIGTERM abort the returned signal instead of ending the process. */
   listenForStop(): AbortSignal;
+  /** True if this process ignores SIGHUP, so that the commands which it runs must do so too. */
+  readonly ignoresHangup?: boolean;
   /** Finds the cluster for a command without endpoints. Without one, the command uses etcdctl's default endpoint. */
   readonly findCluster?:
     | ((choice: { readonly name: string | undefined; readonly dataDir: string | undefined }) => Promise<LocalCluster | undefined>)

@@ -1,7 +1,9 @@
 // Decides from the global flags where a command connects, and with which certificates.
 import { resolveSrv } from "node:dns/promises";
 import { readFileSync } from "node:fs";
+import { createSecureContext } from "node:tls";
 import { fromLatin1 } from "../../lib/base/index.js";
+import { selectUsableEndpoints } from "../../lib/host/index.js";
 import type { RemoteOptions, RemoteTls } from "../../store/etcd/rpc/client/index.js";
 import type { Environment, LocalCluster } from "./environment.js";
 import { badArgs, CommandFailure, EXIT, messageOf } from "./failure.js";
@@ -20,7 +22,7 @@ export async function resolveTarget(line: ParsedLine, environment: Environment):
   const tls = readTls(line);
   const transport = readTransport(line);
   const optionsFor = (chosen: readonly string[]): RemoteOptions => {
-    const options = local?.optionsFor(chosen) ?? { endpoints: chosen.map((endpoint) => normalizeEndpoint(endpoint, tls !== undefined)) };
+    const options = local?.optionsFor(chosen) ?? { endpoints: selectUsableEndpoints(chosen, tls !== undefined) };
     return { ...options, transport, ...(tls && { tls: { ...options.tls, ...tls } }) };
   };
   return { endpoints, optionsFor, isLocal: local !== undefined };
@@ -52,16 +54,22 @@ async function resolveEndpoints(line: ParsedLine, environment: Environment): Pro
   return endpoints;
 }
 
-/** etcdctl takes a socket's path with or without slashes after the scheme, and uses TLS on it if it has certificates. */
-const normalizeEndpoint = (endpoint: string, hasTls: boolean): string =>
-  endpoint.replace(/^unix(s?):(\/\/)?/, (_, secure: string) => (secure || hasTls ? "unixs://" : "unix://"));
-
 function readTls(line: ParsedLine): RemoteTls | undefined {
   const [ca, cert, key] = ["cacert", "cert", "key"].map((flag) => readPem(line, flag));
   if ((cert === undefined) !== (key === undefined)) throw badArgs("--cert and --key must both be present");
+  if (cert && key) checkKeyPair(cert, key);
   const insecureSkipVerify = line.boolean("insecure-skip-tls-verify");
   const needsTls = ca || cert || insecureSkipVerify || !line.boolean("insecure-transport") || expectedServerName(line);
   return needsTls ? { ...(ca && { ca }), ...(cert && key && { cert, key }), insecureSkipVerify } : undefined;
+}
+
+function checkKeyPair(cert: Buffer, key: Buffer): void {
+  try {
+    createSecureContext({ cert, key });
+  } catch (error) {
+    const isMismatch = (error as NodeJS.ErrnoException).code === "ERR_OSSL_X509_KEY_VALUES_MISMATCH";
+    throw badArgs(isMismatch ? "--key does not match the certificate in --cert" : `--cert and --key cannot be used: ${messageOf(error)}`);
+  }
 }
 
 function readPem(line: ParsedLine, flag: string): Buffer | undefined {

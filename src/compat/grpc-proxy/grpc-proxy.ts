@@ -3,8 +3,9 @@ import { get as getHttps } from "node:https";
 import { hostname } from "node:os";
 import { text } from "node:stream/consumers";
 import { DEFAULT_STORE, type MasterSpec, type ServingSettings } from "../../cluster/settings/index.js";
-import { EXPOSITION_TYPE, memberId, tlsTrustOptions, utf8 } from "../../lib/base/index.js";
+import { EXPOSITION_TYPE, memberId, utf8 } from "../../lib/base/index.js";
 import { endpointOf, isSecure, type Log, type TlsSettings } from "../../lib/host/index.js";
+import { clientTrustOptions } from "../../lib/host/trust/index.js";
 import { logExceededLimits } from "../../lib/wire/socket/index.js";
 import {
   type HandleHttp,
@@ -142,7 +143,7 @@ function pageOf(url: string, tls: RemoteTls | undefined): Promise<string | undef
   return new Promise((resolve, reject) => {
     const options = { ...at, path: "/metrics", timeout: ASK_MS, agent: false };
     const asked = secure
-      ? getHttps({ ...options, ...pem, ...tlsTrustOptions(pem["ca"]), rejectUnauthorized: !insecureSkipVerify })
+      ? getHttps({ ...options, ...pem, ...clientTrustOptions(pem), rejectUnauthorized: !insecureSkipVerify })
       : getHttp(options);
     asked.on("timeout", () => asked.destroy(new Error("no answer in time")));
     asked.on("error", reject);

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { parseTracing } from "../../control-plane/apiserver/index.js";
-import { endpointOf } from "../../lib/host/index.js";
+import { selectUsableEndpoints } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { type ApiHost, type Files, readFiles } from "../../master/process/api/index.js";
 import type { ApiConfig } from "../../master/process/api-assembly/index.js";
@@ -73,11 +73,11 @@ function readConfigFiles(flags: Flags): Files {
 }
 
 export function readStoreOptions(flags: Flags) {
-  const endpoints = flags.list("etcd-servers");
-  if (endpoints.length === 0) throw new FlagError("--etcd-servers must be specified");
-  withFlagErrorContext("etcd-servers", () => endpoints.map(endpointOf));
+  const servers = flags.list("etcd-servers");
+  if (servers.length === 0) throw new FlagError("--etcd-servers must be specified");
   const pems = { ca: readFileFlag(flags, "etcd-cafile", readCertificates), ...readKeyPairFlags(flags, "etcd-certfile", "etcd-keyfile") };
   const files = Object.entries(pems).flatMap(([name, pem]) => (pem === undefined ? [] : [[name, Buffer.from(pem)] as const]));
+  const endpoints = withFlagErrorContext("etcd-servers", () => selectUsableEndpoints(servers, files.length > 0));
   return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };
 }
 

@@ -1,4 +1,4 @@
-import { tlsTrustOptions } from "../../lib/base/index.js";
+import { clientTrustOptions } from "../../lib/host/trust/index.js";
 import type { CredentialSource } from "./program-credentials.js";
 import type { ApiServers } from "./servers.js";
 import type { TransportRequest } from "./transport.js";
@@ -27,7 +27,7 @@ export interface HttpsOptions {
 }
 
 export const tlsOf = (options: HttpsOptions) => ({
-  ...tlsTrustOptions(options.ca),
+  ...clientTrustOptions(options),
   ...(options.cert === undefined ? {} : { cert: options.cert }),
   ...(options.key === undefined ? {} : { key: options.key }),
   ...(options.tlsServerName === undefined ? {} : { servername: options.tlsServerName }),

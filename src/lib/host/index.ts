@@ -1,4 +1,5 @@
 export { unlessAborted } from "./abort.js";
+export { selectUsableEndpoints } from "./client-endpoints.js";
 export { type Clock, pause, resolvesWithin, type Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf, setAccepting } from "./descriptor.js";

@@ -2,8 +2,8 @@ import type { X509Certificate } from "node:crypto";
 import net, { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls, { type ConnectionOptions } from "node:tls";
-import { tlsTrustOptions } from "../base/index.js";
 import { lookup } from "../host/lookup/index.js";
+import { clientTrustOptions } from "../host/trust/index.js";
 import { connectThrough } from "../wire/socket/index.js";
 import { distrust } from "./server-trust.js";
 
@@ -16,7 +16,7 @@ export interface Target {
 }
 /** `servername` defaults to the host, if that is a name. */
 export interface ClientTls extends Pick<ConnectionOptions, "key" | "cert" | "secureContext" | "servername" | "rejectUnauthorized"> {
-  /** PEM of the authorities that take the place of the usual ones. */
+  /** PEM of the authorities that take the place of the machine's. */
   readonly ca?: string;
   /** What is wrong with the server's certificate, beside what TLS checks; asked before anything is sent. */
   readonly refuses?: (certificate: X509Certificate | undefined, host: string) => string | undefined;
@@ -65,7 +65,7 @@ async function secured(socket: Duplex, { host }: Target, { refuses, ...options }
   const judged = isJudgedHere ? { rejectUnauthorized: false } : {};
   const secure = tls.connect({
     ...options,
-    ...tlsTrustOptions(ca),
+    ...(options.secureContext === undefined && rejectUnauthorized && clientTrustOptions(options)),
     ...judged,
     socket,
     host: name,

@@ -8,7 +8,6 @@ export { dialText, hostPort } from "./dial-text.js";
 export { forwardStream } from "./forward-stream.js";
 export { hopByHop } from "./hops.js";
 export { type Listener, type ListenerOptions, type ListenerTls, listen } from "./listener.js";
-export { machineTrust } from "./machine-trust.js";
 export { listenPlain, type PlainListener, type PlainOptions } from "./plain.js";
 export { dialWithProxyFromEnv } from "./proxy-variables.js";
 export { shortSocketPath } from "./socket-path.js";

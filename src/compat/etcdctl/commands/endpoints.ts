@@ -68,10 +68,11 @@ async function askEach<Response>(invocation: Invocation, { action, ask, report }
   const endpoints = await listEndpoints(invocation);
   const results: EndpointResult<Response>[] = [];
   for (const endpoint of endpoints) {
-    const client = await invocation.connect([endpoint]);
     try {
-      results.push({ endpoint, response: await ask(client, endpoint) });
+      results.push({ endpoint, response: await ask(await invocation.connect([endpoint]), endpoint) });
     } catch (error) {
+      // As in etcdctl, a failed login ends the command.
+      if (error instanceof CommandFailure && error.exitCode === EXIT.badConnection) throw error;
       invocation.environment.complain(`Failed to ${action} ${endpoint} (${messageOf(error)})`);
     }
   }

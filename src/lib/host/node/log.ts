@@ -1,7 +1,6 @@
-import { writeSync } from "node:fs";
 import { escapeControls } from "../../base/index.js";
 import type { Log, LogFields, LogLevel } from "../index.js";
-import { applySourceMaps } from "../start/index.js";
+import { applySourceMaps, writeLogLine } from "../start/index.js";
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { debug: 10, info: 20, warn: 30, error: 40 };
 
@@ -27,7 +26,7 @@ export function createNodeLog(options: NodeLogOptions = {}): Log {
   const sink: Sink = {
     severity: SEVERITY[options.level ?? "info"],
     format: options.format ?? "text",
-    write: options.write ?? writeToStandardError,
+    write: options.write ?? ((line) => writeLogLine(2, line)),
     wallMs: options.wallMs ?? Date.now,
   };
   return logWith(sink, {});
@@ -69,12 +68,4 @@ function textLine(sink: Sink, level: LogLevel, message: string, fields: LogField
 function textValue(value: string | number | boolean | bigint): string {
   const text = String(value);
   return /^[\w.:/@+-]+$/.test(text) ? text : JSON.stringify(text);
-}
-
-function writeToStandardError(line: string): void {
-  try {
-    writeSync(2, line);
-  } catch {
-    // Standard error is closed, or its pipe is full (EAGAIN): better lose a line than crash.
-  }
 }

@@ -4,7 +4,7 @@ import { resolve as resolvePath } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { buildBatchCommand, findBatchFile } from "./batch-files.js";
 import { withSearchPath } from "./find-program.js";
-import { notInstalled } from "./packages.js";
+import { notFound } from "./packages.js";
 import { ProgramError } from "./program-error.js";
 import { findCwdReplacement } from "./working-directory.js";
 
@@ -75,7 +75,5 @@ export function waitForEnd(child: Child): Promise<void> {
 export function whyNotStarted(program: string, error: NodeJS.ErrnoException, { cwd }: Pick<SpawnOptions, "cwd"> = {}): string {
   if (error.code !== "ENOENT") return `${program} cannot be started: ${error.message}`;
   // The system has one code for both.
-  return cwd === undefined || existsSync(cwd)
-    ? notInstalled(program)
-    : `${program} cannot be started: there is no directory ${String(cwd)}`;
+  return cwd === undefined || existsSync(cwd) ? notFound(program) : `${program} cannot be started: there is no directory ${String(cwd)}`;
 }

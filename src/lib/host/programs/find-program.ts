@@ -1,5 +1,5 @@
-import { accessSync, constants } from "node:fs";
-import { basename, delimiter, isAbsolute, join } from "node:path";
+import { accessSync, constants, statSync } from "node:fs";
+import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
 
 /**
  * A path to look for programs on, with those of administrators: `nft` and `ip` are among them, and Debian's ordinary users have `/usr/bin` on their
@@ -26,10 +26,17 @@ export function findProgram(name: string): string | undefined {
     .map((directory) => join(directory, name))
     .find(isExecutable);
 }
+
+/** Returns the absolute path of the file that a Unix shell would run for this word, which is a name or a path. */
+export function findCommand(word: string): string | undefined {
+  const directories = word.includes("/") ? [""] : searchPath(process.env["PATH"] ?? "").split(delimiter);
+  return directories.map((directory) => resolve(directory, word)).find(isExecutable);
+}
+
 function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
-    return true;
+    return statSync(path).isFile();
   } catch {
     return false;
   }

@@ -1,4 +1,4 @@
-import { type ClientTls, dialWithProxyFromEnv, machineTrust } from "../../../lib/http/index.js";
+import { type ClientTls, dialWithProxyFromEnv } from "../../../lib/http/index.js";
 import type { Reference } from "../format/index.js";
 import type { RegistryCredentials, RepositoryAccess } from "./authorizer.js";
 import { MIRROR_ATTEMPTS_MAX } from "./limits.js";
@@ -46,7 +46,7 @@ export function openRepository(
   access: Omit<RepositoryAccess, "url">,
   options: RegistryClientOptions,
 ): Repository {
-  const { tls = options.tls ?? { secureContext: machineTrust() }, isRegistry = false } = endpoint;
+  const { tls = options.tls ?? {}, isRegistry = false } = endpoint;
   // Mirrors run inside the cluster, so they are dialed without a proxy.
   const dial = options.dial ?? (isRegistry ? dialWithProxyFromEnv() : undefined);
   const attempts = isRegistry ? {} : { attemptsMax: MIRROR_ATTEMPTS_MAX };

@@ -2,14 +2,14 @@ import { isIP } from "node:net";
 import { unescape as unescapeUrl } from "node:querystring";
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { tlsTrustOptions } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
 import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.js";
+import { clientTrustOptions } from "../../../../lib/host/trust/index.js";
 import { CheckedCredentials } from "./checked-credentials.js";
 
 // Creates the grpc-js client for one etcd endpoint, with its TLS credentials and its HTTP proxy settings.
 
-/** TLS settings, as PEM data. Without `ca`, the system's CAs are trusted. */
+/** TLS settings, as PEM data. Without `ca`, the machine's CAs are trusted. */
 export interface RemoteTls {
   readonly ca?: Uint8Array | string;
   readonly cert?: Uint8Array | string;
@@ -47,19 +47,16 @@ function toGrpcTarget(url: string): string {
 function createCredentials(url: string, tls: RemoteTls | undefined, serverName: string | undefined): grpc.ChannelCredentials {
   const secure = endpointOf(url).secure || (tls !== undefined && !/^[a-z]+:\/\//.test(url));
   if (!secure) return grpc.credentials.createInsecure();
-  const pem = (data: Uint8Array | string | undefined): Buffer | null => (data === undefined ? null : Buffer.from(data));
   const { ca, cert, key, insecureSkipVerify } = tls ?? {};
   const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const host = serverName ?? endpointHost(url);
   const verified = { checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
   const verifyOptions = insecureSkipVerify ? unverified : verified;
-  if (ca === undefined) return grpc.credentials.createSsl(null, pem(key), pem(cert), verifyOptions);
   if ((cert === undefined) !== (key === undefined)) throw new Error("a client certificate and its key must be given together");
   const clientCertificate = cert === undefined || key === undefined ? {} : { cert: Buffer.from(cert), key: Buffer.from(key) };
-  return grpc.credentials.createFromSecureContext(
-    createSecureContext({ ...tlsTrustOptions(Buffer.from(ca)), ...clientCertificate }),
-    verifyOptions,
-  );
+  const trust = clientTrustOptions({ ca: ca === undefined ? undefined : Buffer.from(ca), cert });
+  const context = trust.secureContext ?? createSecureContext({ ...trust, ...clientCertificate });
+  return grpc.credentials.createFromSecureContext(context, verifyOptions);
 }
 
 function endpointHost(url: string): string {

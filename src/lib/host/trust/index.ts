@@ -1,0 +1,1 @@
+export { clientTrustOptions, machineTrust } from "./machine-trust.js";
