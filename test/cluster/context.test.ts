@@ -106,7 +106,7 @@ describe("the context of a cluster in a kubeconfig", () => {
     { by: "a program that writes JSON", text: `${JSON.stringify(parse(BY_KUBECTL))}\n` },
   ])("a file written by $by keeps all that it had, also when the cluster goes", async ({ text }) => {
     write(text);
-    chmodSync(at("config"), 0o640);
+    chmodSync(at("config"), 0o700);
     expect(await add("shop")).toMatchObject({ kind: "there", isCurrent: false });
     const before = parse(text) as Config;
     const after = config();
@@ -116,7 +116,7 @@ describe("the context of a cluster in a kubeconfig", () => {
       users: [...before.users, expect.objectContaining({ name: "trimast-shop" })],
       contexts: [...before.contexts, { name: "trimast-shop", context: { cluster: "trimast-shop", user: "trimast-shop" } }],
     });
-    if (HAS_MODES) expect(statSync(at("config")).mode & 0o777).toBe(0o640);
+    if (HAS_MODES) expect(statSync(at("config")).mode & 0o777).toBe(0o700);
     expect(await removeContext(at("shop", ".trimast"), files("config"))).toEqual([]);
     if (text.startsWith("{")) expect(config()).toEqual(before);
     else expect(read()).toBe(text);
@@ -166,7 +166,7 @@ describe("the context of a cluster in a kubeconfig", () => {
     expect(names(config("dotfiles").contexts)).toEqual(["prod", "trimast-shop"]);
   });
 
-  test("another's cluster of the same name stays; one that we wrote for a directory that is gone does not", async () => {
+  test("another's cluster of the same name stays, also if its directory is not visible", async () => {
     const foreign = BY_KUBECTL.replaceAll("prod", "trimast-shop");
     write(foreign);
     expect(await add("shop")).toMatchObject({ kind: "left", why: `${at("config")} has another cluster named trimast-shop` });
@@ -177,7 +177,32 @@ describe("the context of a cluster in a kubeconfig", () => {
     const renamed = { ...spec, name: "shop" };
     expect(await addContext(dataDir, renamed, files("config"))).toMatchObject({ kind: "left" });
     rmSync(at("shop"), { recursive: true });
-    expect(await addContext(dataDir, renamed, files("config"))).toMatchObject({ kind: "there" });
+    const before = read();
+    expect(await addContext(dataDir, renamed, files("config"))).toMatchObject({
+      kind: "left",
+      why: expect.stringContaining(`for ${at("shop", ".trimast")}`),
+      fix: expect.stringContaining("kubectl config delete-cluster trimast-shop"),
+    });
+    expect(read()).toBe(before);
+  });
+
+  test("the context of a cluster whose directory is not visible keeps its key, and stays the current one", async () => {
+    await add("away");
+    const before = config();
+    rmSync(at("away"), { recursive: true });
+    expect(await add("shop")).toMatchObject({ kind: "there", isCurrent: false });
+    expect(config()).toEqual({
+      ...before,
+      clusters: [...before.clusters, expect.anything()],
+      users: [...before.users, expect.anything()],
+      contexts: [...before.contexts, expect.anything()],
+    });
+  });
+
+  test("a cluster that is created again in a deleted directory takes over its entries", async () => {
+    await add("shop");
+    rmSync(at("shop"), { recursive: true });
+    expect(await add("shop")).toMatchObject({ kind: "there", isCurrent: true });
     expect(names(config().clusters)).toEqual(["trimast-shop"]);
   });
 
@@ -208,11 +233,11 @@ describe("what belongs to others", () => {
   const mode = (): number => statSync(at("config")).mode & 0o777;
 
   test.skipIf(process.platform === "win32").each(["", BY_KUBECTL])(
-    "a file that all may read is closed before it gets the key (%#)",
+    "a file that its group or all may read is closed before it gets the key (%#)",
     async (text) => {
       write(text);
-      for (let start = 0; start < 2; start++) {
-        chmodSync(at("config"), 0o644);
+      for (const openMode of [0o640, 0o644, 0o604, 0o660]) {
+        chmodSync(at("config"), openMode);
         expect([await add("shop"), mode()]).toMatchObject([{ kind: "there", wasOpen: true }, 0o600]);
       }
       expect(await add("shop")).not.toHaveProperty("wasOpen");

@@ -1,9 +1,6 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { clusterFilePath } from "../directory/index.js";
 import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.js";
 import { type ClusterSpec, kubeconfigExportCommand, shellQuote } from "../settings/index.js";
-import type { Kubeconfig } from "./edit.js";
 import {
   closeToOthers,
   type Env,
@@ -17,7 +14,7 @@ import {
 
 /** What `up` did with the user's kubeconfig. */
 export type ContextOutcome =
-  /** `wasOpen` is set if every user could read the file before, and now only its owner can. */
+  /** `wasOpen` is set if other users could read the file before, and now only its owner can. */
   | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean; readonly wasOpen?: true }
   /** The file is as it was, and why. */
   | { readonly kind: "left"; readonly why: string; readonly fix: string }
@@ -62,7 +59,7 @@ async function writeContext(files: readonly string[], access: Access, directory:
     return { kind: "there", name, isCurrent: true, ...place };
   }
   const { Kubeconfig } = await import("./edit.js");
-  const configs = texts.map(({ file, text }) => ({ file, text, config: withoutDeleted(new Kubeconfig(text, file)) }));
+  const configs = texts.map(({ file, text }) => ({ file, text, config: new Kubeconfig(text, file) }));
   // As kubectl merges files, the first one with a name or a current context counts.
   const usual = fileForNew(files);
   const chosen = configs.find(({ config }) => config.cluster(name) !== undefined) ?? configs.find(({ file }) => file === usual);
@@ -73,11 +70,13 @@ async function writeContext(files: readonly string[], access: Access, directory:
   for (const other of configs) {
     const entry = other.config.foreignEntry(name, { directory, ca, certificate });
     if (entry === undefined) continue;
-    return {
-      kind: "left",
-      why: `${other.file} has another ${entry} named ${name}`,
-      fix: kubeconfigExportCommand(kubeconfigPath(directory)),
-    };
+    const why = `${other.file} has another ${entry} named ${name}`;
+    const fix = kubeconfigExportCommand(kubeconfigPath(directory));
+    const otherDirectory = other.config.cluster(name)?.directory;
+    if (otherDirectory === undefined || otherDirectory === directory) return { kind: "left", why, fix };
+    // A directory that is not visible may be on another machine or an unmounted disk, so only the user knows whether its cluster is gone.
+    const removal = ["context", "cluster", "user"].map((kind) => `kubectl config delete-${kind} ${shellQuote(name)}`).join(" && ");
+    return { kind: "left", why: `${why}, for ${otherDirectory}`, fix: `${fix}; or, if that cluster is gone: ${removal}` };
   }
   config.take(name, new Kubeconfig(ours, file));
   const current = configs.map((one) => one.config.current).find((one) => one !== "");
@@ -86,12 +85,6 @@ async function writeContext(files: readonly string[], access: Access, directory:
   const place = forKeys(file);
   if (next !== text) writeKubeconfigFile(file, next);
   return { kind: "there", name, isCurrent: (current ?? name) === name, ...place };
-}
-
-/** Clusters whose directories were deleted by hand leave entries that lead nowhere. */
-function withoutDeleted(config: Kubeconfig): Kubeconfig {
-  for (const directory of config.directories) if (!existsSync(clusterFilePath(directory))) config.forget(directory);
-  return config;
 }
 
 /** Takes the cluster's entries away from the files that kubectl reads, and from the one in the home folder. Returns what was left. */

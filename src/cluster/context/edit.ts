@@ -59,10 +59,6 @@ export class Kubeconfig {
     this.#root.set("current-context", value);
   }
 
-  /** Data directories of the clusters that we wrote. */
-  get directories(): readonly string[] {
-    return this.#entries("clusters").flatMap((entry) => directoryOf(entry.get("cluster")) ?? []);
-  }
   cluster(name: string): KnownCluster | undefined {
     const entry = this.#find("clusters", name);
     if (entry === undefined) return undefined;

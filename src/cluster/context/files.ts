@@ -95,14 +95,14 @@ async function lock(file: string): Promise<string> {
   }
 }
 
-const READ_BY_ALL = 0o004;
+const READ_BY_OTHERS = 0o044;
 /**
- * Restricts a world-readable file to its owner before it gets an administrator's key, and returns whether the mode changed. Access for a
- * group alone is deliberate, and stays.
+ * Restricts a file that other users can read to its owner before it gets an administrator's key, and returns whether the mode changed. That
+ * includes its group: the usual umask grants it access, and on macOS every user is in the group `staff`.
  */
 export function closeToOthers(file: string): boolean {
   const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? FILE_MODE;
-  if (process.platform === "win32" || (mode & READ_BY_ALL) === 0) return false;
+  if (process.platform === "win32" || (mode & READ_BY_OTHERS) === 0) return false;
   chmodSync(file, mode & FILE_MODE);
   return true;
 }

@@ -14,7 +14,7 @@ export async function contextFor(
   if (outcome.kind === "there" && outcome.wasOpen)
     report({
       kind: "warning",
-      text: `${outcome.file} was readable by every user: it holds the cluster's key, so now only its owner reads it`,
+      text: `${outcome.file} was readable by other users: it holds the cluster's key, so now only its owner reads it`,
     });
   return outcome.kind === "there" ? outcome : undefined;
 }
