@@ -219,3 +219,24 @@ test("a snapshot without Kubernetes' keys is restored as a store alone, with its
   expect((await at.done("kv", "get", "", "--prefix", "--keys-only", "--data-dir", "new")).trim()).toBe("a");
   expect(await at.done("kv", "get", "a", "--rev", "2", "--data-dir", "new")).toContain("first");
 });
+
+test("a second restore of a whole Kubernetes cluster starts at a higher revision, unless the flags fix it", async () => {
+  await at.done("up", ...ONE, "--roles", "store", "--data-dir", "old");
+  await at.done("snapshot", "save", "store.db", "--data-dir", "old");
+  await at.done("kv", "put", "/registry/pods/default/a", "x", "--data-dir", "old");
+  await at.done("snapshot", "save", "kubernetes.db", "--data-dir", "old");
+  let count = 0;
+  const restore = async (args: readonly string[]) => {
+    const output = await at.done("snapshot", "restore", ...args, "--data-dir", `new-${++count}`);
+    const [, revision, cluster] = /at revision (\d+): .* cluster (\w+)/.exec(output) ?? [];
+    return { revision: Number(revision), cluster };
+  };
+  const [first, second] = [await restore(["kubernetes.db"]), await restore(["kubernetes.db"])];
+  expect(second.revision).toBeGreaterThan(first.revision);
+  expect(second.cluster).not.toBe(first.cluster);
+  for (const args of [["store.db"], ["kubernetes.db", "--name", "m1"], ["kubernetes.db", "--bump-revision", "7", "--mark-compacted"]]) {
+    const restored = await restore(args);
+    expect(restored.revision).toBeLessThan(first.revision);
+    expect(await restore(args)).toEqual(restored);
+  }
+});

@@ -116,7 +116,7 @@ function addSnapshots(command: Command, out: Out, done: Done): void {
     )
     .option(
       "--bump-revision <n>",
-      "raise the revision by this amount, for clients that saw newer ones (default: 1000000000 for Kubernetes; 0: none)",
+      "raise the revision by this amount, for clients that saw newer ones (default for Kubernetes: 1000000000, plus an amount that grows with the clock unless --name is given; 0: none)",
     )
     .option("--mark-compacted", "with --bump-revision: watchers of older revisions must list again")
     .action(async (file, flags) => done(await (await restore()).restore(file, flags, out)));

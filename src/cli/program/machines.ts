@@ -48,7 +48,10 @@ export function addMachineCommands(program: Command, out: Out, setExitCode: SetE
     .option("--from <backup>", "recover from this backup instead of this master's data")
     .option("--front <ip>", "use a different virtual IP, for example when recovering in another network")
     .option("--no-front", "recover without a virtual IP")
-    .option("--bump-revision <n>", "add this to the highest revision that this machine has seen (default: 1000000000)")
+    .option(
+      "--bump-revision <n>",
+      "add this to the highest revision that this machine has seen (default: 1000000000, plus an amount that grows with the clock)",
+    )
     .option("-y, --yes", "do not ask for confirmation")
     .action(async (flags) => setExitCode(await (await import("../machines/recover.js")).recover(flags, out)));
   addDataDirFlag(program.command("uninstall"))

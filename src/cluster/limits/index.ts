@@ -94,8 +94,17 @@ export const REQUEST_BYTES_SETTING_MAX = 64 * 1024 * 1024;
 /** A process checks this often that its cluster's directory still exists. */
 export const DIRECTORY_POLL_MS = 1_000;
 
-/** A restore raises the revision by this much. Kubernetes' manual suggests the value, which exceeds what a cluster writes between two backups. */
+/** A restore raises the revision by at least this much. Kubernetes' manual suggests the value, which exceeds what a cluster writes between two backups. */
 export const RESTORE_REVISION_BUMP = 1_000_000_000;
+/** This is more than a Kubernetes cluster writes on average, and small enough that thousands of restores in a row stay within safe integers. */
+const RESTORE_REVISIONS_PER_MS = 10;
+const RESTORE_EPOCH_MS = Date.UTC(2026, 0, 1);
+/**
+ * Returns the default revision bump at this time. It grows with the clock, so that a second restore of a backup starts above the revisions
+ * that clients have seen since the first, even on a machine that knows nothing of the first.
+ */
+export const computeRevisionBump = (wallMs: number): number =>
+  RESTORE_REVISION_BUMP + RESTORE_REVISIONS_PER_MS * Math.max(0, wallMs - RESTORE_EPOCH_MS);
 /** A control socket in the temporary directory is recreated within this time after it was deleted. */
 export const SOCKET_LOOK_MS = 250;
 /** `trimast health` waits this long for a master. The image's own limit is longer, because Node.js starts slowly on a busy machine. */

@@ -67,7 +67,7 @@ export interface RecoveryContext {
  * setting.
  */
 export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<RecoveryContext> {
-  const { dataDir, revisionBump = CLUSTER_LIMITS.RESTORE_REVISION_BUMP } = options;
+  const { dataDir, revisionBump = CLUSTER_LIMITS.computeRevisionBump(Date.now()) } = options;
   const existing = readMachineFile(dataDir);
   const isNewMachine = existing === undefined;
   await throwIfServiceInOtherContainer(dataDir);

@@ -46,8 +46,8 @@ export interface RestoredCluster<Member extends RestoredMember = RestoredMember>
 export interface SnapshotOptions extends RestoreDestination {
   readonly file: string;
   /**
-   * How far the revision is raised, as with etcdutl's --bump-revision. The default is RESTORE_REVISION_BUMP if the
-   * snapshot has Kubernetes objects, and otherwise 0.
+   * How far the revision is raised, as with etcdutl's --bump-revision. The default is 0 unless the snapshot has
+   * Kubernetes objects.
    */
   readonly bumpRevision?: number | undefined;
 }
@@ -63,13 +63,15 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   // `keysSource` supplies everything that is saved apart from the snapshot: the PKI, the settings and the list of volumes.
   const savedVolumes = prepared.keysSource?.backup.volumes ?? [];
   const hasSettings = prepared.keysSource !== undefined || options.requestedCluster?.isFromFile === true;
+  // Members that are restored one by one must arrive at the same revision and cluster ID.
+  const kubernetesBump = member === undefined ? CLUSTER_LIMITS.computeRevisionBump(Date.now()) : CLUSTER_LIMITS.RESTORE_REVISION_BUMP;
   let [bumpRevision, spec] = [0, prepared.spec];
   const decide = (hasKubernetes: boolean): number => {
     // An API server would write its own keys into the data of a plain etcd, and compact its history.
     if (!hasKubernetes && !hasSettings) spec = toStoreAlone(spec);
     // Bump the revision for Kubernetes data. Otherwise running kubelets and controllers would watch from revisions
     // that the store has not reached, and miss changes.
-    bumpRevision = options.bumpRevision ?? (hasKubernetes ? CLUSTER_LIMITS.RESTORE_REVISION_BUMP : 0);
+    bumpRevision = options.bumpRevision ?? (hasKubernetes ? kubernetesBump : 0);
     return bumpRevision;
   };
   const restored = await writeCluster(options, prepared, {
