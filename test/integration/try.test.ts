@@ -84,6 +84,26 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
       expect([code, stdout]).toEqual([0, expect.stringContaining("1 of 1 plan passed")]);
     });
 
+  test.concurrent("keeps a saved plan, and does not pass it against a reference that the program has outgrown", async ({ expect }) => {
+    const put = (key: string): string => `etcdctl --endpoints "$ETCD_ENDPOINTS" put ${key} 1`;
+    const run = (steps: readonly string[], flags: readonly string[], program: string) =>
+      tryWith("kept", steps, [...flags, "-o", "json", "--", "sh", "-c", program]);
+    const search = (step: string) => run([step], ["--only", "write-error", "--fail-fast"], `${put("a")} || true`);
+    const replay = async (program: string): Promise<unknown> => JSON.parse((await run([], ["--plan", "try/1.json"], program)).stdout);
+    expect((await search("true")).code).toBe(1);
+    const saved = at.read("kept/try/1.json");
+    expect(JSON.parse((await search("echo other")).stdout).results[0].files.plan).toBe("try/1-2.json");
+    expect(at.read("kept/try/1.json")).toBe(saved);
+
+    const retrying = `until ${put("a")}; do sleep 0.1; done`;
+    expect(await replay(retrying)).toMatchObject({ verdict: "passed", reference: { fromFile: true } });
+    // This version also writes b, but not after a failed write. With the fault, it ends in the state of the old reference.
+    expect(await replay(`if ${put("a")}; then ${put("b")}; else ${retrying}; fi`)).toMatchObject({
+      verdict: "failed",
+      reference: { fromFile: false },
+    });
+  }, 180_000);
+
   const ONCE = "test -e was || kubectl create configmap once; touch was; kubectl get configmaps --watch";
   test.concurrent.for([
     ["does not exist", [], ["--", "./nothing"], 2, /TE0901 the program does not start: .*nothing/],

@@ -1,5 +1,5 @@
 import type { PlanResult } from "../../testing/try/types.js";
-import { collectRaces, countVerdict, hasRecovered, isPartial, summarizeBaseline, type TryReport } from "./report.js";
+import { collectRaces, countVerdict, hasRecovered, isPartial, listOpenAlarms, summarizeBaseline, type TryReport } from "./report.js";
 
 /**
  * Builds the output of `trimast try -o json`. That command runs a controller first without faults (the baseline), and then once for each
@@ -31,9 +31,10 @@ export function reportJson(report: TryReport) {
   };
 }
 
-/** Returns "none" if no plan had a conclusive result. A known failure that the user has accepted counts as a pass. */
+/** Returns "none" if no plan had a conclusive result, or an alarm is still open. A known failure that the user has accepted counts as a pass. */
 function decideOverallVerdict(report: TryReport): "failed" | "passed" | "none" {
   if (countVerdict(report, "failed") > 0) return "failed";
+  if (listOpenAlarms(report).length > 0) return "none";
   return report.results.some((result) => hasRecovered(result) || result.verdict === "accepted") ? "passed" : "none";
 }
 

@@ -1,7 +1,7 @@
 import type { PlanResult } from "../../testing/try/types.js";
 import { shellQuote } from "../hints.js";
 import { type JunitCase, toJunitXml } from "./junit.js";
-import { findingLines, hasRecovered, isPartial, partialRunText, type TryReport } from "./report.js";
+import { findingLines, hasRecovered, isPartial, listOpenAlarms, partialRunText, type TryReport } from "./report.js";
 
 // Formats the results of `trimast try` as JUnit XML. That command tests a controller once for each plan of faults, and each plan that
 // was run becomes a test case.
@@ -11,9 +11,19 @@ export const junitText = (report: TryReport): string =>
     title: "trimast try",
     command: report.command,
     tookMs: report.tookMs,
-    cases: report.results.map(toTestCase),
+    cases: [
+      ...report.results.filter((result) => !result.isConfirmationInterrupted).map(toTestCase),
+      ...listOpenAlarms(report).map((open) => toOpenAlarmCase(open, report)),
+    ],
     output: isPartial(report) ? partialRunText(report) : undefined,
   });
+
+/** A CI server that reads only this file must not show a pass, so an open alarm is an error. */
+function toOpenAlarmCase({ number, plan }: Pick<PlanResult, "number" | "plan">, { results }: TryReport): JunitCase {
+  const message = "testing stopped before it could confirm this plan's failure";
+  const lines = results.filter((result) => result.number === number).flatMap((result) => findingLines(result, Number.POSITIVE_INFINITY));
+  return { classname: plan.kind, name: `plan ${number}: ${plan.text}`, error: { message, text: [message, ...lines].join("\n") } };
+}
 
 function toTestCase(result: PlanResult): JunitCase {
   const { number, plan, tookMs, verdict, outcome, files } = result;

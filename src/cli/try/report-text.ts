@@ -12,6 +12,7 @@ import {
   countVerdict,
   findingLines,
   isPartial,
+  listOpenAlarms,
   partialRunText,
   summarizeBaseline,
   type TryReport,
@@ -28,7 +29,7 @@ const DIFFERENCES_SHOWN = 3;
 const FIELDS_SHOWN = 10;
 const CREATIONS_SHOWN = 5;
 
-export const SAVED_BASELINE_LINE = '  compared with the baseline in the plan file; remove its "reference" field to record a new one';
+export const SAVED_BASELINE_LINE = "  a run without faults agrees with the baseline in the plan file";
 
 export function baselineLine(style: Style, baseline: Baseline): string {
   const { runs, writes, watches, maskedFields } = summarizeBaseline(baseline);
@@ -136,6 +137,9 @@ function totalsLine(style: Style, report: TryReport): string {
 
   const failed = countVerdict(report, "failed");
   if (failed > 0) return bad(style, `${failed} of ${plans} failed${tail}`);
+  const openAlarms = listOpenAlarms(report).map(({ number }) => number);
+  if (openAlarms.length > 0)
+    return warn(style, `no verdict: testing stopped before it could confirm the failure of plan ${openAlarms.join(", ")}${tail}`);
   const passed = countVerdict(report, "passed");
   const format = passed > 0 && !isPartial(report) ? ok : warn;
   return format(style, `${passed} of ${plans} passed${tail}`);

@@ -79,6 +79,12 @@ export function findingLines({ outcome }: PlanResult, maxDifferences: number): r
 /** A failed plan is replayed to confirm the failure. If that replay was interrupted, the plan does not count as completed. */
 const countCompletedPlans = ({ results }: TryReport): number => results.filter((result) => !result.isConfirmationInterrupted).length;
 
+/** Returns the plans that raised an alarm and were stopped before it was confirmed or cleared. With one of them, a search cannot pass. */
+export const listOpenAlarms = ({ results, stoppedPlans }: TryReport): readonly Pick<PlanResult, "number" | "plan">[] => [
+  ...results.filter(({ isConfirmationInterrupted }) => isConfirmationInterrupted),
+  ...stoppedPlans.filter(({ hasAlarm }) => hasAlarm),
+];
+
 export const isPartial = (report: TryReport): boolean => countCompletedPlans(report) < report.totalPlanCount;
 
 export function partialRunText(report: TryReport): string {

@@ -169,7 +169,7 @@ function createSearchOptions(
       progress.waitEndsMs.set(number, performance.now() + EXTENDED_WAIT_MS);
       showProgress();
     },
-    onStopped: (plan) => void progress.stoppedPlans.push(plan),
+    onStopped: (plan) => void progress.stoppedPlans.push({ ...plan, hasAlarm: progress.waitEndsMs.has(plan.number) }),
   };
 }
 

@@ -44,7 +44,7 @@ export async function runTryCommand(command: readonly string[], flags: TryFlags,
     if (json.verdict === "failed") return EXIT.failed;
     if (interrupted.aborted) return EXIT.interrupted;
     if (json.verdict === "passed") return EXIT.done;
-    // No plan had a conclusive result.
+    // No plan had a conclusive result, or the time limit left an alarm open.
     return EXIT.notReady;
   } catch (error) {
     if (interrupted.aborted) return EXIT.interrupted;

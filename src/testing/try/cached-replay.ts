@@ -1,9 +1,10 @@
-import { writeFileSync } from "node:fs";
 import { type Baseline, compileInvariants } from "../../faults/search/index.js";
 import { fingerprintFinding, unpackBaseline } from "./ci/cached-baseline.js";
 import { type Failure, runFirstAttempt } from "./first-attempt.js";
-import { type PlanFile, serializePlanFile } from "./plan-file.js";
+import type { PlanFile } from "./plan-file.js";
+import { runPlanOnce } from "./play.js";
 import type { PreparedSearch } from "./prepare.js";
+import { savePlanFile } from "./saved-plans.js";
 import type { SearchOptions } from "./search-config.js";
 import type { Testbed } from "./testbed.js";
 import { hasPassedInTime, type PlanResult } from "./types.js";
@@ -13,8 +14,8 @@ import { hasPassedInTime, type PlanResult } from "./types.js";
 
 /**
  * Replays a plan file once, using the baseline that is cached in it. The controller may have been changed since the file was written,
- * and may now correctly reach a different state. The result is therefore trusted only if the plan passes, or fails exactly as recorded
- * in the file. Otherwise this returns undefined, and the caller must record a new baseline.
+ * and may now correctly reach a different state. The result is therefore trusted only if a run without faults still matches the cached
+ * baseline, and the plan passes or fails exactly as recorded. Otherwise this returns undefined, and the caller must record a new baseline.
  */
 export async function runWithCachedBaseline(
   { config, setupState }: PreparedSearch,
@@ -33,13 +34,18 @@ export async function runWithCachedBaseline(
     return wasFaultInjected && fingerprintFinding(finding, step) === findingFingerprint;
   };
   try {
-    const { result } = await runFirstAttempt({ config, baseline, invariants }, { number: 1, plan: file.plan }, options, {
+    const inputs = { config, baseline, invariants };
+    // A plan without actions ends as "not reached" if every step had the baseline's result.
+    const withoutFaults = await runPlanOnce(inputs, { kind: file.plan.kind, text: "without faults", actions: [] });
+    if (withoutFaults.kind !== "not reached") return undefined;
+
+    const { result } = await runFirstAttempt(inputs, { number: 1, plan: file.plan }, options, {
       isReportable: isRecordedFinding,
     });
     // Only the recorded failure is reportable, so both verdicts refer to it. "accepted" means that the user's `--accept` file lists it.
     const hasFailedAsRecorded = result.verdict === "failed" || result.verdict === "accepted";
     if (!hasPassedInTime(result) && !hasFailedAsRecorded) return undefined;
-    if (result.files !== undefined) writeFileSync(result.files.plan, serializePlanFile({ ...file, scenario: config.scenario }));
+    if (result.files !== undefined) savePlanFile(result.files.plan, { ...file, scenario: config.scenario });
     return { baseline, results: [result] };
   } catch (error) {
     if (!config.signal.aborted) throw error;

@@ -2,6 +2,7 @@ import type { Finding } from "../../faults/search/index.js";
 import type { CauseClues } from "./ci/causes.js";
 import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
 import { type PlanRunInputs, type PlanRunOptions, runPlanOnce } from "./play.js";
+import { choosePlanBasePath } from "./saved-plans.js";
 import type { SearchOptions } from "./search-config.js";
 import type { Testbed } from "./testbed.js";
 import type { PlanResult } from "./types.js";
@@ -29,7 +30,7 @@ export async function runFirstAttempt(
   { basePathFor, onStopped, acceptedFindings }: SearchOptions,
   { isReportable = () => true, ...runOptions }: FirstAttemptOptions,
 ): Promise<{ readonly result: PlanResult; readonly clues: CauseClues }> {
-  const basePath = basePathFor(number);
+  const basePath = choosePlanBasePath(basePathFor(number), { scenario: inputs.config.scenario, plan });
   const startMs = performance.now();
 
   const handleFailure = async (testbed: Testbed, kind: "failed" | "late", failure: Failure): Promise<FailureVerdict> => {

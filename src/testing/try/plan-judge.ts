@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { type Difference, type Finding, hasOnlyFieldDifferences, mayBeRace, type Plan } from "../../faults/search/index.js";
 import { type CachedBaseline, fingerprintFinding, packBaseline } from "./ci/cached-baseline.js";
 import { describeFailedCall, listGroupingKeys } from "./ci/causes.js";
@@ -6,9 +5,9 @@ import { listSymptoms, toCauseKey } from "./ci/symptoms.js";
 import { isExplainedByDrift, measureDrift } from "./drift.js";
 import { type Failure, type NumberedPlan, runFirstAttempt } from "./first-attempt.js";
 import { CONFIRMATIONS_MAX, EXTENDED_WAIT_MS } from "./limits.js";
-import { serializePlanFile } from "./plan-file.js";
 import { runPlanOnce } from "./play.js";
 import type { PreparedSearch } from "./prepare.js";
+import { savePlanFile } from "./saved-plans.js";
 import type { SearchOptions } from "./search-config.js";
 import type { Testbed } from "./testbed.js";
 import type { PlanResult } from "./types.js";
@@ -160,7 +159,7 @@ export class PlanJudge {
     const { config, baseline, resources, setupState, containerEnvs } = this.#prepared;
     const cached: CachedBaseline = { baseline, resources, findingFingerprint: fingerprintFinding(finding, step) };
     const packedBaseline = verdict === "failed" || verdict === "late" ? packBaseline(cached, setupState, containerEnvs) : undefined;
-    writeFileSync(files.plan, serializePlanFile({ scenario: config.scenario, plan, packedBaseline }));
+    savePlanFile(files.plan, { scenario: config.scenario, plan, packedBaseline });
   }
 
   /** Links the result to an earlier plan that has the same verdict and shares any grouping key, if there is one. */

@@ -30,7 +30,7 @@ export interface SearchOptions {
   readonly hasDeadline: boolean;
   /** This is aborted at the search's time limit. It stops the plans in progress, except those that have already detected a failure. */
   readonly timeLimitSignal: AbortSignal;
-  /** Returns the path of a plan's files, without an extension. */
+  /** Returns the path of a plan's files, without an extension. It gets a suffix if another plan is saved there. */
   readonly basePathFor: (number: number) => string;
   /** The user's list of known failures, which do not fail the test. */
   readonly acceptedFindings: AcceptedFindings;

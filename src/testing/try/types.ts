@@ -128,6 +128,8 @@ export const hasPassedInTime = ({ verdict }: PlanResult): boolean => verdict ===
 export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
   /** The path of the run's log. */
   readonly log: string;
+  /** True if the plan was stopped during an extended wait, which only a wrong state starts. */
+  readonly hasAlarm?: boolean;
 }
 
 /** Aborts the search before any plan has a result. `details` holds lines of output that are appended to the message. */
