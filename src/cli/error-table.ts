@@ -115,7 +115,7 @@ export const ERRORS = {
     EXIT.failed,
     "the disk is full",
     "The file system has no free space, or your disk quota is used up. Nothing that was acknowledged is lost.",
-    fixFor("diskFull"),
+    "free some space there, then repeat the command",
   ),
   TE0116: defineError(
     EXIT.failed,

@@ -129,7 +129,7 @@ export function refusalOf(error: unknown): StartRefusal | undefined {
 }
 
 /** Anything that was thrown, as one row of the table. `placeOf` finds out what the system did not say. */
-export function toCliError(error: unknown, placeOf?: () => string): CliError {
+export function toCliError(error: unknown, placeOf?: () => string | undefined): CliError {
   if (error instanceof CliError) return error;
   if (error instanceof OperationError)
     return new CliError(OF_REASON[error.reason], error.message, { ...(error.fix && { fix: error.fix }), cause: error.cause });
@@ -191,7 +191,8 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
     const { message: told, path } = error as NodeJS.ErrnoException;
     // Node has only its number.
     const message = told.startsWith("Unknown") && errnoName(error as NodeJS.ErrnoException) === "EDQUOT" ? "your quota is used up" : told;
-    return new CliError(OF_FAILURE[failure], path !== undefined || placeOf === undefined ? message : `${placeOf()}: ${message}`, {
+    const place = path ?? placeOf?.();
+    return new CliError(OF_FAILURE[failure], place === undefined || message.includes(place) ? message : `${place}: ${message}`, {
       cause: error,
     });
   }

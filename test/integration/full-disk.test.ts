@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { readdirSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import type { ClusterFile } from "../../src/cluster/directory/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { lacks } from "../kit/needs.js";
@@ -48,5 +49,32 @@ test.skipIf(lacks(disk === undefined ? NO_SMALL_DISK : undefined))(
     disk?.fill();
     expect(await at.run(["down", "--data-dir", dataDir])).toMatchObject({ code: 0, stdout: expect.stringContaining("3 masters stopped") });
     await until("nothing runs", () => processesOf(dataDir).length === 0);
+  },
+);
+
+test.skipIf(lacks(disk === undefined ? NO_SMALL_DISK : undefined))(
+  "a save or a restore that fills the disk names its own target, and succeeds when it is repeated as advised",
+  async () => {
+    const small = mountSmallDisk(8);
+    onTestFinished(() => small?.remove());
+    const pathOf = (name: string): string => join(small?.directory ?? "", name);
+    await at.done("up", "--detach", "--masters", "1", "--ports", "auto", "--roles", "store", "--data-dir", "source");
+    for (const key of Array.from({ length: 30 }, (_, i) => `key-${i}`))
+      await at.done("kv", "put", key, randomBytes(75_000).toString("base64"), "--data-dir", "source");
+    await at.done("snapshot", "save", "b.db", "--data-dir", "source");
+    for (const [target, args] of [
+      [pathOf("b.db"), ["snapshot", "save", pathOf("b.db"), "--data-dir", "source"]],
+      [pathOf("restored"), ["snapshot", "restore", "b.db", "--data-dir", pathOf("restored")]],
+    ] as const) {
+      // The disk has room again once the command has cleaned up, so its free space does not show which one was full.
+      const filler = small?.fill() ?? "";
+      truncateSync(filler, statSync(filler).size - 1_500_000);
+      const { stderr } = await at.run(args);
+      expect(stderr).toMatch(/TE0115 .*\n.*\n +fix: +free some space there, then repeat the command\n/);
+      expect(stderr.split("\n")[0]).toContain(target);
+      rmSync(filler);
+      await at.done(...args);
+      rmSync(target, { recursive: true });
+    }
   },
 );

@@ -1,3 +1,4 @@
+import { fixFor } from "../../cluster/settings/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { MasterStartError } from "../../operations/machine/index.js";
@@ -26,6 +27,10 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
     if (!(error instanceof MasterStartError || error instanceof OperationError)) throw error;
     const { code, message, fix, exit } =
       error instanceof MasterStartError ? await toMasterStartCliError(error.master, error.cause) : toCliError(error);
-    throw new CliError(code, message, { fix, cause: error.cause, exit: NON_RETRYABLE_CODES.includes(code) ? EXIT.noRestart : exit });
+    throw new CliError(code, message, {
+      fix: code === "TE0115" ? fixFor("diskFull") : fix,
+      cause: error.cause,
+      exit: NON_RETRYABLE_CODES.includes(code) ? EXIT.noRestart : exit,
+    });
   });
 }

@@ -1,5 +1,6 @@
 import { closeSync, copyFileSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { withFailedPath } from "../../lib/host/folders/index.js";
 import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "../limits/index.js";
 
 /** Replaces a small file whole, so that a power cut leaves the old one or the new one: the bytes are on disk before they have the name,
@@ -15,7 +16,7 @@ export function replaceFile(path: string, text: string): void {
   } catch (error) {
     // A full disk: what was there before stays.
     rmSync(temporary, { force: true });
-    throw error;
+    throw withFailedPath(error, path);
   } finally {
     closeSync(fd);
   }

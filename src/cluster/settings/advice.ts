@@ -74,6 +74,7 @@ const ADVICE = {
     up: "trimast down, then trimast up --listen ADDRESS",
     other: "configure the masters with non-loopback addresses, and restart them",
   }),
+  /** A master has stopped because its disk is full. This does not fit a failed command: after a restore, a start would found an empty cluster. */
   diskFull: () => ({
     up: "free some space there, then trimast up",
     ...forSystemdMachines("free some space there; then the service starts by itself"),
@@ -86,7 +87,7 @@ const ADVICE = {
   }),
   /** The file system of the data directory does not support locks or Unix sockets. */
   unsupportedFileSystem: () => ({
-    up: "use a directory on a local disk: trimast up --data-dir /var/tmp/$(id -un)/trimast",
+    up: "repeat the command with a directory on a local disk: --data-dir /var/tmp/$(id -un)/trimast",
     run: "set TMPDIR to a directory on a local disk",
     other: "move the data directory to a local disk",
   }),

@@ -3,6 +3,7 @@ import { createReadStream } from "node:fs";
 import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { withFailedPath } from "../../lib/host/folders/index.js";
 import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
 import { READ_BYTES, SYNC_INTERVAL_BYTES } from "./limits.js";
 
@@ -54,7 +55,7 @@ export async function writeBackup(backup: WriteBackupOptions): Promise<number> {
     return bytes;
   } catch (error) {
     await Promise.allSettled([tempPath, clusterTempPath].map((file) => rm(file, { force: true })));
-    throw error;
+    throw withFailedPath(error, path);
   }
 }
 

@@ -1,4 +1,5 @@
 import { RestoreTransaction } from "../../cluster/directory/index.js";
+import { withFailedPath } from "../../lib/host/folders/index.js";
 import { discardVolumes } from "./staged-volumes.js";
 
 /**
@@ -21,7 +22,7 @@ export async function restoreInto<T>(
     // If this cleanup fails, the marker file still lists the volumes for the next attempt.
     await discardRestoredVolumes(dataDir, transaction).catch(() => {});
     transaction.rollBack();
-    throw error;
+    throw withFailedPath(error, dataDir);
   }
 }
 

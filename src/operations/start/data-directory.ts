@@ -74,10 +74,10 @@ export function throwIfDiskFull(dataDir: string): void {
     throw new OperationError("diskFull", `the disk of ${dataDir} is full: ${Math.floor(free / MEGABYTE)} MB free`);
 }
 
-/** The words of a command line name folders and files, where one disk may be full. The first one, if the system does not tell. */
-export function fullPlace(words: readonly string[]): string {
+/** Returns a folder on a full disk among those that the words of a command line name, or undefined if none is full. */
+export function fullPlace(words: readonly string[]): string | undefined {
   const places = [...words.filter((word) => !word.startsWith("-")), tmpdir()].map(existingFolder);
-  return places.find((place) => (freeBytesAt(place) ?? Number.POSITIVE_INFINITY) < MEGABYTE) ?? words[0] ?? "";
+  return places.find((place) => (freeBytesAt(place) ?? Number.POSITIVE_INFINITY) < MEGABYTE);
 }
 
 /** Certificates, configurations and logs that the command line, the environment or the specification names may lie in the directory. */

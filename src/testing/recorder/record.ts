@@ -8,6 +8,7 @@ import { HistoryRecorder, type Recorded, RecordingWriter } from "../../dashboard
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import type { Bytes } from "../../lib/base/index.js";
+import { withFailedPath } from "../../lib/host/folders/index.js";
 import { pause as pauseOn } from "../../lib/host/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { quorumFrame } from "../../master/dashboard/index.js";
@@ -70,6 +71,8 @@ export async function recordCluster(options: RecordOptions): Promise<RecordedFac
     }
     writer.end(nowMs());
     return { bytes, records: writer.records, revision };
+  } catch (error) {
+    throw withFailedPath(error, file);
   } finally {
     closeSync(descriptor);
   }

@@ -5,7 +5,7 @@ export { errnoName } from "./errno-name.js";
 export { isSpecialFile } from "./special-file.js";
 export { useNodeUmask } from "./umask.js";
 export { requireExecution, requireFileOwners, UnfitDisk } from "./unfit.js";
-export { classifyWriteFailure, existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure } from "./write-failure.js";
+export { classifyWriteFailure, existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure, withFailedPath } from "./write-failure.js";
 
 /** Written before anything else: what lies beside it may be tidied and removed. */
 export const FOLDER_MARK = ".trimast.json";

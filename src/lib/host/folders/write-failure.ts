@@ -29,6 +29,12 @@ export function classifyWriteFailure(error: unknown): WriteFailure | undefined {
   return OTHER_CALLS.has(syscall.split(" ")[0] ?? "") ? undefined : OF_CODE[code];
 }
 
+/** Adds `path` to a failed write that has none, as those to an open file. It returns the error, so that the caller can throw it. */
+export function withFailedPath(error: unknown, path: string): unknown {
+  if (classifyWriteFailure(error) !== undefined) (error as NodeJS.ErrnoException).path ??= path;
+  return error;
+}
+
 /** Node's recursive `mkdir` reports ENOENT in place of EROFS. */
 function isMkdirOnReadOnlyDisk(error: NodeJS.ErrnoException): boolean {
   const { syscall, path } = (error.cause ?? error) as NodeJS.ErrnoException;
