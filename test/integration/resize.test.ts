@@ -191,19 +191,23 @@ if (IS_LONG_RUN)
 
 if (IS_LONG_RUN)
   test(
-    "only one of two resizes runs, and the other commands work on the result",
+    "only one of two resizes or rejoins runs, and the other commands work on the result",
     async () => {
       await done(...NEW_STORE, "--masters", "3");
       await done("kv", "put", "kept", "value");
       // While this test holds the command lock, the resize that came first cannot finish.
       const unlock = await lockCommands(at.path("d"));
       const resizes = [1, 2].map(() => at.run(["resize", "5", "--data-dir", "d"], { env: {} }));
-      expect((await Promise.race(resizes).finally(unlock)).stderr).toContain("another resize is running");
+      expect((await Promise.race(resizes).finally(unlock)).stderr).toContain("another resize or rejoin is running");
       await Promise.all(resizes);
       await expectVoters("m1 m2 m3 m4 m5");
 
-      await done("kill", "m1");
-      await done("rejoin", "m1");
+      await done("stop", "m2", "m4");
+      const unlockAgain = await lockCommands(at.path("d"));
+      const rejoins = ["m2", "m4"].map((name) => at.run(["rejoin", name, "--data-dir", "d"], { env: {} }));
+      expect((await Promise.race(rejoins).finally(unlockAgain)).stderr).toContain("another resize or rejoin is running");
+      expect((await Promise.all(rejoins)).filter(({ code }) => code === 0)).toHaveLength(1);
+      await expectVoters("m1 m2 m3 m4 m5");
       await done("snapshot", "save", "five.db");
       await at.done("snapshot", "restore", "five.db", "--ports", "auto", "--data-dir", "restored");
       await done("reset", "--yes");
@@ -215,3 +219,8 @@ if (IS_LONG_RUN)
     },
     TIMEOUT_MS,
   );
+
+test("rejoin refuses while another command changes the members", async () => {
+  onTestFinished(await lockCommands(at.path("d"), { scope: "membership" }));
+  expect(await refusal("rejoin", "m2")).toContain("TE0301 another resize or rejoin is running");
+});

@@ -20,8 +20,8 @@ export type ReportWarning = (warning: { readonly kind: "warning"; readonly text:
 interface LockOptions {
   /** It is called once if the wait is noticeable. */
   readonly report?: ReportWarning | undefined;
-  /** Restarts also hold a lock of their own for their whole duration, which does not keep `down` waiting. */
-  readonly scope?: "commands" | "restarts";
+  /** Restarts and changes of the members also hold a lock of their own for their whole duration, which does not keep `down` waiting. */
+  readonly scope?: "commands" | "restarts" | "membership";
   readonly waitMs?: number;
   readonly platform?: string;
 }

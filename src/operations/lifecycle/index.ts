@@ -1,4 +1,5 @@
 export { wrapMasterError } from "./master-errors.js";
+export { withMembershipLock } from "./membership-lock.js";
 export { restartNodes, splitNodeAndMasterNames, startNodes, wrapNodeError } from "./nodes.js";
 export { recallRetiredMaster } from "./recall.js";
 export { type DeleteOptions, deleteClusterFiles, resetCluster } from "./reset.js";

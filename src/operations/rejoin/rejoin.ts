@@ -16,7 +16,7 @@ import { type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/set
 import { assertDefined, hexId } from "../../lib/base/index.js";
 import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { OperationError, type Report } from "../base/index.js";
-import { type StartEvent, startCluster } from "../lifecycle/index.js";
+import { type StartEvent, startCluster, withMembershipLock } from "../lifecycle/index.js";
 import type { Rejoined } from "../member-data/index.js";
 import {
   observeLocalCluster,
@@ -49,7 +49,11 @@ export interface RejoinOptions extends ConnectionOptions {
  * In a local cluster, whose masters all run on this machine, the command also starts the master. Otherwise it returns
  * `isStarted: false`, and the user must start the master's service.
  */
-export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
+export function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
+  return withMembershipLock(options.dataDir, options.report, () => replaceMember(options));
+}
+
+async function replaceMember(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
   const { dataDir, name, timeoutMs, report } = options;
   const target = await resolveTarget(options);
   const { master, isLocalCluster } = target;

@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import type { ClusterMember } from "../../cluster/control/index.js";
 import { CommandLockTimeout, lockCommands, type Unlock, updateClusterFile, withCommandLock } from "../../cluster/directory/index.js";
 import { type ClusterView, listMemberHealth, pause } from "../../cluster/members/index.js";
 import { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "../../cluster/membership/index.js";
 import type { MastersCount } from "../../cluster/settings/index.js";
 import { OperationError, type Report } from "../base/index.js";
+import { withMembershipLock } from "../lifecycle/index.js";
 import { observeLocalCluster } from "../observe/index.js";
 import { toStoreOperationError } from "../observe/remote/index.js";
 import { type StoreAccess, type StoreClients, withStoreClients } from "../remove/index.js";
@@ -22,7 +22,6 @@ export interface ResizeOptions extends StoreAccess {
 /** A refusal is believed after this time, because masters are briefly unhealthy during an election or after a start. */
 const SETTLE_MS_MAX = 5_000;
 const SETTLE_POLL_MS = 200;
-const RESIZE_LOCK_WAIT_MS = 1_000;
 /** An undisturbed resize has at most twelve steps. More are needed only if new masters keep exiting. */
 const STEPS_MAX = 30;
 
@@ -33,19 +32,12 @@ class NotYet extends OperationError {}
 export async function resizeCluster(options: ResizeOptions): Promise<ClusterView> {
   const { dataDir, report } = options;
   throwIfNotResizable(dataDir);
-  const unlock = await lockResize(dataDir);
-  try {
-    // A restart plans with the masters that it finds at its beginning, and could stop one that a removal has made indispensable.
-    const unlockRestarts = await lockCommands(dataDir, { scope: "restarts", report });
-    return await takeAllSteps(options)
-      .catch(async (error: unknown) => {
-        await throwIfStoppedByDown(dataDir, error);
-        throw error;
-      })
-      .finally(unlockRestarts);
-  } finally {
-    unlock();
-  }
+  return withMembershipLock(dataDir, report, () =>
+    takeAllSteps(options).catch(async (error: unknown) => {
+      await throwIfStoppedByDown(dataDir, error);
+      throw error;
+    }),
+  );
 }
 
 /** A step that `down` interrupts fails in many ways. `down` holds the command lock until all masters have ended. */
@@ -59,14 +51,6 @@ async function takeAllSteps(options: ResizeOptions): Promise<ClusterView> {
   const { dataDir, count } = options;
   for (let steps = 0; steps < STEPS_MAX; steps++) if ((await takeStepWhenSettled(options)) === "done") return observeLocalCluster(dataDir);
   throw new OperationError("notReady", `the cluster does not have ${count} masters after ${STEPS_MAX} steps`, { fix: "trimast status" });
-}
-
-/** Two resizes would undo each other's steps. The command lock cannot prevent that, because it is released between steps. */
-function lockResize(dataDir: string): Promise<Unlock> {
-  return lockCommands(join(dataDir, "resize"), { waitMs: RESIZE_LOCK_WAIT_MS }).catch((error: unknown) => {
-    if (!(error instanceof CommandLockTimeout)) throw error;
-    throw new OperationError("locked", `another resize is running in ${dataDir}`, { fix: "repeat the command when that one has ended" });
-  });
 }
 
 async function takeStepWhenSettled(options: ResizeOptions): Promise<"done" | "more"> {
