@@ -13,7 +13,7 @@ import {
   verdictOf,
 } from "../cluster/members/index.js";
 import { advise, stripHttpScheme } from "../cluster/settings/index.js";
-import { majority, omitUndefined } from "../lib/base/index.js";
+import { majority, omitUndefined, toOneLine } from "../lib/base/index.js";
 import { formatAge } from "../lib/base/words/index.js";
 import type { NodeVersions } from "../operations/observe/api/index.js";
 import type { Failover } from "../operations/observe/index.js";
@@ -176,7 +176,7 @@ export function describeUp({ members, quorum }: ClusterView): string {
   return hasHangingDisk ? "can store writes together" : "reach each other";
 }
 const problemLine = (style: Style, { what, fix }: ReturnType<typeof brokenNow>[number], { dataDir }: ClusterView): string =>
-  warn(style, `${what}   fix: ${addDataDirToHint(fix, dataDir)}`);
+  warn(style, toOneLine(`${what}   fix: ${addDataDirToHint(fix, dataDir)}`));
 
 /** How much more may fail, and what is broken now. */
 export function quorumLines(style: Style, view: ClusterView): string[] {
@@ -248,7 +248,7 @@ export function readyBlock(style: Style, f: ReadyFacts): string {
   const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
   if (context !== undefined)
     api.push(`  ${arrow}  context  ${context.name}${context.isCurrent ? ", which kubectl uses now" : ""}   in ${fromHome(context.file)}`);
-  const apiHint = f.isInImage ? "trimast kubeconfig --for NAME --server PUBLISHED_URL" : `${kubectl} get namespaces`;
+  const apiHint = f.isInImage ? "trimast kubeconfig --for NAME --role cluster-admin --server PUBLISHED_URL" : `${kubectl} get namespaces`;
   const tries = [
     ...(f.api === undefined ? [] : [apiHint]),
     "trimast kv put hello world",

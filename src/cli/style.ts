@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
 import { sep } from "node:path";
-import { escapeControls } from "../lib/base/index.js";
+import { escapeControls, toOneLine } from "../lib/base/index.js";
 
 /** How text may look where it goes. */
 export interface Style {
@@ -34,13 +34,14 @@ export const paint = (style: Style, colour: Colour, text: string): string =>
 
 const PAINT = new RegExp(`(${String.fromCharCode(27)}\\[(?:0|${Object.values(CODES).join("|")})m)`);
 /** Escapes control characters, except for the colours of `paint`: lines hold names, messages and values that other users wrote. */
-export function printable(style: Style, text: string): string {
-  if (!style.colour) return escapeControls(text);
-  return text
+export const printable = (style: Style, text: string): string =>
+  style.colour ? escapeBetweenColours(text, escapeControls) : escapeControls(text);
+
+const escapeBetweenColours = (text: string, escapePart: (part: string) => string): string =>
+  text
     .split(PAINT)
-    .map((part, at) => (at % 2 === 0 ? escapeControls(part) : part))
+    .map((part, at) => (at % 2 === 0 ? escapePart(part) : part))
     .join("");
-}
 
 const SIGNS = { ok: ["✓", "+"], bad: ["✗", "x"], warn: ["!", "!"], arrow: ["➜", "->"], bar: ["│", "|"], dot: ["·", "-"] } as const;
 export type Sign = keyof typeof SIGNS;
@@ -72,8 +73,9 @@ export function fromHome(path: string): string {
   return path.startsWith(`${home}${sep}`) ? `~${path.slice(home.length)}` : path;
 }
 
-/** Columns aligned by width, two spaces apart, without trailing spaces. */
-export function table(rows: readonly (readonly string[])[], indent = "  "): string {
+/** Columns aligned by width, two spaces apart, without trailing spaces. Each row stays on one line. */
+export function table(rawRows: readonly (readonly string[])[], indent = "  "): string {
+  const rows = rawRows.map((row) => row.map((cell) => escapeBetweenColours(cell, toOneLine)));
   const widths: number[] = [];
   for (const r of rows) for (const [i, cell] of r.entries()) widths[i] = Math.max(widths[i] ?? 0, textWidth(cell));
   return rows

@@ -358,7 +358,7 @@ test("in the container image, the ready block suggests only programs that the im
   });
   expect(block).not.toMatch(/KUBECONFIG|6480|context/);
   expect(block.split("\n").at(-1)).toBe(
-    "  try:  trimast kubeconfig --for NAME --server PUBLISHED_URL  ·  trimast kv put hello world  ·  trimast kill leader  ·  ctrl-c stops",
+    "  try:  trimast kubeconfig --for NAME --role cluster-admin --server PUBLISHED_URL  ·  trimast kv put hello world  ·  trimast kill leader  ·  ctrl-c stops",
   );
 });
 

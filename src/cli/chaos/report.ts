@@ -1,4 +1,5 @@
 import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 import type { ChaosResult } from "./result.js";
 import {
@@ -20,8 +21,6 @@ import {
 const FINDINGS_SHOWN_MAX = 30;
 const GAPS_SHOWN_MAX = 5;
 
-/** Clients choose the names of keys, methods and users. A line break in one would let it add lines of its own to the report. */
-const toOneLine = (text: string): string => text.replace(/\p{Cc}/gu, (character) => JSON.stringify(character).slice(1, -1));
 const indent = (text: string): string => `      ${toOneLine(text)}`;
 const quote = (output: string | undefined): readonly string[] => (output ? output.split("\n").map((line) => `      | ${line}`) : []);
 

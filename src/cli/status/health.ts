@@ -1,4 +1,5 @@
 import { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets } from "../../cluster/control/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { bad, ok } from "../style.js";
@@ -10,6 +11,6 @@ export async function health(out: Out): Promise<ExitCode> {
       fix: "trimast wait --for ready",
     });
   const problems = await findHealthProblems();
-  out.print(problems.length === 0 ? ok(out.style, "healthy") : problems.map((problem) => bad(out.style, problem)).join("\n"));
+  out.print(problems.length === 0 ? ok(out.style, "healthy") : problems.map((problem) => bad(out.style, toOneLine(problem))).join("\n"));
   return problems.length === 0 ? EXIT.done : EXIT.failed;
 }

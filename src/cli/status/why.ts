@@ -1,5 +1,6 @@
 import type { PodExplanation } from "../../control-plane/scheduler/index.js";
 import { isNotFound } from "../../kube/client/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { ApiUnreachable, whyPod } from "../../master/loops/index.js";
 import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -27,21 +28,21 @@ export async function why(what: string, flags: WhyFlags, out: Out): Promise<Exit
     throw new CliError("TE0503", error.message, { fix: isNotFound(error) ? fix : "trimast status" });
   });
   if (flags.json) out.print(JSON.stringify({ namespace, name, ...explanation }));
-  else for (const line of lines(out.style, `${namespace}/${name}`, explanation)) out.print(line);
+  else for (const line of formatExplanation(out.style, `${namespace}/${name}`, explanation)) out.print(line);
   return EXIT.done;
 }
 
 function refusalText({ plugin, reasons, shortages }: PodExplanation["nodes"][number]["refusals"][number]): string {
-  return `${shortages?.map(({ reason, text }) => `${reason}: ${text}`).join("; ") || reasons.join(", ")} (${plugin})`;
+  return toOneLine(`${shortages?.map(({ reason, text }) => `${reason}: ${text}`).join("; ") || reasons.join(", ")} (${plugin})`);
 }
 
-function lines(style: Style, pod: string, explanation: PodExplanation): readonly string[] {
+export function formatExplanation(style: Style, pod: string, explanation: PodExplanation): readonly string[] {
   const head =
     explanation.node === "" || explanation.isNodeMissing ? bad(style, `${pod} has no node`) : ok(style, `${pod} is on ${explanation.node}`);
-  const notes = [explanation.message, explanation.caveat].flatMap((note) => (note ? `    ${note}` : []));
+  const notes = [explanation.message, explanation.caveat].flatMap((note) => (note ? `    ${toOneLine(note)}` : []));
   const first = [head, ...notes];
   if (explanation.everywhere)
-    return [...first, `    no node will do: ${explanation.everywhere.reasons.join(", ")} (${explanation.everywhere.plugin})`];
+    return [...first, `    no node will do: ${toOneLine(explanation.everywhere.reasons.join(", "))} (${explanation.everywhere.plugin})`];
   const wide = Math.max(4, ...explanation.nodes.map((n) => textWidth(n.node)));
   const rows = explanation.nodes.map((n) => {
     const name = n.node.padEnd(wide);

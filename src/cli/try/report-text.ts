@@ -1,5 +1,6 @@
 import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
 import type { PlanResult } from "../../testing/try/types.js";
@@ -16,7 +17,6 @@ import {
   partialRunText,
   summarizeBaseline,
   type TryReport,
-  toOneLine,
   truncate,
   withVerdict,
 } from "./report.js";

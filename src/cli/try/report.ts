@@ -1,4 +1,5 @@
 import { type Baseline, type Difference, listWatches, type Race, selectReconcileWrites } from "../../faults/search/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import { hasPassedInTime, type PlanResult, type Scenario, type StoppedPlan } from "../../testing/try/types.js";
 
@@ -36,9 +37,6 @@ export interface TryReport {
 }
 
 const VALUE_CHARS_MAX = 100;
-
-/** A program chooses the names of its keys and fields. A line break in one would let it add lines of its own to a report. */
-export const toOneLine = (text: string): string => text.replaceAll("\n", "\\n").replaceAll("\r", "\\r");
 
 export const truncate = (value: string): string =>
   toOneLine(value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value);

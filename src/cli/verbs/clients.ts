@@ -1,6 +1,7 @@
 import { describeClientFault, observeClients } from "../../cluster/members/index.js";
 import type { ClientsView, ClientView } from "../../faults/conduct/index.js";
 import { formatShortDuration } from "../../faults/table/index.js";
+import { toOneLine } from "../../lib/base/index.js";
 import { pluralize } from "../../lib/base/words/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -40,8 +41,8 @@ function formatClients(style: Style, view: ClientsView): string {
 }
 
 const formatFaultsAndMisuse = (style: Style, { user, faults, conduct: misuses }: ClientView): readonly string[] => [
-  ...faults.map((fault) => warn(style, describeClientFault(fault))),
-  ...misuses.map(({ text, count }) => bad(style, `${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+  ...faults.map((fault) => warn(style, toOneLine(describeClientFault(fault)))),
+  ...misuses.map(({ text, count }) => bad(style, toOneLine(`${user} ${text}${count > 1 ? ` (${count} times)` : ""}`))),
 ];
 
 function formatTable(clientViews: readonly ClientView[]): string {
@@ -55,7 +56,7 @@ function toTableRow({ user, sides, watches, reads, writes, failedWrites }: Clien
   const behind = Math.max(0, ...watches.map(({ revisionsBehind = 0 }) => revisionsBehind));
   const servers = sides.map((side) => (side === "api" ? "API" : side)).join(", ");
   return [
-    user,
+    toOneLine(user),
     servers,
     String(watches.length),
     lagMs === 0 ? "-" : `${formatShortDuration(lagMs)}${behind > 0 ? `, ${pluralize(behind, "revision")}` : ""}`,

@@ -9,7 +9,7 @@ import {
   isFaultKind,
   killsClient,
 } from "../../faults/table/index.js";
-import { nearest, omitUndefined } from "../../lib/base/index.js";
+import { nearest, omitUndefined, toOneLine } from "../../lib/base/index.js";
 import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
@@ -73,7 +73,7 @@ async function setAndPrintFault(cluster: ClusterView, requested: ClientFault, du
 
   const durationNote = duration === undefined ? "" : `, for ${duration}`;
   const effectOnClient = getFaultDefinition(activeFault.kind)[activeFault.side];
-  out.print(ok(out.style, `${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${effectOnClient}`));
+  out.print(ok(out.style, toOneLine(`${activeFault.user}: ${formatFault(activeFault)}${durationNote}: ${effectOnClient}`)));
   warnOfSkippedMasters(cluster, out);
   warnIfNodesAreAffected(cluster, activeFault, out);
   return activeFault;

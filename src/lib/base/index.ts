@@ -46,7 +46,7 @@ export { seededRandom } from "./random.js";
 export { isRecord } from "./record.js";
 export { Slots } from "./slots.js";
 export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.js";
-export { escapeControls, NotText, textOf } from "./text.js";
+export { escapeControls, NotText, textOf, toOneLine } from "./text.js";
 export { trimEndOf, trimOf } from "./trim.js";
 export { tlsTrustOptions, trustWholeBundle } from "./trust.js";
 export { parseHostAndPort } from "./url.js";

@@ -32,8 +32,12 @@ export function textOf(bytes: Bytes): string {
 }
 const lineOf = (text: string, character: string): number => text.slice(0, text.indexOf(character)).split("\n").length;
 
-/** Matches control characters other than tabs and line endings. */
-const CONTROLS = /[^\P{Cc}\t\n\r]|\r(?!\n)/gu;
+/** Matches control characters other than tabs and line endings, and those that reorder text or separate lines in Unicode. */
+const CONTROLS = /[^\P{Cc}\t\n\r]|\r(?!\n)|[\p{Bidi_Control}\u2028\u2029]/gu;
 /** Escapes characters that a terminal would interpret, as \u001b and so on. Inside a JSON string, the escape denotes the same character. */
 export const escapeControls = (text: string): string =>
   text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+/** Escapes line breaks and tabs too. Use it for names and messages that others have chosen, which could otherwise add lines to an output. */
+export const toOneLine = (text: string): string =>
+  escapeControls(text.replace(/[\t\n\r]/g, (control) => JSON.stringify(control).slice(1, -1)));

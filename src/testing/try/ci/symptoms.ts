@@ -1,4 +1,5 @@
 import { type Difference, type Finding, type FindingKind, isPlanKind, type Plan, WHOLE_OBJECT } from "../../../faults/search/index.js";
+import { toOneLine } from "../../../lib/base/index.js";
 
 // `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
 // one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them
@@ -8,7 +9,8 @@ import { type Difference, type Finding, type FindingKind, isPlanKind, type Plan,
 // different than in the runs without faults.
 
 const splitWords = (text: string): readonly string[] => text.trim().split(/\s+/);
-const collapseWhitespace = (text: string): string => splitWords(text).join(" ");
+/** Symptoms quote keys that the program has chosen, and users print the file that lists them. */
+const collapseWhitespace = (text: string): string => toOneLine(splitWords(text).join(" "));
 
 /** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
@@ -106,7 +108,7 @@ export class AcceptedFindings {
           `line ${i + 1} must have the form <fault kind or *> <finding kind> <details>: ` +
             "copy lines from the alarms.txt file that trimast try writes when it fails",
         );
-      this.#lines.add(words.join(" "));
+      this.#lines.add(toOneLine(words.join(" ")));
     }
   }
 
