@@ -295,6 +295,8 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(await fleet.trimast("e", ...recover, "--front", "10.79.0.100", "--yes")).toContain("saved at an unknown time");
     fleet.powerOn("e");
     await until("e has the new front", async () => (await fleet.run("e", ["ip", "address"])).includes("10.79.0.100/"));
-    expect(await until("e serves the API", () => fleet.trimast("e", "kubeconfig", "--for", "alice"))).toContain("https://10.79.0.100:6443");
+    expect(await until("e serves the API", () => fleet.trimast("e", "kubeconfig", "--for", "alice", "--role", "view"))).toContain(
+      "https://10.79.0.100:6443",
+    );
   });
 });

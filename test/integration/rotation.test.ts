@@ -115,13 +115,14 @@ test("a user's kubeconfig has the rights of one binding, and ends with it", asyn
   const binding = /kubectl delete rolebinding -n default (\S+)/.exec(stderr)?.[1] ?? "";
   await admin((client) => client.resource(RESOURCES.roleBindings, "default").delete(binding));
   // Another kubeconfig of the same name does not revive the first.
-  const again = fromKubeconfig((await make("--for", "alice")).stdout, { directory: "." });
+  const again = fromKubeconfig((await make("--for", "alice", "--role", "cluster-admin")).stdout, { directory: "." });
   await until("the new one reads", () => get(again, "/api/v1/secrets"));
   await expect(get(alice, "/api/v1/namespaces/default/pods")).rejects.toThrow("forbidden");
   for (const [flags, why] of [
     [["--for", "system:node:a"], "reserved"],
     [["--for", "bob", "--role", "nothing"], 'no clusterrole "nothing"'],
-    [["--for", "bob", "--ttl", "9999d"], "CA expires before"],
+    [["--for", "bob"], "--role is required"],
+    [["--for", "bob", "--role", "view", "--ttl", "9999d"], "CA expires before"],
   ] as const)
     expect(await make(...flags)).toEqual({ code: 2, stdout: "", stderr: expect.stringContaining(why) });
 });
@@ -129,7 +130,7 @@ test("a user's kubeconfig has the rights of one binding, and ends with it", asyn
 test("kubeconfig names the administrator's key if it cannot be read", async () => {
   const key = at.read("m1/pki/admin.key");
   rmSync(at.path("m1/pki/admin.key"));
-  const result = await at.run(["kubeconfig", "--data-dir", "m1", "--for", "bob"]);
+  const result = await at.run(["kubeconfig", "--data-dir", "m1", "--for", "bob", "--role", "view"]);
   replaceFile(at.path("m1/pki/admin.key"), key);
   expect(result).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining("cannot read ca.crt, admin.crt or admin.key") });
 });

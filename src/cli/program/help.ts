@@ -80,7 +80,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     kubectl: ["run the kubectl on your PATH with this cluster's kubeconfig", "kubectl get pods --all-namespaces"],
     kubeconfig: [
       "print a kubeconfig for one user, with revocable permissions",
-      "kubeconfig --for alice --ttl 30d",
+      "kubeconfig --for alice --role view --ttl 30d",
       "kubeconfig --for ci --role edit --namespace shop",
     ],
     why: ["show how each scheduler plugin rates each node for a pod", "why pod/web"],

@@ -13,7 +13,7 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
   addClusterSelectionFlags(program.command("kubeconfig"))
     .option("--for <user>", "the user's name, as RBAC and the audit log show it")
     .option("--ttl <duration>", "how long it is valid, such as 8h or 90d", "30d")
-    .option("--role <name>", "the ClusterRole that it gets, such as view, edit or admin", "cluster-admin")
+    .option("--role <name>", "the ClusterRole that it gets, such as view, edit, admin or cluster-admin (required)")
     .option("--namespace <name>", "grant the role in this namespace only")
     .option("--server <url>", "the API's address in the kubeconfig (default: the cluster's)")
     .action(async (flags) => setExitCode(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));

@@ -21,7 +21,7 @@ import { ok, warn } from "../style.js";
 export interface KubeconfigFlags {
   readonly for?: string;
   readonly ttl: string;
-  readonly role: string;
+  readonly role?: string;
   readonly namespace?: string;
   readonly server?: string;
   readonly dataDir?: string;
@@ -52,6 +52,11 @@ const GROUP_ID_BYTES = 5;
 export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = checkUser(flags.for, dataDir);
+  const { role } = flags;
+  if (role === undefined)
+    throw new CliError("TE0001", `--role is required: it decides what ${user} may do`, {
+      fix: "add --role view, --role edit, or --role cluster-admin for all permissions",
+    });
   const expiresMs = Date.now() + parseTtl(flags.ttl);
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: must be a URL such as https://192.0.2.10:6443`);
@@ -68,7 +73,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   const clientCert = issue(ca, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
   const binding: RoleBinding = {
     name: `trimast:kubeconfig:${user}:${id}`,
-    role: flags.role,
+    role,
     namespace: flags.namespace,
     group,
     expiresAt: new Date(expiresMs).toISOString(),
@@ -116,7 +121,7 @@ function checkServer(dataDir: string, server: string): void {
 }
 
 function checkUser(user: string | undefined, dataDir: string): string {
-  const fix = "trimast kubeconfig --for alice --ttl 30d > alice.kubeconfig";
+  const fix = "trimast kubeconfig --for alice --role view --ttl 30d > alice.kubeconfig";
   if (user === undefined)
     throw new CliError("TE0001", `--for USER is required; the administrator's own kubeconfig is ${kubeconfigPath(dataDir)}`, { fix });
   if (user.startsWith("system:") || user === ADMINISTRATOR)

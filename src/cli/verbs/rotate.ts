@@ -134,7 +134,7 @@ function listFollowUps(rotated: readonly KeyRingName[], dataDir: string): readon
       "To lock out a former master, also run: trimast rotate authority",
     ],
     ca: [
-      `Replace all kubeconfigs: copy ${kubeconfigPath(dataDir)} again, or run trimast kubeconfig --for NAME.`,
+      `Replace all kubeconfigs: copy ${kubeconfigPath(dataDir)} again, or run trimast kubeconfig --for NAME --role ROLE.`,
       "Create new join tokens: all earlier ones are invalid. Nodes skipped with --skip-node need a new token too.",
       "Restart pods that read ca.crt only once, as client-go does: they cannot open new connections to the API.",
       "To lock out a former master, also run: trimast rotate tokens",

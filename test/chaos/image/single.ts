@@ -42,7 +42,10 @@ export async function playWholeCluster({ folder, repeats }: ComposeOptions): Pro
   await trimast("wait");
   assert.match(await logsOf("whole"), /the store is open on 0\.0\.0\.0/);
   const kubeconfig = join(folder, "kubeconfig");
-  writeFileSync(kubeconfig, await trimast("kubeconfig", "--for", "me", "--server", `https://${await podman("port", "whole", "6443")}`));
+  writeFileSync(
+    kubeconfig,
+    await trimast("kubeconfig", "--for", "me", "--role", "cluster-admin", "--server", `https://${await podman("port", "whole", "6443")}`),
+  );
   const kubectl = (...args: readonly string[]) => ["kubectl", "--kubeconfig", kubeconfig, "--request-timeout", "10s", ...args];
   for (const port of API_PORTS) await run(kubectl("--server", `https://localhost:${onHost(port)}`, "get", "namespace", "default"));
   for (const port of STORE_PORTS) await run(etcdctl([port], "endpoint", "health"));

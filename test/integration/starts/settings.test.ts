@@ -155,7 +155,7 @@ prove("a setting has its effect, or is refused", {
       expect([await reach("a"), await reach("127.0.0.1")]).toEqual(["ok", "ok"]);
       await fleet.run("a", ["ip", "address", "add", `${SECOND}/24`, "dev", "eth0"]);
       expect(await reach(SECOND)).toBe("ok");
-      const kubeconfig = ["kubeconfig", "--for", "reader", "--server"];
+      const kubeconfig = ["kubeconfig", "--for", "reader", "--role", "cluster-admin", "--server"];
       expect(await fleet.trimast("a", ...kubeconfig, `https://${SECOND}:6443`)).toContain(SECOND);
       expect(await fleet.refusal("a", ...kubeconfig, "https://other.example.com")).toContain("add other.example.com to spec.tlsSan");
     }),
