@@ -93,7 +93,10 @@ test("the table of owned files names everything that a cluster with nodes writes
   expect(listUnrelatedFiles(at.path("d"), clusterFolder(["m1"]))).toEqual([]);
   const open = readdirSync(at.path("d")).filter((name) => (statSync(at.path("d", name)).mode & 0o077) !== 0);
   expect(open).toEqual([]);
-  expect(await at.done("reset", "--yes", "--data-dir", "d")).toContain("deleted d");
+  rmSync(at.path("d", "backups"), { recursive: true, force: true });
+  for (const suffix of ["", ".cluster"]) at.write(`d/backups/m1_2026-01-31T120000.000Z_scheduled_0.10.0.db${suffix}`, "");
+  expect((await at.run(["reset", "--data-dir", "d"])).stderr).toContain("everything in d, with 1 automatic backup\n");
+  expect(await at.done("reset", "--yes", "--data-dir", "d")).toMatch(/deleted d\n.*deleted 1 automatic backup\n/);
   expect(existsSync(at.path("d"))).toBe(false);
 });
 

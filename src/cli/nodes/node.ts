@@ -1,8 +1,8 @@
-import { join } from "node:path";
 import {
   formatNodeRange,
   listLiveMasters,
   listLiveProcesses,
+  logPath,
   type NodeGroup,
   readStages,
   type StagesFile,
@@ -52,7 +52,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   } catch (error) {
     forgetNodeGroups(dataDir, group);
     await endProcesses(findProcess());
-    throw new CliError("TE0104", (error as Error).message, { fix: `see ${shellQuote(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
+    throw new CliError("TE0104", (error as Error).message, { fix: `see ${shellQuote(logPath(dataDir, `nodes-${group.first}`))}` });
   }
   out.print(
     ok(

@@ -32,13 +32,14 @@ export const saveSnapshot = (file: string, flags: SaveFlags, out: Out): Promise<
     return EXIT.done;
   });
 
-const formatSavedAsJson = (file: string, { bytes, clusterFile, volumes }: SavedBackup): string =>
+const formatSavedAsJson = (file: string, { bytes, clusterFile, volumes, hasPushedImages }: SavedBackup): string =>
   JSON.stringify({
     file,
     bytes,
     clusterFile,
     ...(volumes.kind === "saved" && { volumesFile: volumes.file }),
     ...(volumes.kind === "leftOut" && { missingVolumes: volumes.volumes }),
+    ...(hasPushedImages && { missingImages: true }),
   });
 
 function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPushedImages }: SavedBackup, out: Out): void {

@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
+import { ownedPath } from "../../cluster/directory/index.js";
 import { startChild } from "../../lib/host/programs/index.js";
 
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
@@ -15,10 +16,9 @@ const escapeHtml = (text: string): string => text.replace(/[<>&"]/g, (character)
  * data directory, because a sandboxed browser has its own /tmp.
  */
 export function openInBrowser(link: string, dataDir: string): void {
-  const folder = resolve(dataDir, "run");
-  const page = resolve(folder, "dashboard.html");
+  const page = resolve(ownedPath(dataDir, "run", "dashboard.html"));
   const target = escapeHtml(link);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  mkdirSync(dirname(page), { recursive: true, mode: 0o700 });
   // An existing file would keep its mode.
   rmSync(page, { force: true });
   const html = `<!doctype html><meta charset="utf-8"><meta http-equiv="refresh" content="0;url=${target}"><a href="${target}">Open the dashboard</a>\n`;

@@ -1,5 +1,5 @@
-import { join, resolve } from "node:path";
-import { detectClusterKind, readClusterFile } from "../../cluster/directory/index.js";
+import { resolve } from "node:path";
+import { detectClusterKind, ownedPath, readClusterFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { type ClusterSpec, formatPeerAddresses, readClusterConfig } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
@@ -36,14 +36,14 @@ async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefi
 /** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
 export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCode> {
   const dataDir = resolve(resolveNonServiceDataDir(flags.dataDir, process.env));
-  if (!/^[^:]+:\d+$/.test(flags.listen))
+  if (!/^[^:/]{1,253}:\d{1,5}$/.test(flags.listen))
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
   validateApiDirectory(dataDir);
   const spec = await readSpec(dataDir, out);
   const settings = { ...spec, ...omitUndefined({ serving: spec?.masters[0]?.serving }) };
   // Each server has its own audit log, because several may share the directory.
-  const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
+  const auditLog = ownedPath(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);
   const { serveRemote, StoreAway } = await import("../../master/process/api/index.js");
   const running = await serveRemote({

@@ -1,9 +1,17 @@
 import { removeContext } from "../../cluster/context/index.js";
-import { detectClusterKind, type LocalVolume, listVolumes } from "../../cluster/directory/index.js";
+import { detectClusterKind, listVolumes } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
 import { listVerbsEndedBy } from "../../faults/table/index.js";
 import { escapeControls } from "../../lib/base/index.js";
-import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, stopCluster } from "../../operations/lifecycle/index.js";
+import { pluralize } from "../../lib/base/words/index.js";
+import {
+  type DeleteOptions,
+  deleteClusterFiles,
+  type ResetLosses,
+  resetCluster,
+  startCluster,
+  stopCluster,
+} from "../../operations/lifecycle/index.js";
 import { promptForConfirmation } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { addDataDirToHint } from "../hints.js";
@@ -46,7 +54,7 @@ export async function reset(flags: LifecycleFlags, out: Out): Promise<ExitCode> 
   const dataDir = dataDirIn(flags);
   const result = await resetCluster({
     dataDir,
-    confirm: async (volumes) => flags.yes === true || confirmed(dataDir, volumes),
+    confirm: async (losses) => flags.yes === true || confirmed(dataDir, losses),
     removeContext: () => removeContextOrWarn(dataDir, out),
   });
   if (result.kind === "noCluster") {
@@ -57,10 +65,10 @@ export async function reset(flags: LifecycleFlags, out: Out): Promise<ExitCode> 
     out.print(warn(out.style, "nothing was deleted"));
     return EXIT.failed;
   }
-  const { stoppedMasterCount, volumes, keptFiles } = result;
+  const { stoppedMasterCount, losses, keptFiles } = result;
   const how = stoppedMasterCount > 0 ? ` (${stoppedMasterCount} master${stoppedMasterCount === 1 ? "" : "s"} stopped)` : "";
   out.print(ok(out.style, describeDeletion(`${dataDir}${how}`, keptFiles)));
-  if (volumes.length > 0) out.print(ok(out.style, `deleted ${listVolumes(volumes)}`));
+  for (const loss of describeLosses(losses)) out.print(ok(out.style, `deleted ${loss}`));
   out.print(addDataDirToHint("    next: trimast up", dataDir));
   return EXIT.done;
 }
@@ -83,8 +91,14 @@ async function removeContextOrWarn(dataDir: string, out: Out): Promise<void> {
     out.complain(warn(out.errorStyle, `the context for kubectl may be left: ${why}\n    fix:  ${fix}`));
 }
 
-async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Promise<boolean> {
-  const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
+const describeLosses = ({ volumes, backupCount }: ResetLosses): readonly string[] => [
+  ...(volumes.length > 0 ? [listVolumes(volumes)] : []),
+  ...(backupCount > 0 ? [pluralize(backupCount, "automatic backup")] : []),
+];
+
+async function confirmed(dataDir: string, losses: ResetLosses): Promise<boolean> {
+  const named = describeLosses(losses);
+  const what = named.length === 0 ? dataDir : `${dataDir}, with ${named.join(", and ")}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
   return promptForConfirmation(`delete everything in ${escapeControls(what)}?`);
 }

@@ -80,11 +80,13 @@ export {
   listUnrelatedFiles,
   MEMBER_FOLDER,
   type OwnedFolder,
+  ownedPath,
   removeTrimastFiles,
 } from "./owned.js";
 export {
   adviseOnRetiredVoter,
   argumentsPath,
+  backupsDirectory,
   chaosSocketPath,
   clusterCertificate,
   clusterFilePath,
@@ -99,6 +101,7 @@ export {
   pkiDirectory,
   RECORD_LOCK_FILE,
   REMOVED_FILE,
+  recoveryDirectory,
   STAGING_FOLDER,
   STORE_AUTHORITY,
   STORE_MEMBER,

@@ -9,17 +9,23 @@ export interface OwnedFolder {
   readonly folders?: readonly (readonly [name: RegExp, folder: OwnedFolder])[];
 }
 
-// Everything that Trimast writes into a data directory. Code that writes a new file adds its name here: files that are not in this table
-// count as the user's, are never deleted, and keep `up` from using a directory. test/integration/data-directory.test.ts compares the table
-// with what a running cluster has written.
+// Everything that Trimast writes into a data directory. Files that are not in this table count as the user's, are never deleted, and keep
+// `up` from using a directory. Code therefore gets its paths from `ownedPath`, which refuses a name that is missing here, and
+// test/tidy/owned-paths.test.ts finds code that builds such a path by itself.
+
+/** `replaceFile` can leave this temporary file beside any file of the table. */
+const TEMPORARY_SUFFIX = /\.\d+\.tmp$/;
+const hasFile = ({ files }: OwnedFolder, name: string): boolean => files.test(name) || files.test(name.replace(TEMPORARY_SUFFIX, ""));
+const findFolder = ({ folders }: OwnedFolder, name: string): OwnedFolder | undefined =>
+  folders?.find(([pattern]) => pattern.test(name))?.[1];
 
 const LEVELDB: OwnedFolder = { files: /^(CURRENT|LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|sst|dbtmp))$/ };
 const BACKEND: OwnedFolder = { files: /^(CURRENT|RUNNING)(\.tmp)?$/, folders: [[/^gen-[1-9]\d*$/, LEVELDB]] };
 const SEGMENTS = /^([0-9a-f]{16}\.wal(\.damaged-\d+(\.kept-\d+)?)?|blank-.*\.tmp|(founders|rebuilding|disk-full)(\.tmp)?)$/;
 const LOG: OwnedFolder = { files: SEGMENTS, folders: [[/^rewrite\.tmp$/, { files: SEGMENTS }]] };
-const NOTHING = /^$/;
+const NOTHING = /(?!)/;
 const NO_FILES: OwnedFolder = { files: NOTHING };
-const PAIR: OwnedFolder = { files: /^(cert|key)\.pem(\.\d+\.tmp)?$/ };
+const PAIR: OwnedFolder = { files: /^(cert|key)\.pem$/ };
 const FIXTURES: OwnedFolder = { files: NOTHING, folders: [[/^(client|peer)$/, PAIR]] };
 
 /** The master's part of the cluster's registry. */
@@ -32,13 +38,23 @@ const IMAGES: OwnedFolder = {
   folders: [
     ...BLOBS,
     [/^uploads$/, { files: /^[0-9a-f-]{36}$/ }],
-    [/^mirror$/, { files: NOTHING, folders: [...BLOBS, [/^tags$/, { files: /^[0-9a-f]{64}(\.new)?$/ }]] }],
+    [
+      /^mirror$/,
+      {
+        files: NOTHING,
+        folders: [
+          ...BLOBS,
+          [/^tags$/, { files: /^[0-9a-f]{64}(\.new)?$/ }],
+          [/^places$/, { files: NOTHING, folders: [[/^[0-9a-f]{64}$/, { files: /^[0-9a-f]{64}$/ }]] }],
+        ],
+      },
+    ],
   ],
 };
 
 /** The files of a member's data. A restore stages them, and `rejoin` sets them aside. */
 const MEMBER_DATA: OwnedFolder = {
-  files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$|^(replaced|overruled)-[0-9a-f]+(\.\d+\.tmp)?$/,
+  files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$|^(replaced|overruled)-[0-9a-f]+$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
@@ -53,13 +69,12 @@ const NESTED_STORE: OwnedFolder = {
 
 export const isLogFile = (name: string): boolean => SEGMENTS.test(name);
 
-export const isMemberData = (name: string): boolean =>
-  MEMBER_DATA.files.test(name) || (MEMBER_DATA.folders ?? []).some(([pattern]) => pattern.test(name));
+export const isMemberData = (name: string): boolean => hasFile(MEMBER_DATA, name) || findFolder(MEMBER_DATA, name) !== undefined;
 
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
   files:
-    /^(LOCK(\.fcntl)?|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
+    /^(LOCK(\.fcntl)?|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+))$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
@@ -72,12 +87,13 @@ export const MEMBER_FOLDER: OwnedFolder = {
 
 const PKI: OwnedFolder = {
   files:
-    /^(making|((ca|etcd-ca|etcd|apiserver|admin|apiserver-kubelet-client|front-proxy-ca|front-proxy-client)\.(crt|key)|sa\.key)(\.new|\.\d+\.tmp)?)$/,
+    /^(making|((ca|etcd-ca|etcd|apiserver|admin|apiserver-kubelet-client|front-proxy-ca|front-proxy-client)\.(crt|key)|sa\.key)(\.new)?)$/,
 };
 /** Matches a file of an automatic backup. The groups are the master, day, hours, minutes, seconds, reason, release and suffix. */
 export const BACKUP_FILE =
   /^([^_]+)_(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z_(scheduled|upgrade|recovery)_([^_]{1,64})\.db((?:\.cluster)?(?:\.part)?)$/;
-const BACKUPS: OwnedFolder = { files: new RegExp(`${BACKUP_FILE.source}|^[^.]+\\.id(\\.\\d+\\.tmp)?$`) };
+const BACKUPS: OwnedFolder = { files: new RegExp(`${BACKUP_FILE.source}|^[^.]+\\.id$`) };
+const SOCKET_FOLDER: OwnedFolder = { files: /^control\.sock$/ };
 const escaped = (text: string): string => text.replace(/[^\w-]/g, "\\$&");
 
 /** What `--data-dir` names. */
@@ -86,17 +102,39 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
   const processes = [...(names === "" ? [] : [names]), "nodes-\\d+", "container-node-\\d+", ...OWN_PROCESSES.map(processName)].join("|");
   return {
     files:
-      /^(audit-[^/]{1,300}-\d{1,5}\.log(\.\d{1,4})?|cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
+      /^(audit-[^/]{1,300}-\d{1,5}\.log(\.\d{1,4})?|fault-[0-9a-f-]{36}\.tally|cluster\.json(\.lock|\.damaged)?|kubeconfig(\.new|\.lock)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig))$/,
     folders: [
       [/^pki$/, PKI],
       [/^recovering$/, { files: NOTHING, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }],
-      [/^started$/, { files: /\.json(\.\d+\.tmp)?$/ }],
+      [/^started$/, { files: /\.json$/ }],
       [/^logs$/, { files: new RegExp(`^(${processes})\\.log(\\.1)?$`) }],
-      [/^run$/, { files: new RegExp(`^(control\\.sock|dashboard\\.html|service\\.pids(\\.\\d+\\.tmp)?|(${processes})\\.json)$`) }],
+      [
+        /^run$/,
+        {
+          files: new RegExp(`^(control\\.sock|dashboard\\.html|service\\.pids|(ended-session-[\\w-]+|${processes})\\.json)$`),
+          folders: [[/^chaos$/, SOCKET_FOLDER]],
+        },
+      ],
       ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),
       [/^backups$/, BACKUPS],
+      // Where a process's start time cannot be read, its socket proves that it runs.
+      [new RegExp(`^(${processes})$`), SOCKET_FOLDER],
+      [/^\.trimast-doctor-\w{6}$/, { files: /^sync$/ }],
     ],
   };
+}
+
+function hasPath(table: OwnedFolder | undefined, [name = "", ...rest]: readonly string[]): boolean {
+  if (table === undefined) return false;
+  return rest.length === 0 ? hasFile(table, name) : hasPath(findFolder(table, name), rest);
+}
+
+/** Returns the path of a file in a cluster's or a member's directory. It throws if the table lacks that file, because `reset` would leave it. */
+export function ownedPath(directory: string, ...names: readonly string[]): string {
+  const path = join(directory, ...names);
+  if (!hasPath(clusterFolder([]), names) && !hasPath(MEMBER_FOLDER, names))
+    throw new Error(`${path} is missing from the table of owned files`);
+  return path;
 }
 
 /** Files that file systems, version control and desktops leave in directories that are otherwise empty, and shells in a service's home. */
@@ -115,7 +153,7 @@ export function listUnrelatedFiles(directory: string, folder: OwnedFolder, named
       const path = at === "" ? entry.name : `${at}${sep}${entry.name}`;
       const inner = folderOf(directory, path, entry, table) ?? (holdsNamed(path) ? NO_FILES : undefined);
       if (inner !== undefined) return look(path, inner);
-      if (isNamed(path) || IGNORED.test(entry.name) || (!entry.isDirectory() && table.files.test(entry.name))) return [];
+      if (isNamed(path) || IGNORED.test(entry.name) || (!entry.isDirectory() && hasFile(table, entry.name))) return [];
       return ours.has(fileId(join(directory, path)) ?? "") ? [] : [entry.isDirectory() ? `${path}${sep}` : path];
     });
   return look("", folder);
@@ -132,7 +170,7 @@ export function removeTrimastFiles(directory: string, folder: OwnedFolder, last:
       if (inner !== undefined) {
         clear(path, inner);
         removeEmpty(join(directory, path));
-      } else if (path !== last && !entry.isDirectory() && table.files.test(entry.name)) rmSync(join(directory, path), { force: true });
+      } else if (path !== last && !entry.isDirectory() && hasFile(table, entry.name)) rmSync(join(directory, path), { force: true });
     }
   };
   clear("", folder);
@@ -145,7 +183,7 @@ export function removeTrimastFiles(directory: string, folder: OwnedFolder, last:
 
 /** A link to a folder on another disk counts as the folder. */
 function folderOf(directory: string, path: string, entry: Dirent, table: OwnedFolder): OwnedFolder | undefined {
-  const inner = table.folders?.find(([name]) => name.test(entry.name))?.[1];
+  const inner = findFolder(table, entry.name);
   if (inner === undefined || entry.isDirectory()) return inner;
   return entry.isSymbolicLink() && isFolder(join(directory, path)) ? inner : undefined;
 }

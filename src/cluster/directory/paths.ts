@@ -19,6 +19,9 @@ export const isLockFile = (name: string): boolean => name === "LOCK" || name ===
 export const RESTORE_MARKER_FILE = "restoring";
 /** A restore writes to this folder of a member's directory before it moves the files into place. */
 export const STAGING_FOLDER = "restoring.new";
+export const backupsDirectory = (dataDir: string): string => join(dataDir, "backups");
+/** `recover` prepares a member's new data here. */
+export const recoveryDirectory = (dataDir: string): string => join(dataDir, "recovering");
 export const logDirectory = (dataDir: string): string => join(dataDir, "logs");
 export const logPath = (dataDir: string, name: string): string => join(dataDir, "logs", `${name}.log`);
 export const argumentsPath = (dataDir: string, name: string): string => join(dataDir, "run", `${name}.json`);

@@ -14,6 +14,7 @@ import {
   validateFault,
 } from "../../faults/table/index.js";
 import { ControlRefused, controlPost } from "../control/index.js";
+import { ownedPath } from "../directory/index.js";
 import type { ClusterView, MemberView } from "./view.js";
 
 // A client fault is an error that is injected into the requests of one user, such as a failed write or an expired
@@ -115,7 +116,7 @@ function selectMasters(view: ClusterView, fault: ClientFault): readonly MemberVi
 async function sendFault(masters: readonly MemberView[], id: string, fault: ClientFault, dataDir: string | undefined) {
   // A fault can be limited to a number of hits in the whole cluster, so the masters count their hits in a shared file. Each master is
   // identified in that file by its index.
-  const counterFile = masters.length > 1 && dataDir !== undefined ? resolve(dataDir, `fault-${randomUUID()}.tally`) : undefined;
+  const counterFile = masters.length > 1 && dataDir !== undefined ? resolve(ownedPath(dataDir, `fault-${randomUUID()}.tally`)) : undefined;
   const responses = await Promise.allSettled(
     masters.map((master, index) => sendToInjector(master, createSetRequest(id, fault, counterFile, index))),
   );

@@ -1,10 +1,9 @@
 import { createPrivateKey } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { type Issued, keyPemOf } from "../../lib/pki/index.js";
-import { ANY, placeName, replaceFile } from "../directory/index.js";
+import { ANY, ownedPath, placeName, replaceFile } from "../directory/index.js";
 
-export const kubeconfigPath = (dataDir: string): string => join(dataDir, "kubeconfig");
+export const kubeconfigPath = (dataDir: string): string => ownedPath(dataDir, "kubeconfig");
 
 /** Names context, cluster and user, so that the kubeconfigs of several clusters can be used together. */
 export function contextName(dataDir: string, clusterName: string = ANY): string {

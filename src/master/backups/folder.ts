@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { BACKUP_FILE, replaceFile } from "../../cluster/directory/index.js";
+import { BACKUP_FILE, backupsDirectory, replaceFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { clusterBackupPath } from "./cluster-backup.js";
@@ -18,7 +18,7 @@ const ID_SUFFIX = ".id";
 const ID_BYTES = 4;
 const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } as const;
 
-const defaultFolder = (dataDir: string): string => resolve(dataDir, "backups");
+const defaultFolder = (dataDir: string): string => resolve(backupsDirectory(dataDir));
 
 /** Identifies the master that owns a backup folder. */
 export interface BackupOwner {

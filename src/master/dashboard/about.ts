@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
+import { listNamedClusters, pkiDirectory, readClusterFile } from "../../cluster/directory/index.js";
 import { type ClusterSpec, effectiveKeys, formatEffectiveValue, VERSION } from "../../cluster/settings/index.js";
 import type { About, CertificateFrame, Setting } from "../../dashboard/server/feed/index.js";
 
@@ -18,7 +18,7 @@ export function aboutCluster(dataDir: string): About {
     api: file.spec.front ?? "",
     origin: file.origin,
     settings: settingsOf(file.spec),
-    certificates: certificatesIn(join(dataDir, "pki")),
+    certificates: certificatesIn(pkiDirectory(dataDir)),
   };
 }
 

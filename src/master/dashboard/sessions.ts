@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { isRemoteMaster, readClusterFile } from "../../cluster/directory/index.js";
+import { dirname, join } from "node:path";
+import { isRemoteMaster, ownedPath, readClusterFile } from "../../cluster/directory/index.js";
 import { FILE_MODE } from "../../cluster/limits/index.js";
 import type { EndedSessions } from "../../dashboard/server/index.js";
 import { SESSION_MS } from "../../dashboard/server/seal/index.js";
@@ -17,12 +17,11 @@ const FILE_PREFIX = "ended-session-";
  * through a file, even if they are cut off. The store carries it to the other machines.
  */
 export function createEndedSessions(dataDir: string, etcd: EtcdApi, clock: Clock): EndedSessions {
-  const folder = join(dataDir, "run");
-  const pathOf = (id: string): string => join(folder, `${FILE_PREFIX}${id}.json`);
+  const pathOf = (id: string): string => ownedPath(dataDir, "run", `${FILE_PREFIX}${id}.json`);
   const store = onceIn(etcd, clock, KEY_PREFIX);
   return {
     add: async (id, untilMs) => {
-      removeExpired(folder, clock.wallMs());
+      removeExpired(dirname(pathOf(id)), clock.wallMs());
       writeFileSync(pathOf(id), encodeJson({ untilMs }), { mode: FILE_MODE });
       if (readClusterFile(dataDir)?.spec.masters.every((master) => !isRemoteMaster(dataDir, master)))
         void store(id, untilMs).catch(() => {});

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import type { MasterSettings } from "../../cluster/directory/index.js";
+import { type MasterSettings, ownedPath } from "../../cluster/directory/index.js";
 import {
   type ClusterSpec,
   type MasterSpec,
@@ -21,7 +20,7 @@ import { httpsUrl } from "./address.js";
 // 2. `buildClusterSpec` adds the masters' names and addresses, from the store's member list.
 
 /** The settings file that operators edit. It is read on every startup. Omitted settings keep their initial values. */
-export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
+export const settingsPath = (dataDir: string): string => ownedPath(dataDir, "settings.yaml");
 export const readSettingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readText(settingsPath(dataDir)) : undefined;
 

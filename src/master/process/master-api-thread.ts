@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { ownedPath } from "../../cluster/directory/index.js";
 import { apiAddress } from "../../cluster/pki/index.js";
 import { configuredDashboardUrl } from "../../cluster/processes/index.js";
 import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
@@ -48,7 +48,7 @@ function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): A
       mayGrow: getServiceCommand(launchMode) === "serve",
     },
     clusterDir: launchMode.clusterDir ?? dataDir,
-    auditLog: join(dataDir, "audit.log"),
+    auditLog: ownedPath(dataDir, "audit.log"),
     dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
     // The descriptors are inherited listening sockets. `joinsFront` means that other masters already serve the front.
     ...omitUndefined({ frontFd, joinsFront, apiFd }),

@@ -3,7 +3,7 @@ import { closeSync, existsSync, fdatasyncSync, mkdtempSync, openSync, rmSync, st
 import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
-import { detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
+import { clusterFilePath, detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { RunsInOtherContainer } from "../../cluster/lock/index.js";
 import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, listAlarms, statusOf } from "../../cluster/members/index.js";
 import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
@@ -167,7 +167,7 @@ async function checkPorts(dataDir: string): Promise<readonly Finding[]> {
 }
 
 async function describeCluster(dataDir: string): Promise<readonly Finding[]> {
-  if (!existsSync(join(dataDir, "cluster.json"))) return [ok(`no cluster in ${dataDir}`)];
+  if (!existsSync(clusterFilePath(dataDir))) return [ok(`no cluster in ${dataDir}`)];
   const observed = await observeWholeCluster(dataDir).catch((error) =>
     error instanceof RunsInOtherContainer ? error : Promise.reject(error),
   );

@@ -2,12 +2,15 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { removeControlSocket } from "../../cluster/control/index.js";
 import {
+  BACKUP_FILE,
+  backupsDirectory,
   ClusterFileBroken,
   clusterFolder,
   controlSocketPath,
   findMasters,
   isFolder,
   type LocalVolume,
+  listFolder,
   listUnrelatedFiles,
   localVolumes,
   masterDirectory,
@@ -38,8 +41,15 @@ export interface DeleteOptions {
   readonly removeContext: () => Promise<void>;
 }
 
+/** What a reset deletes that users may not expect in the directory. */
+export interface ResetLosses {
+  readonly volumes: readonly LocalVolume[];
+  /** The number of automatic backups in the default folder. */
+  readonly backupCount: number;
+}
+
 export interface ResetOptions extends Pick<DeleteOptions, "dataDir" | "removeContext"> {
-  readonly confirm: (volumes: readonly LocalVolume[]) => Promise<boolean>;
+  readonly confirm: (losses: ResetLosses) => Promise<boolean>;
 }
 
 export type ResetResult =
@@ -48,7 +58,7 @@ export type ResetResult =
   | {
       readonly kind: "deleted";
       readonly stoppedMasterCount: number;
-      readonly volumes: readonly LocalVolume[];
+      readonly losses: ResetLosses;
       readonly keptFiles: readonly string[];
     };
 
@@ -56,8 +66,9 @@ export type ResetResult =
 export async function resetCluster({ dataDir, confirm, removeContext }: ResetOptions): Promise<ResetResult> {
   const masterNames = readMasterNames(dataDir) ?? readRestoringMasterNames(dataDir);
   if (masterNames === undefined) return { kind: "noCluster" };
-  const volumes = localVolumes(dataDir);
-  if (!(await confirm(volumes))) return { kind: "declined" };
+  const backups = listFolder(backupsDirectory(dataDir)).filter((name) => BACKUP_FILE.test(name) && name.endsWith(".db"));
+  const losses = { volumes: localVolumes(dataDir), backupCount: backups.length };
+  if (!(await confirm(losses))) return { kind: "declined" };
 
   const stoppedMasterCount = await stopAll(dataDir).catch((error: unknown) => {
     // If cluster.json is unreadable, `readMasterNames` has already checked that no master is running.
@@ -65,7 +76,7 @@ export async function resetCluster({ dataDir, confirm, removeContext }: ResetOpt
     throw error;
   });
   const keptFiles = await deleteClusterFiles({ dataDir, masterNames, fileToDeleteLast: "cluster.json", removeContext });
-  return { kind: "deleted", stoppedMasterCount, volumes, keptFiles };
+  return { kind: "deleted", stoppedMasterCount, losses, keptFiles };
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   masterDirectory,
   type OwnedFolder,
   readStartRecord,
+  recoveryDirectory,
   removeTrimastFiles,
   syncDirectory,
   writeStartRecord,
@@ -127,7 +128,7 @@ const SCRATCH_LAYOUT: OwnedFolder = { files: NO_FILES, folders: [[/^(old|new)$/,
  * never holds the only copy of anything, so it is cleared before and after.
  */
 async function inScratchDirectory<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
-  const parent = join(dataDir, "recovering");
+  const parent = recoveryDirectory(dataDir);
   const clear = (): void => {
     removeTrimastFiles(parent, SCRATCH_LAYOUT, /* fileToDeleteLast */ "LOCK");
   };

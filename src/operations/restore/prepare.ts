@@ -6,6 +6,7 @@ import {
   isMachineDirectory,
   isRemoteMaster,
   listLiveMasters,
+  pkiDirectory,
   readClusterFile,
   readRestoreMarker,
 } from "../../cluster/directory/index.js";
@@ -107,7 +108,7 @@ export async function prepareRestore(snapshotPath: string, destination: RestoreD
 /** Returns true if the backup has a CA but the directory has none. Nothing then shows whether both belong to the same cluster. */
 function lacksCaToCompare(dataDir: string, backup: ClusterBackup | undefined): boolean {
   const caFile = ["ca.crt", "etcd-ca.crt"].find((name) => backup?.keys[name] !== undefined);
-  return caFile !== undefined && !existsSync(join(dataDir, "pki", caFile));
+  return caFile !== undefined && !existsSync(join(pkiDirectory(dataDir), caFile));
 }
 
 /**
@@ -163,9 +164,9 @@ function validateTargetDirectory(dataDir: string, { spec, memberNames, keysSourc
       );
   }
   if (keysSource && hasOtherKeys(dataDir, keysSource.backup))
-    throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${keysSource.path}`, {
+    throw new OperationError("directoryNotEmpty", `${pkiDirectory(dataDir)} holds other keys than ${keysSource.path}`, {
       fix:
-        `choose another --data-dir, or move ${shellQuote(join(dataDir, "pki"))} away; ` +
+        `choose another --data-dir, or move ${shellQuote(pkiDirectory(dataDir))} away; ` +
         `to keep the existing keys, add --from ${shellQuote(dataDir)}`,
     });
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
+import { type MachineFile, ownedPath, readMachineFile } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
@@ -15,7 +15,7 @@ import { readServiceProcesses, recordProcess } from "./processes.js";
 
 export const nodeRoot = (dataDir: string): string => join(dataDir, "node");
 /** On a worker, this kubeconfig has the cluster's address and CA, and the token that the worker joined with. */
-export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "join.kubeconfig");
+export const joinKubeconfigPath = (dataDir: string): string => ownedPath(dataDir, "join.kubeconfig");
 
 /**
  * Returns the `trimast` arguments that start the node. `cluster` is passed only on a master, and overrides the node's

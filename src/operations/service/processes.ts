@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isAlive, replaceFile, signal } from "../../cluster/directory/index.js";
+import { isAlive, ownedPath, replaceFile, signal } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { RunsInOtherContainer } from "../../cluster/lock/index.js";
 import { ignoreFullDisk } from "../../lib/host/folders/index.js";
@@ -15,7 +15,7 @@ import { stopUnit } from "./systemd.js";
 /** The service's own process, and its child that runs the node. */
 type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
 
-const pidFilePath = (dataDir: string): string => join(dataDir, "run", "service.pids");
+const pidFilePath = (dataDir: string): string => ownedPath(dataDir, "run", "service.pids");
 const POLL_MS = 50;
 const SETTLE_MS = 250;
 

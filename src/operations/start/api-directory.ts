@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { masterDirectory } from "../../cluster/directory/index.js";
+import { masterDirectory, ownedPath } from "../../cluster/directory/index.js";
 import { apiNames, ensurePki, type Pki } from "../../cluster/pki/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { throwIfUnrelatedFiles } from "./data-directory.js";
@@ -10,7 +9,7 @@ import { throwIfUnrelatedFiles } from "./data-directory.js";
 
 /** Throws if the directory contains unrelated files. The check is skipped if it already has a CA. */
 export function validateApiDirectory(dataDir: string): void {
-  if (!existsSync(join(dataDir, "pki", "ca.crt"))) throwIfUnrelatedFiles(dataDir, { masters: [] });
+  if (!existsSync(ownedPath(dataDir, "pki", "ca.crt"))) throwIfUnrelatedFiles(dataDir, { masters: [] });
 }
 
 /** Returns a function that creates or renews the certificates of a standalone API server. `server` is its URL. */

@@ -1,7 +1,8 @@
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import {
+  argumentsPath,
   type ClusterFile,
   ClusterFileBroken,
   ClusterFileTooNew,
@@ -16,6 +17,7 @@ import {
   MEMBER_FOLDER,
   masterDirectory,
   type OwnedFolder,
+  ownedPath,
   readClusterFile,
   removeTrimastFiles,
   startRecordPath,
@@ -52,7 +54,7 @@ export function prepareUndo(dataDir: string, { masters }: ClusterSpec): () => vo
   return () => {
     for (const directory of fresh) removeTrimastFiles(directory, MEMBER_FOLDER, "LOCK");
     for (const record of records) rmSync(record, { force: true });
-    removeTrimastFiles(join(dataDir, "run"), { files: /\.json$/ }, "control.sock");
+    removeTrimastFiles(dirname(argumentsPath(dataDir, "")), { files: /\.json$/ }, "control.sock");
     rmSync(clusterFilePath(dataDir), { force: true });
   };
 }
@@ -103,7 +105,7 @@ function isFile(path: string): boolean {
 
 /** Files with our names but another origin, because the names are common. Our kubeconfig always has its authority's certificate beside it. */
 function foreignByContent(dataDir: string): readonly string[] {
-  const kubeconfig = existsSync(kubeconfigPath(dataDir)) && !existsSync(join(dataDir, "pki", "ca.crt"));
+  const kubeconfig = existsSync(kubeconfigPath(dataDir)) && !existsSync(ownedPath(dataDir, "pki", "ca.crt"));
   return [...(isForeignClusterFile(dataDir) ? ["cluster.json"] : []), ...(kubeconfig ? ["kubeconfig"] : [])];
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import {
+  backupsDirectory,
   type LocalVolume,
   localVolumes,
   type MachineFile,
@@ -98,7 +99,7 @@ function listData(dataDir: string, { name }: MachineFile): readonly StoredData[]
   const volumes = localVolumes(dataDir);
   const folders = [
     ["store", masterDirectory(dataDir, name)],
-    ["backups", join(dataDir, "backups")],
+    ["backups", backupsDirectory(dataDir)],
     ["keys", pkiDirectory(dataDir)],
   ] as const;
   return [

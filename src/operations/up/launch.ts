@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import {
   listLiveProcesses,
+  logPath,
   NotReadyInTime,
   readClusterFile,
   type Unlock,
@@ -137,7 +138,7 @@ async function spawnMasters(supervisor: Supervisor, plan: UpPlan, hasUserLookup:
 }
 
 const notLoaded = ({ dataDir }: UpPlan, name: string): string =>
-  `the API of ${name} is not ready; the other masters serve without it\n    log:  ${resolve(dataDir, "logs", `${name}.log`)}`;
+  `the API of ${name} is not ready; the other masters serve without it\n    log:  ${resolve(logPath(dataDir, name))}`;
 
 interface Ended {
   readonly done: Promise<UpOutcome>;

@@ -3,6 +3,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { expect } from "vitest";
+import { listUnrelatedFiles, MEMBER_FOLDER } from "../../../src/cluster/directory/index.js";
 import { memberId } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../src/lib/http/types.js";
@@ -43,7 +45,7 @@ export class TestRegistries {
   }
   async #open(options: Pick<RegistryOptions, "etcd" | "mirrorOf" | "name">): Promise<TestMaster> {
     const { name } = options;
-    const directory = join(this.#base, name);
+    const directory = join(this.#base, name, "images");
     const registry = await Registry.open({ ...options, clock: this.clock, log: SILENT, directory, tls: {} });
     const server = createServer((request, response) => {
       const mayRequest = async (method: string, path: string): Promise<boolean> =>
@@ -68,7 +70,9 @@ export class TestRegistries {
   }
   async stop(): Promise<void> {
     for (const stop of this.#stops) await stop();
+    const unlisted = listUnrelatedFiles(this.#base, { files: /^$/, folders: [[/./, MEMBER_FOLDER]] });
     rmSync(this.#base, { recursive: true, force: true });
+    expect(unlisted, "files of the registry that reset would leave").toEqual([]);
   }
 }
 
