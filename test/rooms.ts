@@ -1395,6 +1395,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "testing/recorder": {
     may: [
+      "lib/host/folders",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",
@@ -1590,7 +1591,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "compat/envtest": { may: ["operations/base", "lib/base/words"], node: true },
   "cluster/context": {
-    may: ["cluster/directory", "cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders", "lib/host/text"],
+    may: ["cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders", "lib/host/text"],
     node: true,
   },
   "testing/keeper": {
@@ -1606,7 +1607,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
-  "cli/terminal": { may: ["kube/secrets", "lib/host/programs", "lib/host/text"], node: true },
+  "cli/terminal": { may: ["cluster/directory", "kube/secrets", "lib/host/programs", "lib/host/text"], node: true },
   "operations/doctor": {
     may: [
       "cluster/lock",
@@ -1637,6 +1638,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "operations/restore": {
     may: [
+      "lib/host/folders",
       "cluster/lock",
       "cluster/directory",
       "cluster/limits",
