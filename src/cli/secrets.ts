@@ -1,17 +1,13 @@
 import { CliError } from "./errors.js";
-import { readFileOrStdin } from "./terminal/index.js";
+import { readSecretOrStdin } from "./terminal/index.js";
 
 /** A secret from a file, or from standard input ("-"), so that it is in no command line. */
 export function readSecret(flag: string, file: string): string {
-  let text: string;
   try {
-    text = readFileOrStdin(file).trim();
+    return readSecretOrStdin(file);
   } catch (error) {
-    throw new CliError("TE0002", `${flag} ${file}: ${(error as Error).message}`, { fix: `${flag} FILE, or ${flag} - for standard input` });
+    throw new CliError("TE0002", `${flag} ${(error as Error).message}`, { fix: `${flag} FILE, or ${flag} - for standard input` });
   }
-  if (text === "")
-    throw new CliError("TE0002", `${flag} ${file}: there is nothing in it`, { fix: `${flag} FILE, or ${flag} - for standard input` });
-  return text;
 }
 
 /** The flag with the secret itself, or the one that names its file; undefined: neither is there. */

@@ -80,6 +80,8 @@ describe("kv arguments", () => {
 
   test("a transaction in UTF-16 is read, and an empty one or a fourth part is refused", async () => {
     expect((await parseTxnInput(Buffer.from("\ufeff\r\nput a é", "utf16le"))).success).toMatchObject([{ value: utf8("é") }]);
+    const damaged = parseTxnInput(Buffer.from("\ufeff\nput a \ud800", "utf16le"));
+    await expect(damaged).rejects.toMatchObject({ code: "TE0002", message: expect.stringContaining("line 2: it is damaged UTF-16") });
     await expect(parseTxnInput(utf8("\n"))).rejects.toThrow("no transaction");
     await expect(parseTxnInput(utf8("mod(a)>1\n\n\n\ndel a\n"))).rejects.toThrow("fourth part");
   });

@@ -59,11 +59,13 @@ test("a secret comes from a file, once, and is something", () => {
   expect(readSecretFlag("--password", undefined, at.path("word"))).toBe("hunter2");
   writeFileSync(at.path("wide"), Buffer.from("\ufeffhunter2\r\n", "utf16le"));
   expect(readSecretFlag("--password", undefined, at.path("wide"))).toBe("hunter2");
+  at.write("spaces", " hunter2 \r\n\n");
+  expect(readSecretFlag("--password", undefined, at.path("spaces"))).toBe(" hunter2 ");
   expect(readSecretFlag("--password", "typed", undefined)).toBe("typed");
   expect(readSecretFlag("--password", undefined, undefined)).toBeUndefined();
   const directory = at.directory;
   expect(() => readSecretFlag("--password", "typed", directory)).toThrow("--password and --password-file are both there");
-  expect(() => readSecretFlag("--password", undefined, `${directory}/empty`)).toThrow("there is nothing in it");
+  expect(() => readSecretFlag("--password", undefined, `${directory}/empty`)).toThrow("names an empty file");
   expect(() => readSecretFlag("--password", undefined, `${directory}/none`)).toThrow(/--password-file .*ENOENT/);
 });
 

@@ -11,7 +11,7 @@ import {
   readTxn,
   trimSpace,
 } from "../../compat/etcdctl/index.js";
-import { type Bytes, latin1, textOf } from "../../lib/base/index.js";
+import { type Bytes, latin1, NotText, textOf } from "../../lib/base/index.js";
 import type { TxnRequest } from "../../store/etcd/api/index.js";
 import { CliError } from "../errors.js";
 import { bytesOfArgument } from "../terminal/index.js";
@@ -60,10 +60,19 @@ export function parseTxnFlags(flags: TxnFlags): TxnRequest {
 const UTF16_MARK = /^(\xff\xfe|\xfe\xff)/;
 const UTF8_MARK = /^\xef\xbb\xbf/;
 
+function decodeUtf16(input: Bytes): ByteString {
+  try {
+    return encodeText(textOf(input));
+  } catch (error) {
+    if (!(error instanceof NotText)) throw error;
+    throw new CliError("TE0002", `standard input, line ${error.line}: ${error.message}`, { fix: "trimast kv txn --help" });
+  }
+}
+
 /** Unlike etcdctl, `trimast kv` needs no blank lines after the last part. */
 export async function parseTxnInput(input: Bytes): Promise<TxnRequest> {
   const bytes = latin1(input);
-  const lines = (UTF16_MARK.test(bytes) ? encodeText(textOf(input)) : bytes.replace(UTF8_MARK, "")).split(/\r\n?|\n/);
+  const lines = (UTF16_MARK.test(bytes) ? decodeUtf16(input) : bytes.replace(UTF8_MARK, "")).split(/\r\n?|\n/);
   let next = 0;
   const request = await readTxn({ dialect: "kv", readLine: async () => lines[next++] ?? "" });
   const fix = "write the comparisons, the requests for success and those for failure, with exactly one blank line after each part";

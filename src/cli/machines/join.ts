@@ -53,7 +53,7 @@ function readToken(flags: JoinFlags): JoinToken {
   if (flags.token !== undefined && flags.tokenFile !== undefined)
     throw new CliError("TE0002", "the token is given twice", { fix: "pass the token either on the command line or with --token-file" });
 
-  const text = readSecretFlag("--token", flags.token, flags.tokenFile);
+  const text = readSecretFlag("--token", flags.token, flags.tokenFile)?.trim();
   const token = parseJoinToken(text ?? "");
   const fix = "run trimast token create on a master, which prints the complete join command";
   if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "incomplete"}`, { fix });

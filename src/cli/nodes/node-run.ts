@@ -99,7 +99,7 @@ async function startNode(flags: NodeRunFlags, signal: AbortSignal): Promise<Runn
 }
 
 async function kubeconfigOf({ kubeconfig, server, rootDir, ...secret }: NodeRunFlags, signal: AbortSignal): Promise<string> {
-  const token = readSecretFlag("--token", secret.token, secret.tokenFile);
+  const token = readSecretFlag("--token", secret.token, secret.tokenFile)?.trim();
   if (kubeconfig !== undefined && server === undefined && token === undefined) return kubeconfig;
   if (kubeconfig !== undefined || server === undefined || token === undefined)
     throw new CliError("TE0002", "trimast node: --kubeconfig names the cluster to join, or --server and --token do", {

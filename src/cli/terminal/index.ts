@@ -2,5 +2,5 @@ export { bytesOfArgument, isNamedEtcdctl, recoverArgumentBytes } from "./argumen
 export { openInBrowser } from "./browser.js";
 export { rerunInNamespaces, runKubectl, runTrimastCommand } from "./foreground.js";
 export { readHiddenLine } from "./hidden-line.js";
-export { readFileOrStdin, userFileExists } from "./input.js";
+export { readSecretOrStdin, userFileExists } from "./input.js";
 export { hideSecrets, isNamedEtcd, showAsEtcd } from "./process-title.js";

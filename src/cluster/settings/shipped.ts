@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import { NotText } from "../../lib/base/index.js";
-import { readText } from "../../lib/host/text/index.js";
+import { FileNotText, readText } from "../../lib/host/text/index.js";
 import { ConfigError } from "./error.js";
 import { DEFAULT_STORE } from "./keys.js";
 import type { FileSettings } from "./parse.js";
@@ -62,7 +61,7 @@ function readConfigText(file: string): string {
   try {
     return readText(file);
   } catch (error) {
-    if (error instanceof NotText) throw new ConfigError(file, { line: error.line, col: 1 }, error.message);
+    if (error instanceof FileNotText) throw new ConfigError(file, { line: error.line, col: 1 }, error.reason);
     throw new ConfigError(file, { line: 1, col: 1 }, `cannot be read: ${(error as Error).message}`);
   }
 }

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { NotText, textOf } from "../../lib/base/index.js";
+import { readSecretFile } from "../../lib/host/text/index.js";
 import { OperationError } from "../../operations/base/index.js";
 import { type Env, type EtcdSettings, flagKind } from "./flags.js";
 import type { StartContext } from "./initial-cluster.js";
@@ -33,20 +33,12 @@ export function readRootPassword(env: Env): string | undefined {
 }
 
 function readPasswordFile(file: string): string {
-  const refuse = (why: string): OperationError =>
-    new OperationError("wrongValue", `ETCD_ROOT_PASSWORD_FILE ${why}`, { fix: "name a readable file that holds the password" });
-  let text: string;
   try {
-    text = textOf(readFileSync(file));
+    return readSecretFile(file);
   } catch (error) {
-    // The decoder's own message would quote a byte of the password.
-    if (error instanceof NotText) throw refuse("names a file that is no text in UTF-8 or UTF-16");
-    // The path is left out, because the variable may hold the password by mistake.
-    throw refuse(`cannot be read: ${(error as NodeJS.ErrnoException).code}`);
+    const fix = "name a readable file that holds the password";
+    throw new OperationError("wrongValue", `ETCD_ROOT_PASSWORD_FILE ${(error as Error).message}`, { fix });
   }
-  const password = text.replace(/(?<![\r\n])[\r\n]+$/, "");
-  if (password === "") throw refuse("names an empty file");
-  return password;
 }
 
 interface Surroundings extends StartContext {

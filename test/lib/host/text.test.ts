@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
+import { readClusterConfig } from "../../../src/cluster/settings/index.js";
 import { textOf } from "../../../src/lib/base/index.js";
 import { readText } from "../../../src/lib/host/text/index.js";
 import { readSettingsText, settingsPath } from "../../../src/master/machine/settings.js";
@@ -37,6 +38,11 @@ describe("a file of text", () => {
     writeFileSync(file, bytes);
     expect(() => readText(file)).toThrow(message);
     expect(() => readText(file)).toThrow(/file\.yaml, .*save it as UTF-8$/);
+  });
+  test.each(REFUSED)("in %s is named once if it is a cluster's file", async (_name, bytes) => {
+    writeFileSync(file, bytes);
+    const message = await readClusterConfig(file).then(String, (error: Error) => error.message);
+    expect(message.match(/file\.yaml|save it as UTF-8/g)).toEqual(["file.yaml", "save it as UTF-8"]);
   });
   test.each(SAVED)("in %s reaches a joining master as it was written", (_name, bytes) => {
     writeFileSync(settingsPath(directory), bytes);

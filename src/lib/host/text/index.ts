@@ -1,1 +1,2 @@
-export { readText } from "./read-text.js";
+export { readSecretFile } from "./read-secret.js";
+export { FileNotText, readText } from "./read-text.js";
