@@ -1192,6 +1192,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/journal": { may: ["faults/injector", "faults/table", "lib/host/process"], node: true },
   "testing/try": {
     may: [
+      "cluster/settings",
       "kube/secrets",
       "testing/cluster",
       "faults/conduct",

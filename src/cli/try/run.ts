@@ -141,9 +141,8 @@ function buildCommandEnv(spec: ClusterSpec, dataDir: string, tempDir: string): N
     .flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1))
     .map((url) => toOpenStoreUrl(spec, url));
   return {
-    ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir }),
+    ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, tempDir, dataDir }),
     ...writeStoreCertificates(spec, { dataDir, tempDir }),
-    TRIMAST_DATA_DIR: dataDir,
   };
 }
 

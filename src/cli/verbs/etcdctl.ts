@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { TEMPORARY_CLUSTER_VARIABLE } from "../../cluster/settings/index.js";
 import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.js";
 import { ignoresHangup } from "../../lib/host/start/index.js";
 import { type ExitCode, toCliError } from "../errors.js";
@@ -12,7 +13,7 @@ const STOP_SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** These are etcdctl's exit codes for a general error and for bad arguments. */
 const [FAILED, BAD_ARGUMENTS] = [1, 128];
 
-/** Runs etcdctl's command line. Under the name `etcdctl` it knows nothing of Trimast's clusters. */
+/** Runs etcdctl's command line. Under the name `etcdctl` it knows no cluster of Trimast but a temporary one. */
 export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCode> {
   const words = args.map(bytesOfArgument).filter((word) => word !== undefined);
   if (words.length < args.length) {
@@ -31,6 +32,7 @@ export async function etcdctl(args: readonly string[], out: Out): Promise<ExitCo
     complain: (text) => out.complain(text),
     listenForStop: handleStopSignals(),
     ignoresHangup: ignoresHangup(),
+    findTemporaryCluster,
     findCluster: isLink ? undefined : (choice) => findCluster(choice, args),
   };
   return (await runEtcdctl(words, environment)) as ExitCode;
@@ -44,6 +46,17 @@ function handleStopSignals(): Environment["listenForStop"] {
     const stop = new AbortController();
     for (const signal of STOP_SIGNALS) process.on(signal, () => stop.abort()).off(signal, exit);
     return stop.signal;
+  };
+}
+
+async function findTemporaryCluster(): Promise<LocalCluster | undefined> {
+  if (!process.env[TEMPORARY_CLUSTER_VARIABLE]) return undefined;
+  const { readTls } = await import("../../operations/store-tls/index.js");
+  const fileOf = (name: string) => ({ value: process.env[name] || undefined, from: name });
+  const tls = readTls({ ca: fileOf("ETCD_CACERT"), cert: fileOf("ETCD_CERT"), key: fileOf("ETCD_KEY") });
+  return {
+    endpoints: (process.env["ETCD_ENDPOINTS"] ?? "").split(",").filter((url) => url !== ""),
+    optionsFor: (endpoints) => ({ endpoints, ignoreProxy: true, ...(tls && { tls }) }),
   };
 }
 

@@ -14,6 +14,7 @@ export {
   withHost,
   withoutBindHosts,
 } from "./bind.js";
+export { choosesCluster, TEMPORARY_CLUSTER_VARIABLE } from "./cluster-variables.js";
 export { nameClusterInHint, rewriteOwnWords } from "./command-hints.js";
 export { AUTO_COMPACTION } from "./compaction.js";
 export {
@@ -83,7 +84,7 @@ export {
 export { forMaster } from "./tls.js";
 export { tlsFiles } from "./tls-files.js";
 export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.js";
-export { oneOf } from "./values.js";
+export { oneOf, users } from "./values.js";
 export type { Resolved } from "./variables.js";
 export { readFlagOrEnv } from "./variables.js";
 export { VERSION } from "./version.js";

@@ -22,6 +22,8 @@ export interface Environment {
   listenForStop(): AbortSignal;
   /** True if this process ignores SIGHUP, so that the commands which it runs must do so too. */
   readonly ignoresHangup?: boolean;
+  /** Returns the cluster of `trimast run` or of a test, inside which it takes the place of etcdctl's default endpoint. */
+  readonly findTemporaryCluster?: () => Promise<LocalCluster | undefined>;
   /** Finds the cluster for a command without endpoints. Without one, the command uses etcdctl's default endpoint. */
   readonly findCluster?:
     | ((choice: { readonly name: string | undefined; readonly dataDir: string | undefined }) => Promise<LocalCluster | undefined>)

@@ -17,7 +17,8 @@ export interface Target extends LocalCluster {
 }
 
 export async function resolveTarget(line: ParsedLine, environment: Environment): Promise<Target> {
-  const local = await findLocalCluster(line, environment);
+  const local =
+    (await findLocalCluster(line, environment)) ?? (hasEndpoints(line) ? undefined : await environment.findTemporaryCluster?.());
   const endpoints = local?.endpoints ?? (await resolveEndpoints(line, environment));
   const tls = readTls(line);
   const transport = readTransport(line);
@@ -28,10 +29,12 @@ export async function resolveTarget(line: ParsedLine, environment: Environment):
   return { endpoints, optionsFor, isLocal: local !== undefined };
 }
 
+const hasEndpoints = (line: ParsedLine): boolean => line.has("endpoints") || line.string("discovery-srv") !== "";
+
 async function findLocalCluster(line: ParsedLine, { findCluster }: Environment): Promise<LocalCluster | undefined> {
   if (findCluster === undefined) return undefined;
   const [name, dataDir] = ["name", "data-dir"].map((flag) => (line.has(flag) ? decodeText(line.string(flag)) : undefined));
-  const choices = [line.has("endpoints") || line.has("discovery-srv"), name !== undefined, dataDir !== undefined];
+  const choices = [hasEndpoints(line), name !== undefined, dataDir !== undefined];
   if (choices.filter(Boolean).length > 1)
     throw badArgs("--name, --data-dir and endpoints (also those of ETCDCTL_ENDPOINTS) each choose a cluster; give only one of them");
   if (name === "" || dataDir === "") throw badArgs("--name or --data-dir is empty");

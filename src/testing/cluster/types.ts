@@ -43,7 +43,7 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
   /** Opens a loopback socket for clients of the store, and resolves to its URL. Several URLs are separated by commas. */
   grpc(credentials?: Credentials): Promise<string>;
-  /** Returns the environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
+  /** Returns the environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS, and without variables that choose another cluster. */
   env(credentials?: Credentials): Promise<Record<string, string | undefined>>;
 
   /** Returns the name of the Raft leader, or undefined while there is none. */

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join, posix } from "node:path";
+import { choosesCluster } from "../../../cluster/settings/index.js";
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { ConfigMap, VolumeMount } from "../../../kube/api/index.js";
 import { type Bytes, parseJson, utf8, utf8Text } from "../../../lib/base/index.js";
@@ -22,8 +23,8 @@ const LOCAL_NODE: NodeView = {
   podIps: ["127.0.0.1"],
   allocatable: { cpu: `${availableParallelism()}`, memory: `${totalmem()}` },
 };
-/** These variables are not passed on, because they describe the image or would point to another cluster. */
-const EXCLUDED_VARIABLES = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
+/** These variables are not passed on, because they describe the image. */
+const IMAGE_VARIABLES = ["PATH", "HOME"];
 
 const SERVICE_ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -94,7 +95,7 @@ export class LocalContainer {
    */
   get env(): NodeJS.ProcessEnv {
     const paths = this.#volumeMounts.map(({ mountPath }) => mountPath);
-    const inherited = [...this.#variables].filter(([name]) => !EXCLUDED_VARIABLES.includes(name));
+    const inherited = [...this.#variables].filter(([name, value]) => !IMAGE_VARIABLES.includes(name) && !choosesCluster(name, value));
     const hasToken = this.#files.has(this.#localPath(`${SERVICE_ACCOUNT_PATH}/token`));
     const server = hasToken ? this.#options.inClusterConfig?.server : undefined;
     return {
