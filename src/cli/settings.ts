@@ -18,7 +18,9 @@ import {
   readFlagOrEnv,
   resolveConfigPath,
   resolveSpec,
+  type ServingSettings,
   type SettingsLayer,
+  users,
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
 import { assertContainersSupported } from "./platform.js";
@@ -37,6 +39,7 @@ const SETTING_FLAG_EXAMPLES = {
   roles: "store,apiserver",
   schedulerConfig: "FILE",
   grpcServer: "wire",
+  allowedUsers: "997",
   nodes: "3",
   runtime: "containers",
   // This counts the nodes that run real containers, whereas `nodes` counts simulated ones.
@@ -49,8 +52,11 @@ const SETTING_FLAG_EXAMPLES = {
 type FlagKey = keyof typeof SETTING_FLAG_EXAMPLES;
 const ALL_FLAGS = Object.keys(SETTING_FLAG_EXAMPLES) as readonly FlagKey[];
 /** `trimast master` accepts only these flags from the list above. */
-const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
+const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer", "allowedUsers"];
 const FLAGS_WITHOUT_ENV_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
+/** These are set per master, so they are not in the table of cluster-wide settings. */
+const PER_MASTER_SCHEMAS = { grpcServer: oneOf(...GRPC_ADAPTERS), allowedUsers: users };
+type AllowedUsers = NonNullable<ServingSettings["allowedUsers"]>;
 
 export interface ClusterFlags {
   readonly masters?: string;
@@ -81,8 +87,7 @@ function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: No
   const rawValue = flagValue ?? variable?.value;
   if (rawValue === undefined) return {};
 
-  // `grpcServer` is set per master, so it is not in the table of cluster-wide settings.
-  const schema = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE_SETTINGS[key].type;
+  const schema = key === "grpcServer" || key === "allowedUsers" ? PER_MASTER_SCHEMAS[key] : CLUSTER_WIDE_SETTINGS[key].type;
   // This check only narrows the type: the table also has sections that group other settings, but no flag refers to one.
   const isNestedSection = !("read" in schema);
   if (isNestedSection) return {};
@@ -94,7 +99,7 @@ function readSettingFlag(key: FlagKey, flagValue: SettingFlags[FlagKey], env: No
     throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, {
       fix: `leave it out, or --${name} ${SETTING_FLAG_EXAMPLES[key]}`,
     });
-  return { [key]: value };
+  return key === "allowedUsers" ? { serving: { [key]: value as AllowedUsers } } : { [key]: value };
 }
 
 /** Returns true for `--ports auto`, which chooses free ports. */

@@ -51,6 +51,14 @@ test("every key has a sample, or a test of its own", () => {
   expect(keys.filter((key) => !(key in SAMPLES))).toEqual(["dualStack", "encryptionConfig"]);
 });
 
+test("--allowed-users keeps the file's other listener settings, and lasts until a file is given again", () => {
+  const opened = start({ allowedUsers: 997, allowedHosts: "x" }, { flags: { serving: { allowedUsers: ["*"] } } });
+  expect(() => start({}, { stored: start({}), isFromFile: false, flags: { serving: { allowedUsers: ["*"] } } })).not.toThrow();
+  const usersAfter = (isFromFile: boolean) => start({}, { stored: opened, isFromFile }).spec.masters[0]?.serving?.allowedUsers;
+  expect(opened.spec.masters[0]?.serving).toEqual({ allowedUsers: ["*"], allowedHosts: ["x"] });
+  expect([usersAfter(false), usersAfter(true)]).toEqual([["*"], undefined]);
+});
+
 describe.each(["up", "master"] as const)("%s", (way) => {
   test.each(Object.entries(SAMPLES))("%s counts while the file has it, and its removal is reported", (key, value) => {
     const rest = BESIDE[key] ?? {};

@@ -15,6 +15,7 @@ import { Workshop } from "../kit/command-line.js";
 import { missingProgram, missingRoot } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { nodeOptionsWith } from "../kit/node-options.js";
+import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 
@@ -53,7 +54,7 @@ async function getHealthAs(uid: number): Promise<string> {
   return (await promisify(execFile)("bash", ["-c", script], { uid, gid: uid, cwd: "/" })).stdout;
 }
 
-const needsLsof = test.skipIf(lacks(missingRoot() ?? missingProgram("lsof")));
+const needsLsof = test.skipIf(lacks(missingRoot() ?? missingProgram("lsof", "curl")));
 
 needsLsof("on macOS the store refuses another user, also after a restart and without cluster.json", () =>
   commandsIn(preload(MACOS))(async (done) => {
@@ -69,15 +70,48 @@ needsLsof("on macOS the store refuses another user, also after a restart and wit
   }),
 );
 
-needsLsof("on macOS a lookup that fails its test leaves the store open, with a warning", () => {
+needsLsof("on macOS a lookup that fails refuses everyone, and names the flag that opens the store", () => {
   const brokenLsof = `const processes = require("node:child_process"), { execFile } = processes;
     processes.execFile = (program, ...rest) => execFile(program.endsWith("/lsof") ? "/bin/true" : program, ...rest);`;
   return commandsIn(preload(MACOS + brokenLsof))(async (done) => {
     const output = await done(...UP_STORE, "--masters", "1");
-    expect(output).toContain("cannot tell local users apart");
-    expect(output).toContain("open to every user of this machine");
+    expect(output).toMatch(/will refuse its own user.*--allowed-users '\*'/);
+    expect(await getHealthAs(STRANGER), violation("another user was admitted")).toMatch(/403.*--allowed-users '\*'/s);
+    await done("down", ...DATA);
+    expect(await done(...UP_STORE, "--allowed-users", "*")).toContain("open to every user of this machine");
     expect(await getHealthAs(STRANGER)).toContain("200 OK");
   });
+});
+
+/** This module prints whether the store at `url` serves root and another user. */
+const PROBE = `import { execFile } from "node:child_process";
+  const ask = (url, uid) => new Promise((resolve) => execFile("curl", ["-sf", "-m", "30", url + "/version"], { uid, gid: uid, cwd: "/", env: {} },
+    (error) => resolve(error === null ? "served" : "refused")));
+  export const probe = async (url) => console.log("root", await ask(url, 0), "stranger", await ask(url, ${STRANGER}));`;
+const importOf = (entry: string): string => `await import(${JSON.stringify(resolve(`dist/lib/${entry}.js`))})`;
+const PORTS: Readonly<Record<string, (port: number) => string>> = {
+  "trimast/testing": () => `await using cluster = await (${importOf("testing")}).startCluster(); await probe(await cluster.grpc());`,
+  "trimast/kv": (port) =>
+    `await using store = await (${importOf("kv")}).open({ dataDir: "kv", listen: "127.0.0.1:${port}" }); await probe("http://127.0.0.1:${port}");`,
+};
+
+for (const [name, open] of Object.entries(PORTS))
+  needsLsof(`on macOS the port of ${name} refuses another user, unless TRIMAST_ALLOWED_USERS admits it`, async () => {
+    const [port = 0] = await freePorts(1);
+    at.write("probe.mjs", `${PROBE}\n${open(port)}`);
+    const play = async (more: object): Promise<string> => {
+      const env = { ...process.env, ...preload(MACOS), ...more };
+      return (await promisify(execFile)(process.execPath, ["probe.mjs"], { cwd: at.directory, env })).stdout;
+    };
+    expect(await play({}), violation("another user was admitted")).toBe("root served stranger refused\n");
+    expect(await play({ TRIMAST_ALLOWED_USERS: "*" })).toBe("root served stranger served\n");
+  });
+
+needsLsof("on macOS the relay of run refuses another user", async () => {
+  at.write("probe.mjs", `${PROBE}\nawait probe(process.env.ETCD_ENDPOINTS.split(",")[0]);`);
+  const args = ["run", "--chaos", "--roles", "store", "--no-recording", "--", process.execPath, "probe.mjs"];
+  const { stdout } = await at.run(args, { env: preload(MACOS) });
+  expect(stdout, violation("another user was admitted")).toContain("root served stranger refused");
 });
 
 test.each([

@@ -74,6 +74,7 @@ function quiet(command: Command, out: Out): void {
 const dataDir = (command: Command): Command => command.option("--data-dir <dir>", CLUSTER_DIRECTORY);
 
 const ROLES_HELP = `components of each master, separated by commas; store is required (default: ${ROLES.join()})`;
+const ALLOWED_USERS_HELP = "more local users that may use the store without TLS, separated by commas; * for all";
 
 const describesCluster = (command: Command): Command =>
   command
@@ -85,6 +86,7 @@ const describesCluster = (command: Command): Command =>
     .option("--images <files...>", "with --runtime: image archives or OCI layouts that pods may use")
     .option("--dual-stack", "give Services and pods IPv6 addresses too; cannot be undone")
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
+    .option("--allowed-users <uids>", ALLOWED_USERS_HELP)
     .option("--config <file>", "a cluster configuration (cluster-configs/*.yaml)");
 
 function addRunning(program: Command, out: Out, done: Done): void {
@@ -102,6 +104,7 @@ function addRunning(program: Command, out: Out, done: Done): void {
   dataDir(program.command("master"))
     .requiredOption("--name <name>", "name of the master to run, as in the configuration")
     .option("--config <file>", "the cluster configuration")
+    .option("--allowed-users <uids>", ALLOWED_USERS_HELP)
     .option("--roles <roles>", ROLES_HELP)
     .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")

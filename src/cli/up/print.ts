@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { isInImage } from "../../cluster/control/index.js";
-import { detectClusterKind, isRemovedMaster, readClusterFile } from "../../cluster/directory/index.js";
+import { detectClusterKind, isRemovedMaster } from "../../cluster/directory/index.js";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.js";
@@ -73,8 +73,7 @@ function announce({ plan, supervisor, readyMs, context }: MastersReady, flags: U
   const api = front === undefined ? {} : { api: { url: front, kubeconfig: resolve(kubeconfigPath(plan.dataDir)) } };
   const link = dashboardLink(plan.dataDir);
   const isOpenedInPlainText = storeBindHost !== undefined && clientUrls.some((url) => url.startsWith("http:"));
-  const canFindUsers = process.platform === "linux" || readClusterFile(plan.dataDir)?.hasUserLookup === true;
-  const isOpen = isOpenedInPlainText || isOpenToAll(plan.spec.masters, canFindUsers);
+  const isOpen = isOpenedInPlainText || isOpenToAll(plan.spec.masters);
   const facts = {
     version: VERSION,
     dataDir: plan.dataDir,

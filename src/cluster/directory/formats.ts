@@ -62,8 +62,6 @@ export interface ClusterFile {
   readonly directory?: DirectoryRef;
   /** The directory of which this one is a copy, until masters have started here. It is derived when the file is read, and not stored. */
   readonly copiedFrom?: string;
-  /** True if `up` has found that the programs which name the user behind a connection work. Linux does not need them. */
-  readonly hasUserLookup?: boolean | undefined;
   /** The recording that this cluster replays. */
   readonly recording?: string;
   /** Where the dashboard was put at the last start. */

@@ -11,10 +11,10 @@ import { isAlive } from "./process-state.js";
 /** The contents of cluster.json, from the arguments of the masters' last start. undefined where no master's log is there: without
  *  one there is no cluster, whatever a start that failed has left. */
 export function rebuildClusterFile(dataDir: string): ClusterFile | undefined {
-  const { cluster: spec, hasUserLookup } = readLastStart(dataDir) ?? {};
+  const spec = readLastStart(dataDir)?.cluster;
   if (!spec?.masters.some((m) => hasTrimastWal(masterDirectory(dataDir, m.name)))) return undefined;
   const masters = spec.masters.flatMap((m) => livingMaster(dataDir, m.name) ?? []);
-  return { formatVersion: 1, spec, origin: `${clusterFilePath(dataDir)}, made again`, masters, ...(hasUserLookup && { hasUserLookup }) };
+  return { formatVersion: 1, spec, origin: `${clusterFilePath(dataDir)}, made again`, masters };
 }
 
 /** For a cluster.json that is lost for good: directories with a master's log, and the processes that have them open. */

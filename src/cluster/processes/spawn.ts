@@ -3,15 +3,7 @@ import { dirname, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
 import type { MasterMessage, MasterProgram } from "../control/index.js";
-import {
-  argumentsPath,
-  controlSocketPath,
-  hasRemoteMasters,
-  logDirectory,
-  logPath,
-  masterDirectory,
-  readClusterFile,
-} from "../directory/index.js";
+import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.js";
 import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
 import type { ClusterSpec, MasterArguments } from "../settings/index.js";
 import type { SharedAddresses } from "./addresses.js";
@@ -30,8 +22,6 @@ export interface SpawnOptions {
   /** True if other masters already accept connections on the shared socket. */
   readonly joinsFront: boolean;
   readonly program: MasterProgram;
-  /** `up` passes the result of its test. Later starts take it from cluster.json. */
-  readonly hasUserLookup?: boolean | undefined;
 }
 
 /** The arguments of a master that a supervisor starts. */
@@ -100,7 +90,6 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
   const file = argumentsPath(options.dataDir, name);
   mkdirSync(dirname(file), { recursive: true, mode: DIRECTORY_MODE });
   const { dashboardUrl, isFrontInUse } = options.addresses;
-  const hasUserLookup = process.platform !== "linux" && (options.hasUserLookup ?? readClusterFile(options.dataDir)?.hasUserLookup);
   const args: SpawnArguments = {
     cluster: options.cluster,
     name,
@@ -114,7 +103,6 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     ...(options.cluster.masters.some((m) => m.name === name && hasRemoteMasters(options.cluster, m)) ? { dataDecides: true } : {}),
     isSupervised: true,
     joinsFront: options.joinsFront,
-    ...(hasUserLookup && { hasUserLookup }),
     ...(isFrontInUse && { lacksSharedSocket: true }),
     ...(dashboardUrl !== undefined && { dashboard: dashboardUrl }),
   };

@@ -39,8 +39,6 @@ export interface SupervisorOptions {
   readonly attached: boolean;
   /** A master that dies is started again. */
   readonly restart: boolean;
-  /** Whether the masters look up local users with the system's programs. By default, cluster.json decides. */
-  readonly hasUserLookup?: boolean;
   readonly onEvent: (event: SupervisorEvent) => void;
 }
 
@@ -130,7 +128,7 @@ export class Supervisor {
       const isMissing = (name: string): boolean => !this.#runs.has(name) && cluster.masters.some((m) => m.name === name);
       const missing = this.#stopping ? [] : this.#members(names).filter(isMissing);
       const joinsFront = this.#sharesFront && hasLiveMasters(dataDir);
-      const shared = { dataDir, cluster, attached, addresses, joinsFront, hasUserLookup: this.#options.hasUserLookup };
+      const shared = { dataDir, cluster, attached, addresses, joinsFront };
       for (const name of missing) this.#spawn(name, { ...shared, program: program ?? ownProgram() });
       this.#started = Math.max(this.#started, missing.length);
     } finally {

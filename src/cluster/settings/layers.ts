@@ -114,8 +114,8 @@ export function buildProvenance(
 
 /** Returns the origin of one of the settings that were stored when the cluster last started. */
 export function findStoredOrigin(key: LayerKey, stored: SettingsLayer, provenance: Provenance | undefined): Origin {
-  // The etcd store's settings and the listener settings can only come from the configuration file. They may grant access, which
-  // must be revoked when they are removed from the file. So they count as "file" even if there is no record of their source.
+  // The etcd store's settings and the listener settings come from the configuration file, except for --allowed-users. They may grant access,
+  // which must be revoked when they are removed from the file. So they count as "file" whatever the record says.
   if (key === "store" || key === "serving") return "file";
   // This setting comes from the --grpc-server flag, not from the configuration file.
   if (key === "grpcServer") return "chosen";

@@ -93,11 +93,15 @@ export interface SettingsChange {
   readonly next: ClusterSpec;
   /** The user's configuration file. It is present only if `next` was read from that file. */
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
+  /** The keys that the user has set with a flag of their own, which confirms the change. */
+  readonly flagged?: readonly string[];
 }
 
 /** Returns the weakened protections, except those whose removal the user has confirmed in `spec.unset`. */
-const findUnconfirmedWeakenings = ({ previous, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
-  Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(previous, next) && !file?.unset?.includes(key));
+const findUnconfirmedWeakenings = ({ previous, next, file, flagged = [] }: SettingsChange): readonly (readonly [string, Protection])[] =>
+  Object.entries(PROTECTIONS).filter(
+    ([key, { isWeakened }]) => isWeakened(previous, next) && !file?.unset?.includes(key) && !flagged.includes(key),
+  );
 
 /**
  * Returns the keys of the protections that are weakened without confirmation, for callers that report them with their own advice.

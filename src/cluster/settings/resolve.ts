@@ -65,7 +65,10 @@ export function resolveSpec(input: SpecSources): Resolution {
   const context: MergeContext = { ...sources, previous, hasFixedPorts: portMode === "fixed" && !sources.wantsAutoPorts };
 
   const layers = buildLayers(context);
-  const configured = { ...layers.inherited, ...layers.retained, ...layers.file, ...layers.flags };
+  const beforeFlags = { ...layers.inherited, ...layers.retained, ...layers.file };
+  const configured = { ...beforeFlags, ...layers.flags };
+  // --allowed-users replaces one of the listeners' settings, and keeps the others.
+  if (layers.flags.serving !== undefined) configured.serving = { ...beforeFlags.serving, ...layers.flags.serving };
   const triesToDisableDualStack = previous.dualStack === true && configured.dualStack === false;
   if (triesToDisableDualStack) configured.dualStack = true;
 

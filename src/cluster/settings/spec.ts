@@ -45,11 +45,10 @@ export interface ServingSettings extends Partial<Settings<typeof SERVING>> {
   readonly keepAliveTimeoutMs?: number;
 }
 
-/** Whether other users of the machine reach the store in plain text. `canFindUsers` is true if the masters look up who connects. */
-export const isOpenToAll = (masters: readonly MasterSpec[], canFindUsers: boolean): boolean =>
+/** Whether other users of the machine reach the store in plain text. */
+export const isOpenToAll = (masters: readonly MasterSpec[]): boolean =>
   masters.some(
-    ({ clientUrls, serving }) =>
-      clientUrls.some((url) => !isSecure(url) && !isUnix(url)) && (!canFindUsers || serving?.allowedUsers?.includes("*") === true),
+    ({ clientUrls, serving }) => clientUrls.some((url) => !isSecure(url) && !isUnix(url)) && serving?.allowedUsers?.includes("*") === true,
   );
 
 export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE_SETTINGS>> {
@@ -101,8 +100,6 @@ export interface MasterArguments {
   readonly attached?: boolean;
   readonly logFormat?: "json" | "text";
   readonly logLevel?: "debug" | "info" | "warn" | "error";
-  /** @internal If true, local users are looked up with the programs of macOS or Windows, which `up` has tested. */
-  readonly hasUserLookup?: boolean;
 }
 
 export type ServiceCommand = "serve" | "master";

@@ -23,8 +23,9 @@ export function checkChangesSinceLastStart(sources: SpecSources, spec: ClusterSp
   const { requested, isFromFile, isBuiltInFile = false, stored } = sources;
   if (stored === undefined) return [];
   const userFile = isFromFile && !isBuiltInFile ? requested : undefined;
-  // Only a file of the user's own may weaken a security setting. Without one, this call throws for any weakening.
-  const weakened = checkWeakenedSettings({ previous: stored.spec, next: spec, file: userFile });
+  const flagged = Object.keys(sources.flags?.serving ?? {});
+  // Only a file of the user's own, or the setting's own flag, may weaken a security setting. This call throws for any other weakening.
+  const weakened = checkWeakenedSettings({ previous: stored.spec, next: spec, file: userFile, flagged });
   if (!isFromFile) return [];
 
   // Some settings have another name in the file than in the code, and warnings use the name in the file.

@@ -32,7 +32,7 @@ export const LISTENERS: Readonly<Record<string, Listener>> = {
   },
   "Store without TLS": {
     address: "Loopback: 2379, 2380, 22379, ...",
-    accessControl: "On Linux, the OS user that owns the client's socket is checked",
+    accessControl: "The OS user that owns the client's socket is checked",
     allowedCallers: [],
   },
   "Dashboard: its files": { address: "Loopback: 6480", accessControl: "None", allowedCallers: LOCAL_CALLERS },

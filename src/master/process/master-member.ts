@@ -10,7 +10,6 @@ import {
   createLocalUserFilter,
   createNodeClock,
   createNodeRandom,
-  createProgramOwners,
   grpcNet,
   type WireNetOptions,
   wireNet,
@@ -49,8 +48,7 @@ export async function prepareMember(options: StartOptions, spec: MasterSpec, dis
   const security = await loadTlsConfig(options.cluster, spec, { dataDir, clusterDir: launchMode.clusterDir ?? dataDir, log });
   const handleGuardRequest = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.handlePeerRequest(path, request);
   // `spec.serving` holds the settings for serving clients. The filter admits or rejects a local connection based on its Unix user.
-  const owners = options.hasUserLookup ? createProgramOwners() : undefined;
-  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers ?? [], log, owners, (reason) =>
+  const localUserFilter = createLocalUserFilter(spec.serving?.allowedUsers, log, undefined, (reason) =>
     noteRefusedUser(options.faults.clients.store, reason),
   );
   const limits = { ...PEER_LIMITS, silenceMs: deriveTimeouts(options.cluster.store).linkSilenceMs };

@@ -2,10 +2,8 @@ import { get, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
 import { SILENT } from "../../lib/host/index.js";
-import { type AdmitSocket, createLocalUserFilter, createProgramOwners, testOwnConnection } from "../../lib/host/node/index.js";
+import { type AdmitSocket, createLocalUserFilter, testOwnConnection } from "../../lib/host/node/index.js";
 
-const IS_LINUX = process.platform === "linux";
-const ON_FAILURE = IS_LINUX ? "would refuse its own user" : "would admit every local user, because it cannot recognize its own";
 const RESPONSE_MS_MAX = 5_000;
 const FORBIDDEN = 403;
 
@@ -14,7 +12,7 @@ const FORBIDDEN = 403;
  * running master that refuses this user: a master may have been started in another environment.
  */
 export async function findLocalUserWarnings(dataDir: string): Promise<readonly string[]> {
-  const admit = createLocalUserFilter([], SILENT, IS_LINUX ? undefined : createProgramOwners());
+  const admit = createLocalUserFilter([], SILENT);
   if (admit === undefined) return [];
   const warnings = await Promise.all([checkOwnConnection(admit), ...listPlainUrls(dataDir).map(checkMaster)]);
   return warnings.filter((warning) => warning !== undefined);
@@ -30,7 +28,7 @@ function listPlainUrls(dataDir: string): readonly string[] {
 
 const checkOwnConnection = (admit: AdmitSocket): Promise<string | undefined> =>
   testOwnConnection(admit).then(
-    (refusal) => refusal && `a store without TLS that is started here ${ON_FAILURE}: ${refusal}`,
+    (refusal) => refusal && `a store without TLS that is started here would refuse its own user: ${refusal}`,
     (error: unknown) => `cannot test a connection over loopback: ${String(error)}`,
   );
 

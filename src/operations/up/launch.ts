@@ -39,12 +39,12 @@ import type { UpPlan } from "./plan.js";
 export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Unlock): Promise<UpOutcome> {
   const { dataDir, attached, restart, signal, report } = options;
   await endSurvivingComponents(plan);
-  const hasUserLookup = await testUserLookup(plan, options);
+  await testUserLookup(plan, options);
   if (signal?.aborted) return "interrupted";
   const onEvent = (event: SupervisorEvent): void => report({ kind: "supervisor", event });
-  const supervisor = new Supervisor({ dataDir, cluster: plan.spec, attached, restart, hasUserLookup, onEvent });
+  const supervisor = new Supervisor({ dataDir, cluster: plan.spec, attached, restart, onEvent });
   const ended = attached ? untilStopped(supervisor, options) : undefined;
-  await spawnMasters(supervisor, plan, hasUserLookup);
+  await spawnMasters(supervisor, plan);
   const isOver = (): boolean => ended?.stopping() === true;
   if (ended?.stopping()) return ended.done;
   const started = new StartedProcesses(dataDir);
@@ -118,14 +118,14 @@ async function endSurvivingComponents({ dataDir, spec }: UpPlan): Promise<void> 
 }
 
 /** The settings are stored while the masters load, and before the first of them can ask to be recorded. */
-async function spawnMasters(supervisor: Supervisor, plan: UpPlan, hasUserLookup: boolean): Promise<void> {
+async function spawnMasters(supervisor: Supervisor, plan: UpPlan): Promise<void> {
   const { dataDir, spec, origin } = plan;
   prepareCertificates(dataDir, spec, spec.masters);
   const names = spec.masters.map((m) => m.name);
   try {
     await supervisor.start(names);
     const provenance = buildProvenance(spec, plan);
-    const started = { spec, origin, startedBy: "up", provenance, hasUserLookup: hasUserLookup || undefined } as const;
+    const started = { spec, origin, startedBy: "up", provenance } as const;
     updateClusterFile(dataDir, (before) => ({ formatVersion: 1, masters: [], ...before, ...started }));
     if (supervisor.running.length === 1 && names.length > 1) {
       await supervisor.recorded();

@@ -1,18 +1,16 @@
-import { isOpenToAll } from "../../cluster/settings/index.js";
-import { SILENT } from "../../lib/host/index.js";
+import { isSecure, isUnix, SILENT } from "../../lib/host/index.js";
 import type { UpOptions } from "./options.js";
 import type { UpPlan } from "./plan.js";
 
 /**
- * Outside Linux, masters need the system's programs to find the user behind a connection. If those do not work, the masters would refuse
- * their own user, so this tests them first. Returns true if the masters are to use them.
+ * Outside Linux, masters need the system's programs to find the user behind a connection. If those do not work, the masters refuse their
+ * own user too. Most clients cannot show the reason of a refusal, so `up` tests the programs and warns.
  */
-export async function testUserLookup({ spec }: UpPlan, { report }: UpOptions): Promise<boolean> {
-  if (process.platform === "linux") return false;
-  const { createLocalUserFilter, createProgramOwners, testOwnConnection } = await import("../../lib/host/node/index.js");
-  const admit = createLocalUserFilter([], SILENT, createProgramOwners());
-  const failure = admit === undefined ? "this system has no lookup" : await testOwnConnection(admit).catch(String);
-  if (failure !== undefined && isOpenToAll(spec.masters, false))
-    report({ kind: "warning", text: `the store cannot tell local users apart, and admits them all: a test failed with "${failure}"` });
-  return failure === undefined;
+export async function testUserLookup({ spec }: UpPlan, { report }: UpOptions): Promise<void> {
+  const guarded = spec.masters.find(({ clientUrls }) => clientUrls.some((url) => !isSecure(url) && !isUnix(url)));
+  if (process.platform === "linux" || guarded === undefined) return;
+  const { createLocalUserFilter, testOwnConnection } = await import("../../lib/host/node/index.js");
+  const admit = createLocalUserFilter(guarded.serving?.allowedUsers, SILENT);
+  const refusal = admit && (await testOwnConnection(admit).catch(String));
+  if (refusal !== undefined) report({ kind: "warning", text: `the store will refuse its own user: ${refusal}` });
 }

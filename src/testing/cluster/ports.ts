@@ -61,7 +61,7 @@ const ALL_USERS = "";
 const NO_RELAYS = 0;
 const toEndpointsKey = (side: Side, user: string, relayCount: number): string => `${side} ${relayCount} ${user}`;
 /** The store requires no credentials, so its relays accept only connections from this process's OS user. */
-const createRelayFilter = () => createLocalUserFilter([], createNodeLog({ level: "warn" }));
+const createRelayFilter = () => createLocalUserFilter(undefined, createNodeLog({ level: "warn" }));
 
 /** Holds a cluster's listening ports and the kubeconfig files that point to them. Each is created on first use. */
 export class Ports {

@@ -1,9 +1,10 @@
 // The programs of Windows cannot run here, so these tests read samples in the form that they print.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SILENT } from "../../../src/lib/host/index.js";
-import { createLocalUserFilter, createProgramOwners, testOwnConnection } from "../../../src/lib/host/node/index.js";
+import { createLocalUserFilter, testOwnConnection } from "../../../src/lib/host/node/index.js";
+import { createProgramOwners } from "../../../src/lib/host/node/socket-owner.js";
 import { listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "../../../src/lib/host/node/socket-programs.js";
 import { selectWindowsTree } from "../../../src/lib/host/process/index.js";
 
@@ -52,7 +53,23 @@ test("a failing program refuses the connection, and so fails the test of the loo
     SILENT,
     createProgramOwners(() => Promise.reject(new Error("no such program"))),
   );
-  expect(await testOwnConnection(admit ?? expect.unreachable())).toContain("no such program");
+  expect(await testOwnConnection(admit ?? expect.unreachable())).toMatch(/no such program.*--allowed-users '\*'/);
+});
+
+test.each(["darwin", "win32"])("on %s, every port has a filter by default", (platform) => {
+  const real = process.platform;
+  Object.defineProperty(process, "platform", { value: platform });
+  onTestFinished(() => void Object.defineProperty(process, "platform", { value: real }));
+  expect(createLocalUserFilter(undefined, SILENT)).toBeTypeOf("function");
+});
+
+test("TRIMAST_ALLOWED_USERS opens a port that has no setting of its own", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TRIMAST_ALLOWED_USERS", "997, *");
+  expect(createLocalUserFilter(undefined, SILENT)).toBeUndefined();
+  expect(createLocalUserFilter([997], SILENT)).toBeTypeOf("function");
+  vi.stubEnv("TRIMAST_ALLOWED_USERS", "ann");
+  expect(() => createLocalUserFilter(undefined, SILENT)).toThrow('TRIMAST_ALLOWED_USERS has "ann"');
 });
 
 test("connections that arrive while the program runs share its next run", async () => {

@@ -12,28 +12,43 @@ export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;
 /** Users that may connect over loopback, besides root and the user that runs this process; "*" for all. */
 export type AllowedUsers = readonly (number | "*")[];
 
+/** The command line reads this variable as `--allowed-users`. Libraries have no flags, so the filter reads it for them. */
+const ALLOWED_USERS_VARIABLE = "TRIMAST_ALLOWED_USERS";
+const OPEN_TO_ALL = `use certificates (spec.tls), or admit every local user with --allowed-users '*' or ${ALLOWED_USERS_VARIABLE}='*'`;
+
+function readAllowedUsers(): AllowedUsers {
+  const names = (process.env[ALLOWED_USERS_VARIABLE] ?? "").split(",").map((name) => name.trim());
+  const wrong = names.find((name) => !/^(\*|\d{0,10})$/.test(name));
+  if (wrong !== undefined) throw new TypeError(`${ALLOWED_USERS_VARIABLE} has ${JSON.stringify(wrong)}: write users' numbers, or "*"`);
+  return names.filter((name) => name !== "").map((name) => (name === "*" ? name : Number(name)));
+}
+
 /**
  * All users of a machine share its loopback addresses, and the store requires no credentials: connections of other users are refused.
- * So is a connection whose user cannot be found. Returns undefined when all users are allowed. It also does so outside Linux, unless the
- * caller passes `owners` that it has tested.
+ * So is a connection whose user cannot be found. Returns undefined when all users are allowed.
  */
 export function createLocalUserFilter(
-  allowed: AllowedUsers,
+  configured: AllowedUsers | undefined,
   log: Log,
-  owners: Owners | undefined = process.platform === "linux" ? new SocketOwners() : undefined,
+  owners: Owners = process.platform === "linux" ? new SocketOwners() : createProgramOwners(),
   onRefusedUser?: (reason: string) => void,
 ): AdmitSocket | undefined {
-  if (owners === undefined || allowed.includes("*")) return undefined;
+  const allowed = configured ?? readAllowedUsers();
+  if (allowed.includes("*")) return undefined;
   const me = process.platform === "win32" ? OWN_WINDOWS_USER : process.getuid?.();
   const refuseUnknown = createUnknownUserRefusal(log);
   return async (socket) => {
     if (!isGuarded(socket)) return undefined;
     const owner = await owners.ownerOf(socket).catch((error: unknown) => ({ failure: String(error) }));
     if (owner === undefined) return refuseUnknown(owners.source.notFound, "debug");
-    if ("failure" in owner) return refuseUnknown(`${owners.source.name} failed: ${owner.failure}`, "warn");
+    if ("failure" in owner) {
+      const refusal = refuseUnknown(`${owners.source.name} failed: ${owner.failure}`, "warn");
+      onRefusedUser?.(refusal);
+      return refusal;
+    }
     const { user, isContained } = owner;
     if (allowed.includes(user)) return undefined;
-    const fix = "allow the user with spec.allowedUsers, or use certificates (spec.tls)";
+    const fix = "allow the user with --allowed-users or spec.allowedUsers, or use certificates (spec.tls)";
     const isOtherUser = user !== me && user !== 0;
     // A container that shares the machine's network shares its users' numbers too.
     if (!isOtherUser && !isContained) return undefined;
@@ -50,13 +65,13 @@ export function createLocalUserFilter(
  * port probe does that. Warnings are throttled, because refused clients reconnect.
  */
 function createUnknownUserRefusal(log: Log): (why: string, level: "debug" | "warn") => string {
-  const fix = 'run trimast doctor; certificates (spec.tls) or spec.allowedUsers: ["*"] make this check unnecessary';
+  const fix = `run trimast doctor; ${OPEN_TO_ALL}`;
   let nextWarningMs = 0;
   return (why, level) => {
     const shouldWarn = level === "warn" && performance.now() >= nextWarningMs;
     if (shouldWarn) nextWarningMs = performance.now() + OWNER_WARNING_MS;
     log[shouldWarn ? "warn" : "debug"]("refused a local connection whose user is unknown", { why, fix });
-    return `the connection is gone, or its user cannot be told: ${why}`;
+    return `the connection is gone, or its user cannot be told: ${why}; ${OPEN_TO_ALL}`;
   };
 }
 
@@ -168,7 +183,7 @@ export class SocketOwners extends BatchedOwners<AddressPairs> {
 export const createProgramOwners = (listUsers: ListClientUsers = process.platform === "win32" ? listWithNetstat : listWithLsof): Owners =>
   new BatchedOwners({
     name: "listing the connections",
-    notFound: 'this port answers only the user who runs it: use certificates (spec.tls), or open it to all with spec.allowedUsers: ["*"]',
+    notFound: "this port answers only the user who runs it",
     toAddress: toConnection,
     async scan(lookups) {
       const users = await listUsers(lookups.map(({ address }) => address));

@@ -26,7 +26,7 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
   const noTls = {};
   // The filter always admits the current user. Its first argument lists additional users.
-  const admit = createLocalUserFilter([], createNodeLog({ level: "warn" }));
+  const admit = createLocalUserFilter(undefined, createNodeLog({ level: "warn" }));
   const [port] = await openClientPorts(spec, noTls, { admit, serving: grpcOptions, handle });
   return assertDefined(port, "expected a listener for the client URL");
 }
