@@ -2,7 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { dashboardLink } from "../../src/cluster/processes/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
+import { TestDashboard } from "../kit/dashboard.js";
 import { until } from "../kit/until.js";
 import { askApi } from "./api.js";
 import { packDirectory } from "./archive.js";
@@ -16,6 +18,8 @@ import { runTrimast } from "./surface.js";
 
 /** Of etcd's side: key -> value, after several values each, so that there is history too. */
 export const KEPT_KEYS: Readonly<Record<string, string>> = { "a/1": "one", "a/2": "two", "b/ü": "ünï", "b/empty": "" };
+
+export const KEPT_SHUTDOWN_DELAY_MS = 50;
 
 const token = {
   ...{ apiVersion: "v1", kind: "Secret", type: "kubernetes.io/service-account-token" },
@@ -60,10 +64,11 @@ export async function recordData(root: string, directory: string): Promise<Reado
     const ran = await runTrimast(root, line.replaceAll("DIR", directory).split(" "));
     if (ran.code !== 0) throw new Error(`${line}: ${ran.stdout}${ran.stderr}`);
   };
-  writeFileSync(join(directory, "one.yaml"), configuration("kept", 1));
+  writeFileSync(join(directory, "one.yaml"), configuration("kept", 1, `shutdownDelay: ${KEPT_SHUTDOWN_DELAY_MS}ms`));
   await run("up --detach --data-dir DIR/stopped --config DIR/one.yaml --nodes 1");
   await putKeys(run, "DIR/stopped");
   const objects = await makeObjects(join(directory, "stopped"));
+  await signInAndOut(join(directory, "stopped"));
   await run("snapshot save DIR/backup.db --data-dir DIR/stopped");
   await run("down --data-dir DIR/stopped");
 
@@ -106,6 +111,12 @@ async function putKeys(run: (line: string) => Promise<void>, dataDir: string): P
   }
   await run(`kv put gone soon --data-dir ${dataDir}`);
   await run(`kv del gone --data-dir ${dataDir}`);
+}
+
+async function signInAndOut(dataDir: string): Promise<void> {
+  const dashboard = new TestDashboard(dataDir);
+  const headers = await dashboard.signIn({ link: dashboardLink(dataDir)?.split("#")[1] ?? "" });
+  await dashboard.ask("/session", { method: "DELETE", headers });
 }
 
 async function makeObjects(dataDir: string): Promise<KeptObjects> {

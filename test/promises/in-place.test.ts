@@ -40,10 +40,11 @@ async function loseAndReplaceSupervisor(at: Installation): Promise<void> {
 }
 
 test.for([
-  { version: "0.9.0", mode: "detached", startsWith: "earlier" },
+  { version: "0.10.0", mode: "detached", startsWith: "earlier" },
   ...longCases([
-    { version: "0.9.0", mode: "foreground", startsWith: "earlier" },
-    { version: "0.9.0", mode: "foreground", startsWith: "current" },
+    { version: "0.9.0", mode: "detached", startsWith: "earlier" },
+    { version: "0.10.0", mode: "foreground", startsWith: "earlier" },
+    { version: "0.10.0", mode: "foreground", startsWith: "current" },
   ]),
 ])(
   "a $mode cluster of the $startsWith release changes between $version and this one in place, and back",

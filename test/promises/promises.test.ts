@@ -21,7 +21,7 @@ import { askApi } from "./api.js";
 import { textsIn, unpackDirectory } from "./archive.js";
 import { TURN_PORT } from "./configuration.js";
 import { etcdProgramOf, readConverted } from "./converted-data.js";
-import { embeddedKv, KEPT_KEYS, type KeptObjects, readObjects } from "./data.js";
+import { embeddedKv, KEPT_KEYS, KEPT_SHUTDOWN_DELAY_MS, type KeptObjects, readObjects } from "./data.js";
 import { KEPT_ON_MACHINE, MACHINE, machineFleet } from "./machine-data.js";
 import { KEPT_FILE, missingForNode, NodeMachine, readKept } from "./node-data.js";
 import { type Outputs, observeOutputs } from "./outputs.js";
@@ -63,6 +63,11 @@ test("the formats that came with release 0.4.0 are in its data", () => {
   const plans = Object.values(JSON.parse(recordedBy("0.4.0", "plans.json").toString("utf8")) as PlanFiles);
   const actions = plans.flatMap((text) => parsePlanFile(text).plan.actions.map((action) => action.do));
   expect(new Set(actions)).toEqual(new Set(["set", "hold", "release", "time travel", "second copy", "end lease"]));
+});
+test("the formats that came with release 0.10.0 are in its data", () => {
+  const inData = (path: RegExp): readonly string[] => textsIn(recordedBy("0.10.0", "stopped.gz"), path);
+  expect(inData(/^run\/ended-session-/).map((text) => JSON.parse(text))).toEqual([{ untilMs: expect.any(Number) }]);
+  expect(inData(/^cluster\.json$/).map((text) => JSON.parse(text).spec.shutdownDelayMs)).toEqual([KEPT_SHUTDOWN_DELAY_MS]);
 });
 /** Of the clusters that a release founds. */
 const clusterVersionOf = (release: string): number => (release.localeCompare("0.4.0", "en", { numeric: true }) < 0 ? 1 : 2);
@@ -151,6 +156,8 @@ describe.each(VERSIONS)("data of release %s", (release) => {
       withRecorded("stopped", [], async (directory) => {
         await expectKeys(directory);
         await expectObjects(directory);
+        const [stored = ""] = textsIn(recorded("stopped.gz"), /^cluster\.json$/);
+        expect(readClusterFile(directory)?.spec.shutdownDelayMs).toBe(JSON.parse(stored).spec.shutdownDelayMs);
       }));
 
   if (startsClusters)

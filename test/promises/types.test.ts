@@ -10,7 +10,7 @@ import { promisingVersions } from "./upgrade/releases.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 /** Exports since the last recorded release. Each is promised with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = { "./kv": ["encodeJson"] };
+const ADDED: Readonly<Record<string, readonly string[]>> = {};
 /** A program has no use for these classes, and each would freeze a large part of the source. */
 const INTERNAL_CLASSES = /^class (StoreMember|ApiServer|Http2Connection|Peers|Cacher|Injector)\b/gm;
 
