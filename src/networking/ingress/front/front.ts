@@ -19,6 +19,7 @@ import {
   KEEP_ALIVE_MS,
   REQUEST_MS_MAX,
   REQUESTS_MAX,
+  SESSION_MEMORY_MB,
   STREAMS_MAX,
   WINDOW_BYTES,
 } from "./limits.js";
@@ -152,7 +153,7 @@ export class HttpFront {
   }
   #http2(exchanges: Exchanges): Http2Server {
     const settings = { maxConcurrentStreams: STREAMS_MAX, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: HEADER_BYTES_MAX };
-    const server = http2.createServer({ settings });
+    const server = http2.createServer({ settings, maxSessionMemory: SESSION_MEMORY_MB });
     server.on("session", (session: ServerHttp2Session) => {
       session.setLocalWindowSize(WINDOW_BYTES);
       let streams = 0;

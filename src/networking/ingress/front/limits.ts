@@ -6,8 +6,14 @@ export const REQUESTS_MAX = 16_384;
 export const STREAMS_MAX = 100;
 /** Limit of the headers of a request or a response. Node.js' default for HTTP/1.1. */
 export const HEADER_BYTES_MAX = 16 * 1024;
-/** That a client may send ahead on an HTTP/2 connection while a backend is slow. */
+/** A client or a backend may send this much ahead on an HTTP/2 stream while the other side is slow. */
 export const WINDOW_BYTES = 256 * 1024;
+/**
+ * Node.js stops reading an HTTP/2 connection that holds more than this many megabytes, which would stall all of its streams. So it is
+ * more than they can hold together: each has a window of input, less than a window of output, and headers and trailers both ways. Twice
+ * that leaves room for the bookkeeping of Node.js and nghttp2.
+ */
+export const SESSION_MEMORY_MB = Math.ceil((2 * STREAMS_MAX * (2 * WINDOW_BYTES + 4 * HEADER_BYTES_MAX)) / 1_000_000);
 /** From the connection to the end of the TLS handshake or the first bytes. */
 export const FIRST_BYTES_MS = 10_000;
 /** An HTTP/2 connection without a stream ends after this. */
@@ -23,7 +29,7 @@ export const KEEP_ALIVE_MS = 60_000;
 /** An upload may take as long as it needs; only the headers have a time limit, Node.js' default. */
 export const REQUEST_MS_MAX = 0;
 
-/** HTTP/1.1 connections to one backend. */
+/** Connections to one backend, of each protocol. */
 export const BACKEND_SOCKETS_MAX = 1_024;
 export const BACKEND_IDLE_SOCKETS_MAX = 256;
 /** An HTTP/1.1 connection gets no further requests after this time, because an endpoint may be a load balancer that only spreads new connections. */
@@ -31,8 +37,8 @@ export const BACKEND_CONNECTION_MS = 60_000;
 /** Parts of a body up to this size are copied, so that they travel with what stands before them. */
 export const JOINED_BYTES_MAX = 64 * 1024;
 /**
- * Limits the HTTP/2 connections to one backend that take new streams. Another is opened while all are in use, because a backend limits
- * the streams of each. A retired connection stays open besides these until its last stream ends.
+ * Streams to one backend are spread over this many HTTP/2 connections. More are opened only if all are full, up to BACKEND_SOCKETS_MAX.
+ * A retired connection stays open besides these until its last stream ends.
  */
 export const BACKEND_SESSIONS_MAX = 16;
 /** An HTTP/2 connection gets no further streams after this time, for the same reason as with HTTP/1.1. */

@@ -7,7 +7,10 @@ import {
   BACKEND_SESSIONS_MAX,
   BACKEND_SETTINGS_ACK_MS,
   BACKEND_SILENCE_MS,
+  BACKEND_SOCKETS_MAX,
   HEADER_BYTES_MAX,
+  SESSION_MEMORY_MB,
+  STREAMS_MAX,
   WINDOW_BYTES,
 } from "./limits.js";
 import type { Backend, Sent } from "./messages.js";
@@ -22,6 +25,8 @@ interface Session {
   readonly opening: Promise<Link>;
   /** Also those that wait until it is open. */
   streams: number;
+  /** Further streams would wait for one of these to end, because of the backend's limit or Trimast's. */
+  streamsMax: number;
   cancels: number;
   /** The connection is known to have survived this many of its cancels. */
   survivedCancels: number;
@@ -108,10 +113,15 @@ export class Sessions {
     const key = `${to.address}:${to.port}/${to.isSecure}`;
     const sessions = this.#open.get(key) ?? new Set();
     this.#open.set(key, sessions);
-    const [least] = [...sessions].sort((a, b) => Number(hasUncheckedCancel(a)) - Number(hasUncheckedCancel(b)) || a.streams - b.streams);
-    if (least !== undefined && ((least.streams === 0 && !hasUncheckedCancel(least)) || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
+    const [least] = [...sessions].sort((a, b) => rankOf(a) - rankOf(b) || a.streams - b.streams);
+    if (least !== undefined) {
+      const isIdle = least.streams === 0 && !hasUncheckedCancel(least);
+      if (isIdle || sessions.size >= (isFull(least) ? BACKEND_SOCKETS_MAX : BACKEND_SESSIONS_MAX)) return least;
+    }
     const session: Session = {
       ...{ address: to.address, streams: 0, cancels: 0, survivedCancels: 0, isRetired: false },
+      // Until the backend has sent its settings, another connection to it is the best guess.
+      streamsMax: least?.streamsMax ?? STREAMS_MAX,
       opening: this.#connect(to).then((socket) => this.#start(socket, session)),
       forget: () => {
         sessions.delete(session);
@@ -124,12 +134,15 @@ export class Sessions {
   }
   #start(socket: Socket, session: Session): Link {
     const settings = { enablePush: false, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: HEADER_BYTES_MAX };
-    const connection = http2.connect("http://backend", { createConnection: () => socket, settings });
+    const connection = http2.connect("http://backend", { createConnection: () => socket, settings, maxSessionMemory: SESSION_MEMORY_MB });
     const timer = this.#clock.after(BACKEND_SESSION_MS, () => retire(session));
     const link = { connection, socket };
     this.#all.add(link);
     // Each stream reports its own error.
     connection.on("error", () => {});
+    connection.on("remoteSettings", ({ maxConcurrentStreams = STREAMS_MAX }) => {
+      session.streamsMax = Math.min(maxConcurrentStreams, STREAMS_MAX);
+    });
     connection.on("goaway", () => retire(session));
     connection.on("close", () => {
       timer.cancel();
@@ -142,6 +155,9 @@ export class Sessions {
 }
 
 const hasUncheckedCancel = ({ cancels, survivedCancels }: Session): boolean => survivedCancels < cancels;
+const isFull = ({ streams, streamsMax }: Session): boolean => streams >= streamsMax;
+/** New streams prefer the sessions with the lowest rank. */
+const rankOf = (session: Session): number => (isFull(session) ? 2 : Number(hasUncheckedCancel(session)));
 
 function retire(session: Session): void {
   session.isRetired = true;
