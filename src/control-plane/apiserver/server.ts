@@ -3,15 +3,18 @@ import { internalError, StatusError } from "../../kube/meta/index.js";
 import { carriesSecrets, HIDDEN, withheldMessage } from "../../kube/secrets/index.js";
 import type { Log } from "../../lib/host/index.js";
 import {
+  ANONYMOUS,
   type ApiRequest,
   type ApiResponse,
   type Attributes,
   attributesOf,
+  authenticate,
   Deadlines,
   decide,
   endAt,
   endWhen,
   type Headers,
+  impersonate,
   NO_PAGE,
   type RequestInfo,
   requestInfo,
@@ -51,6 +54,11 @@ function noteFlows(headers: Map<string, string | readonly string[]>, { schema, l
   headers.set("x-kubernetes-pf-prioritylevel-uid", level.uid);
 }
 
+export type Recheck = { readonly kind: "unauthenticated" | "forbidden" } | { readonly kind: "allowed"; readonly user: User };
+
+/** A WebSocket reaches these subresources with a GET, but needs the verb "create" too. */
+const INTERACTIVE = new Set(["exec", "attach", "portforward"]);
+
 /** The complete processing of a request. All transports call it. Never rejects. */
 export class ApiServer {
   readonly #options: ServerOptions;
@@ -79,6 +87,25 @@ export class ApiServer {
       .flatMap(({ verbs, nonResourceURLs }) =>
         nonResourceURLs.filter((url) => allowsPath({ verbs, nonResourceURLs: [url] }, method.toLowerCase(), path)),
       );
+  }
+
+  /**
+   * Authenticates and authorizes a request again, without serving, auditing or counting it. It rejects while the server is loading,
+   * because accounts and roles would seem to be missing.
+   */
+  async recheck(request: ApiRequest): Promise<Recheck> {
+    if (this.#options.gate?.isOpen === false) throw new Error("the API is still loading");
+    const { authenticators, authorizers } = this.#parts;
+    const caller = await authenticate(authenticators, request);
+    if (caller.kind !== "user" || caller.user === ANONYMOUS) return { kind: "unauthenticated" };
+    const info = requestInfo(request.method, request.url);
+    const user = await impersonate({ request, info, user: caller.user }, authorizers).catch((error: unknown) => {
+      if (!(error instanceof StatusError)) throw error;
+    });
+    if (user === undefined) return { kind: "forbidden" };
+    for (const verb of new Set([info.verb, ...(INTERACTIVE.has(info.subresource) ? ["create"] : [])]))
+      if ((await decide(authorizers, attributesOf({ ...info, verb }, user))).kind !== "allow") return { kind: "forbidden" };
+    return { kind: "allowed", user };
   }
 
   async handle(request: ApiRequest): Promise<ApiResponse> {

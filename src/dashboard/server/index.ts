@@ -1,3 +1,3 @@
-export type { EndedSessions } from "./door/index.js";
+export type { Access, EndedSessions } from "./door/index.js";
 export type { Source, Sources } from "./feeds/index.js";
 export { Dashboard, type DashboardParts } from "./server.js";

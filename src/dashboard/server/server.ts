@@ -7,7 +7,7 @@ import { type FeedParts, Feeds } from "./feeds/index.js";
 import { Pages } from "./pages.js";
 import { endWithSession } from "./session-streams.js";
 
-export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, "ask"> {
+export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, "ask" | "accessOf"> {
   /** The files of the built page, by their relative paths. */
   readonly pageFiles: ReadonlyMap<string, Buffer>;
   /** Where browsers find it. */
@@ -45,12 +45,16 @@ export class Dashboard {
     const { port } = this.#parts;
     const pass = await this.#door.pass(request, port).catch((error: Error) => error);
     if (pass instanceof Error) return refusal(503, `this master cannot check the session now: ${pass.message}`);
-    if (pass === undefined) return refusal(401, "open the dashboard with a new link: trimast dashboard");
+    if (typeof pass !== "function") return refusal(401, pass.why);
     if (path === "/session") return jsonAnswer(200, {});
     if (path !== "/feed" && !OF_API.test(path)) return refusal(404, "there is no such page");
     const response = path === "/feed" ? this.#feeds.open(request, pass) : await this.#parts.ask(pass(request));
-    const isValid = async (): Promise<boolean> => (await this.#door.pass(request, port).catch(() => undefined)) !== undefined;
-    return response.kind === "stream" ? endWithSession(request, response, isValid) : response;
+    const isValid = async (): Promise<boolean> => {
+      if (typeof (await this.#door.pass(request, port)) !== "function") return false;
+      // The feed needs no right of its own, and checks those of its topics.
+      return path === "/feed" || (await this.#parts.accessOf(pass(request))) === "allowed";
+    };
+    return response.kind === "stream" ? endWithSession(request, response, () => isValid().catch(() => false)) : response;
   };
 
   async #session(request: IncomingRequest): Promise<HttpResponse> {

@@ -1,7 +1,7 @@
 import type { IncomingRequest, StreamResponse } from "../../lib/http/types.js";
 import { FEED_LIMITS } from "./feed/index.js";
 
-/** Makes a feed, a watch or a terminal end when its session does, because the user signed out or it expired. */
+/** Makes a feed, a watch or a terminal end when its session does, because the user signed out, or lost the credential or the right. */
 export function endWithSession(request: IncomingRequest, response: StreamResponse, isValid: () => Promise<boolean>): StreamResponse {
   const socket = response.code === 101 ? request.raw?.upgrade?.socket : undefined;
   return {

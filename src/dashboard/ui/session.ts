@@ -38,9 +38,11 @@ async function enter(): Promise<void> {
 /** Ends the session only if a master says that it is over, and returns whether it continues. */
 export async function checkSession(): Promise<boolean> {
   const checked = secret();
-  const { status } = await send("GET").catch(() => ({ status: 0 }));
+  const why = await send("GET")
+    .then(async (response) => (response.status === 401 ? ((await response.json()) as { readonly message: string }).message : undefined))
+    .catch(() => undefined);
   // Another tab may have signed in or out meanwhile.
-  if (status === 401 && secret() === checked && checked !== "") forget("This session is over. A new link: trimast dashboard");
+  if (why !== undefined && secret() === checked && checked !== "") forget(`This session is over: ${why}`);
   return secret() !== "";
 }
 

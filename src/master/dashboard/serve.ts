@@ -2,13 +2,13 @@ import { controlGet } from "../../cluster/control/index.js";
 import { controlSocketPath } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { readBundledFolder } from "../../cluster/processes/index.js";
-import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
+import type { ApiRequest, RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { RequestsFrame, StoreFrame } from "../../dashboard/server/feed/index.js";
-import type { Dashboard, Sources } from "../../dashboard/server/index.js";
+import type { Access, Dashboard, Sources } from "../../dashboard/server/index.js";
 import { endpointOf, type Host } from "../../lib/host/index.js";
 import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
-import { serveRoutes } from "../routes/index.js";
+import { mayUseRoute, serveRoutes } from "../routes/index.js";
 import { buildClientsFrame } from "./clients-page.js";
 import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS, REQUESTS_FRAME_MS } from "./limits.js";
 import { onceIn } from "./once.js";
@@ -32,12 +32,14 @@ export interface ServeDashboard {
   readonly fd: number | undefined;
 }
 
+const OWN_PATHS = "/trimast/";
+
 /** The dashboard of one master. Its program is loaded by the first request: until then a master pays for an open port only. */
 export function serveDashboard(parts: ServeDashboard): { stop(): Promise<void> } {
   const { api, host, url, fd } = parts;
   const readOwnRequests = (): RequestsFrame => ({ atMs: host.clock.wallMs(), ...api.recent() });
   const sources = sourcesOf(parts, readOwnRequests);
-  serveRoutes(api, "/trimast/", dashboardPaths(sources, { ...parts, readOwnRequests }));
+  serveRoutes(api, OWN_PATHS, dashboardPaths(sources, { ...parts, readOwnRequests }));
   const at = endpointOf(url);
   if (!("port" in at)) throw new Error(`${url}: the dashboard listens on host and port`);
   let loading: Promise<Dashboard> | undefined;
@@ -98,7 +100,17 @@ async function loaded(
     useOnce: onceIn(etcd, clock),
     endedSessions: createEndedSessions(dataDir, etcd, clock),
     ask: (request) => api.server.handle(request),
+    accessOf: (request) => accessOf(api, request),
   });
+}
+
+async function accessOf(api: ServeDashboard["api"], request: ApiRequest): Promise<Access> {
+  // The holder of a link owns the data directory. That right cannot be revoked, and the page must work while the API is loading.
+  if (request.identity !== undefined) return "allowed";
+  const checked = await api.server.recheck(request);
+  const [path = ""] = request.url.split("?", 1);
+  if (checked.kind !== "allowed" || !path.startsWith(OWN_PATHS)) return checked.kind;
+  return (await mayUseRoute(api, { user: checked.user, method: request.method, path })) ? "allowed" : "forbidden";
 }
 
 function sourcesOf({ host, name, dataDir }: ServeDashboard, readOwn: () => RequestsFrame): Sources {

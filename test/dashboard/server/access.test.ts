@@ -1,8 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
+import { FEED_PROTOCOL, packed, unpacked } from "../../../src/dashboard/server/feed/index.js";
 import { TestApi } from "../../kit/api.js";
 import { TestDashboard } from "../../kit/dashboard.js";
+import { until } from "../../kit/until.js";
+import { isOpen, webSocket } from "../../kit/upgrades.js";
 
 let api: TestApi;
 let dashboard: TestDashboard;
@@ -60,6 +63,46 @@ test("with a service account's token the page may do what the account may", asyn
   const kill = { method: "POST", headers: page, body: '{"act":"kill"}' };
   expect((await dashboard.ask("/trimast/masters/m1", kill)).code).toBe(403);
   await expect(dashboard.signIn({ token: `${token}x` })).rejects.toThrow("401 the API does not accept this token");
+});
+
+test("a topic or a watch ends with its right, and the feed and the session end with the token", async () => {
+  const [accounts, rbac] = ["/api/v1/namespaces/default/serviceaccounts", "/apis/rbac.authorization.k8s.io/v1"];
+  const metadata = { name: "leaver" };
+  const quorum = { verbs: ["get"], nonResourceURLs: ["/trimast/quorum"] };
+  const watches = { verbs: ["list", "watch"], apiGroups: [""], resources: ["namespaces"] };
+  await api.request("POST", accounts, { metadata });
+  await api.request("POST", `${rbac}/clusterroles`, {
+    metadata,
+    rules: [quorum, watches, { ...quorum, nonResourceURLs: ["/trimast/clients"] }],
+  });
+  const subjects = [{ kind: "ServiceAccount", namespace: "default", ...metadata }];
+  await api.request("POST", `${rbac}/clusterrolebindings`, { metadata, subjects, roleRef: { kind: "ClusterRole", ...metadata } });
+  const { token } = (await api.request("POST", `${accounts}/leaver/token`, { spec: {} })).json()["status"] as { token: string };
+  const headers = await dashboard.signIn({ token });
+  const protocols = [FEED_PROTOCOL, `page.${headers["x-trimast-page"]}`];
+  const feed = await webSocket(new URL("/feed", dashboard.url).href, {}, protocols, { cookie: headers["cookie"] ?? "" });
+  isOpen(feed);
+  onTestFinished(() => feed.close());
+  const path = "/api/v1/namespaces?watch=1";
+  for (const [id, topic] of ["quorum", "clients", "get"].entries()) feed.send(packed({ op: "open", id, topic, args: { path } }));
+  const received = (op: string) => feed.events.flatMap((e) => (e.kind === "message" ? [unpacked(e.bytes)] : [])).filter((m) => m.op === op);
+  await until("each topic has data", () => new Set(received("data").map(({ id }) => id)).size === 3);
+  const watch = await fetch(new URL(path, dashboard.url), { headers });
+
+  await api.request("PUT", `${rbac}/clusterroles/leaver`, { metadata, rules: [quorum] });
+  expect(await watch.text()).toContain("ADDED");
+  await until("two topics end", () => received("end").length === 2);
+  expect(
+    received("end")
+      .map(({ id, code }) => `${id}: ${code}`)
+      .sort(),
+  ).toEqual(["1: 403", "2: 403"]);
+  expect(feed.socket.destroyed).toBe(false);
+
+  await api.request("DELETE", `${accounts}/leaver`);
+  await until("the feed is closed", () => feed.socket.destroyed || feed.socket.readableEnded);
+  const { code, json } = await dashboard.ask("/session", { headers });
+  expect([code, json["message"]]).toEqual([401, expect.stringContaining("the token has expired or was revoked")]);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 // Tier all: it drives a browser against a real cluster.
 import { readFileSync } from "node:fs";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { TestApi } from "../../kit/api.js";
@@ -111,6 +111,16 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("sessions of the d
     await page.getByRole("dialog", { name: "Find" }).waitFor();
     await page.mouse.click(5, 700);
     await page.getByRole("dialog", { name: "Find" }).waitFor({ state: "hidden" });
+  });
+
+  test("a page whose token expires shows the form, which says why", async () => {
+    const page = await signInAs("short-lived", "cluster-admin");
+    await isSignedIn(page);
+    await api.trimast("clock", "m1", "+2h");
+    onTestFinished(() => api.trimast("heal").then(() => {}));
+    await page.getByText("the token has expired or was revoked").waitFor();
+    await page.reload();
+    await page.getByRole("button", { name: "Sign in" }).waitFor();
   });
 
   test("a link ends after a day, and a session after a week, also while its page is open", async () => {

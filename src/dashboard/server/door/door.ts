@@ -13,6 +13,8 @@ export interface EndedSessions {
   has(id: string): Promise<boolean>;
 }
 
+export type Access = "allowed" | "forbidden" | "unauthenticated";
+
 export interface DoorParts {
   readonly endedSessions: EndedSessions;
   /** The key that signs service accounts' tokens: all masters have it. */
@@ -22,6 +24,8 @@ export interface DoorParts {
   readonly useOnce: (mark: string, untilMs: number) => Promise<boolean>;
   /** The API. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
+  /** Returns whether the API would accept a request now, without sending it. Rejects if that cannot be determined. */
+  readonly accessOf: (request: ApiRequest) => Promise<Access>;
 }
 
 /** Lets a request pass as the user of its session. */
@@ -37,11 +41,14 @@ export class Door {
     this.#seal = new Seal(parts.key);
   }
 
-  /** Resolves to undefined if the request has no valid session, and rejects if that cannot be determined. */
-  async pass(request: IncomingRequest, port: number): Promise<Pass | undefined> {
+  /** Resolves to the reason if the request has no valid session, and rejects if that cannot be determined. */
+  async pass(request: IncomingRequest, port: number): Promise<Pass | Refused> {
     const session = this.#sessionOf(request, port);
-    if (session === undefined || (await this.#parts.endedSessions.has(session.id))) return undefined;
-    return (inner) => asHolder(inner, session.holder);
+    if (session === undefined || (await this.#parts.endedSessions.has(session.id)))
+      return { why: "open the dashboard with a new link: trimast dashboard" };
+    const pass: Pass = (inner) => asHolder(inner, session.holder);
+    if ((await this.#parts.accessOf(pass(request))) !== "unauthenticated") return pass;
+    return { why: "the token has expired or was revoked. A new one for a service account: kubectl create token NAME" };
   }
 
   #sessionOf(request: IncomingRequest, port: number): OpenSession | undefined {

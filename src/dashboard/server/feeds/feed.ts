@@ -19,8 +19,11 @@ type Open = Extract<ToMaster, { readonly op: "open" }>;
 /** What one page follows. */
 export class Feed {
   readonly #parts: OneFeed;
-  readonly #topics = new Map<number, Reading>();
-  readonly #heartbeat = setInterval(() => this.#parts.socket.writableLength === 0 && this.#send({ op: "alive" }), FEED_LIMITS.HEARTBEAT_MS);
+  readonly #topics = new Map<number, Reading & { readonly path: string }>();
+  readonly #heartbeat = setInterval(() => {
+    if (this.#parts.socket.writableLength === 0) this.#send({ op: "alive" });
+    this.#endForbiddenTopics().catch(() => this.close());
+  }, FEED_LIMITS.HEARTBEAT_MS);
 
   constructor(parts: OneFeed) {
     this.#parts = parts;
@@ -45,7 +48,16 @@ export class Feed {
     if (order.op === "close") return this.#stop(order.id);
     if (this.#topics.has(order.id) || this.#topics.size >= FEED_LIMITS.TOPICS_MAX)
       return void this.#send({ op: "end", id: order.id, code: 429, message: `a page follows ${FEED_LIMITS.TOPICS_MAX} topics at most` });
-    this.#topics.set(order.id, order.topic === "get" ? this.#read(order.id, order.args) : this.#follow(order.id, order.topic));
+    const path = order.topic === "get" ? order.args.path : this.#parts.sources[order.topic].path;
+    const reading = order.topic === "get" ? this.#read(order.id, order.args) : this.#follow(order.id, order.topic);
+    this.#topics.set(order.id, { ...reading, path });
+  }
+  /** A topic is authorized when it is opened, and would otherwise outlast the right to read it. */
+  async #endForbiddenTopics(): Promise<void> {
+    for (const [id, topic] of [...this.#topics]) {
+      const access = await this.#parts.accessOf(this.#as(topic.path));
+      if (access === "forbidden" && this.#topics.get(id) === topic) this.#end(id, 403, "forbidden: the right to read this was revoked");
+    }
   }
   #stop(id: number): void {
     const reading = this.#topics.get(id);

@@ -2,13 +2,13 @@ import type { ApiRequest, ApiResponse } from "../../../control-plane/apiserver/i
 import { buildHandshakeHeaders, protocolOf, WebSocketStream } from "../../../lib/http/index.js";
 import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
 import { refusal } from "../answers.js";
-import type { Pass } from "../door/index.js";
+import type { DoorParts, Pass } from "../door/index.js";
 import { FEED_LIMITS, FEED_PROTOCOL } from "../feed/index.js";
 import { Feed } from "./feed.js";
 import { Shared } from "./shared.js";
 import type { Source, Sources } from "./sources.js";
 
-export interface FeedParts {
+export interface FeedParts extends Pick<DoorParts, "accessOf"> {
   readonly sources: Sources;
   /** Name of the master that serves the page. */
   readonly master: string;
