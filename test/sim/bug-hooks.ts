@@ -1,3 +1,4 @@
+import type { StoreCalls } from "../../src/control-plane/apiserver/storage/index.js";
 import type { Random } from "../../src/lib/base/index.js";
 import type { Backend, MemoryStore } from "../../src/store/backend/index.js";
 import type { GuardDeps } from "../../src/store/etcd/guard/index.js";
@@ -17,7 +18,7 @@ export interface BugHooks {
   /** A seed that is known to expose the bug. Tests try it first, and then search from seed 1. */
   readonly seed: number;
   /** The scenario that exposes the bug. The default is "safety". */
-  readonly scenario?: "starts" | "resize" | "liveness" | "kubernetes" | "writes" | "loops" | "guarantees";
+  readonly scenario?: "starts" | "resize" | "liveness" | "kubernetes" | "writes" | "caches" | "loops" | "guarantees";
   /** The scenario "guarantees" plays only this story. */
   readonly story?: StoryName;
   /** Turns off the check of syncs, which would report this bug before the checker that it is meant to test. */
@@ -32,6 +33,8 @@ export interface BugHooks {
   config?(node: number): Partial<MemberConfig>;
   clockRate?(node: number): number;
   member?(member: StoreMember, random: Random): void;
+  /** Wraps the store as the apiserver sees it. */
+  readonly store?: (etcd: StoreCalls) => StoreCalls;
   /** Wraps the apiserver's request handler. */
   readonly door?: (handle: Handle) => Handle;
 }

@@ -1,6 +1,7 @@
 import { Later } from "../../src/store/etcd/api/index.js";
 import { createCore } from "../../src/store/raft/core.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
+import { CACHES_BUGS } from "./caches/bugs.js";
 import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { LOOPS_BUGS } from "./loops/bugs.js";
 import { GUARANTEE_BUGS } from "./loops/guarantee-bugs.js";
@@ -167,6 +168,7 @@ const TABLE = {
   ...STARTS_BUGS,
   ...LIVENESS_BUGS,
   ...WRITES_BUGS,
+  ...CACHES_BUGS,
   ...LOOPS_BUGS,
   ...GUARANTEE_BUGS,
 } as const satisfies Record<string, BugHooks>;

@@ -9,7 +9,7 @@ import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
 import { findCover } from "./find-cover.js";
 import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
 
-// `npm run sim -- [safety|starts|resize|liveness|kubernetes|writes|loops|guarantees|lasting] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
+// `npm run sim -- [safety|starts|resize|liveness|kubernetes|writes|caches|loops|guarantees|lasting] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
 // of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --cover prints seeds for coverage.ts.
 const options = {
   seeds: { type: "string" },

@@ -20,7 +20,7 @@ import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/l
 import { StepAside } from "../../src/master/process/api/step-aside.js";
 import { AbsentPeers, type StoreMember } from "../../src/store/etcd/member/index.js";
 import { identifiersOf } from "../../src/testing/cluster/virtual.js";
-import { delegate } from "./bug-hooks.js";
+import { type BugHooks, delegate } from "./bug-hooks.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
@@ -48,6 +48,7 @@ export interface MastersOptions {
   readonly door?: ((handle: Handle) => Handle) | undefined;
   /** Intercepts the requests of a master's scheduler and controllers to its apiserver. */
   readonly loopsDoor?: (handle: Handle, node: Node) => Handle;
+  readonly store?: BugHooks["store"];
   readonly steppedAside?: () => void;
 }
 
@@ -84,7 +85,7 @@ export class Masters {
     const host = { clock, random, log: this.#stage.world.logOf(node) };
     const api = await startApiServer({
       ...host,
-      etcd,
+      etcd: this.#options.store?.(etcd) ?? etcd,
       ids: identifiersOf(random.fork("ids")),
       dial: () => Promise.reject(new Error("nothing is dialled here")),
       webhooks: this.#options.webhooksOf?.(node),

@@ -1,3 +1,4 @@
+import { runCachesSeed } from "./caches/run.js";
 import { runKubernetesSeed } from "./kubernetes.js";
 import { runLastingSeed } from "./lasting/run.js";
 import { runSickSeed } from "./liveness.js";
@@ -17,6 +18,7 @@ export const SCENARIOS = {
   liveness: runSickSeed,
   kubernetes: runKubernetesSeed,
   writes: runWritesSeed,
+  caches: runCachesSeed,
   lasting: runLastingSeed,
   loops: runLoopsSeed,
   guarantees: runGuaranteesSeed,

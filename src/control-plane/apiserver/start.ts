@@ -50,7 +50,15 @@ import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange,
 import { StartGate } from "./start-gate.js";
 import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.js";
 import { StepAsideGate } from "./step-aside-gate.js";
-import { Cacher, Compactor, isDeadlineExceeded, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
+import {
+  Cacher,
+  Compactor,
+  ConsistencyChecker,
+  isDeadlineExceeded,
+  ObjectStore,
+  RevisionCompacted,
+  type StoreCalls,
+} from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
 import { Tracer, type TracingConfig } from "./tracing/index.js";
@@ -359,14 +367,22 @@ const shortLived = builtinRows.flatMap(({ stored }) => (stored?.ttlSeconds === u
 /** These kinds grow with the workload, and are not needed to admit requests for other kinds. The largest comes last. */
 const LATE = ["jobs", "controllerrevisions", "replicasets", "pods"].map((resource) => `/registry/${resource}/`);
 
-/** Puts all rooms together; nothing runs yet. */
-function assemble(options: ApiServerOptions, life: Life, more: More) {
-  const { clock, log, ids = SYSTEM_IDENTIFIERS } = options;
+function storageOf(options: ApiServerOptions, life: Life) {
+  const { clock, log } = options;
   const { store, encryption } = storeOf(options, life);
   const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, late: LATE, packed: shortLived });
   const compactor = new Compactor(store, clock, log, options.historyMs);
   const table = new ResourceTable(rowsWith(options.eventTtlMs));
   table.set(definitionRow(table.row(CRD_RESOURCE.group, CRD_RESOURCE.resource) as ResourceRow));
+  const resources = () => table.rows.flatMap(({ group, resource, stored }) => (stored ? [{ group, resource, prefix: stored.prefix }] : []));
+  const checker = new ConsistencyChecker({ cacher, store, clock, log, resources });
+  return { store, encryption, cacher, compactor, table, checker };
+}
+
+/** Puts all rooms together; nothing runs yet. */
+function assemble(options: ApiServerOptions, life: Life, more: More) {
+  const { clock, log, ids = SYSTEM_IDENTIFIERS } = options;
+  const { store, encryption, cacher, compactor, table, checker } = storageOf(options, life);
   const claims = new Claims(store, { ...options, ids });
   const hooks = hooksOf(claims, () => serviceRanges(reader, options), { registry: () => registry, table, clock, log });
   const registry: Registry = new Registry(store, { hooks, recent: (key) => cacher.get(key), ids });
@@ -404,8 +420,10 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const followers: readonly Follower[] = [
     aggregator,
     trust,
+    checker,
     ...followersOf({ ...following, store, claims, definitions, api: () => api }, options),
   ];
+  const measured = [configured, tokens, measures, admission, encryption, checker];
   const server: ApiServer = new ApiServer({
     api,
     clock,
@@ -424,7 +442,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
       requests,
       issuer: { issuer: terms.issuers[0], address: reachableAt(options.advertise), ...options.published, keys },
       ...healthOf(options, life, encryption),
-      ...othersIn(aggregator, more, () => [configured, tokens, measures, admission, encryption].flatMap((part) => part?.families() ?? [])),
+      ...othersIn(aggregator, more, () => measured.flatMap((part) => part?.families() ?? [])),
     }),
     actions: [
       (x) => streamAction(x, { reader, authorizers, outgoings, pick }),

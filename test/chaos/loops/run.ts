@@ -9,6 +9,7 @@ import { faultsOf, saveRecording } from "../../guarantees/recordings.js";
 import { TestApi } from "../../kit/api.js";
 import { withFindings } from "../../kit/violation.js";
 import { verbsOf } from "../attack.js";
+import { cacheDifferences } from "../caches/run.js";
 import { awayForLong } from "./away.js";
 import { type LoopsCluster, type LoopsOptions, NODE_COUNT, playLoops } from "./campaign.js";
 import { NodesProcess } from "./nodes.js";
@@ -49,7 +50,8 @@ async function attackAndCheck(api: TestApi, options: LoopsChaosOptions): Promise
   try {
     const playing = options.hasHistories ? playOnProcesses(cluster.client(), historiesOf(options.seed)) : undefined;
     const [report, histories] = await Promise.all([playLoops(cluster, options), playing]);
-    return histories === undefined ? report : { ...report, histories, broken: [...report.broken, ...faultsOf(histories)] };
+    const broken = [...report.broken, ...(await cacheDifferences(api))];
+    return histories === undefined ? { ...report, broken } : { ...report, histories, broken: [...broken, ...faultsOf(histories)] };
   } finally {
     nodes.end();
   }

@@ -17,6 +17,7 @@ import { changesOf } from "../../sim/writes/objects.js";
 import { setUp } from "../../sim/writes/setup.js";
 import { Workload } from "../../sim/writes/workload.js";
 import { insistOn } from "../attack.js";
+import { cacheDifferences } from "../caches/run.js";
 import { rangeOf } from "../requests.js";
 import { Watcher } from "../watchers.js";
 import { Connections } from "./connections.js";
@@ -59,7 +60,7 @@ export async function runWritesChaos(options: WritesChaosOptions): Promise<Write
     const wrong = findingLines(judge({ ...workload.record, changes: changesOf(truth.record.receivedEvents), reviewLagMs: REVIEW_LAG_MS }));
     // The history is judged after a missed time limit too: a violation may be its cause, and must not get a second try.
     for (const end of ends) if (end.status === "rejected") throw withFindings(end.reason, wrong.map(violation));
-    return { counts: clients.counts, wrong };
+    return { counts: clients.counts, wrong: [...wrong, ...(await cacheDifferences(api))] };
   } finally {
     truth.stop();
     clients.close();

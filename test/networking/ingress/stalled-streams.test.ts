@@ -78,7 +78,7 @@ test.for([
   const { connect, fillWindows } = await proxyToBackend(settings);
   const other = connect();
   expect(await text(other("/ping"))).toBe("pong");
-  for (let i = 0, request; i < stalled; i++) {
+  for (let i = 0, request = other; i < stalled; i++) {
     if (i % STREAMS_MAX === 0) request = connect();
     request("/download").pause();
   }

@@ -6,6 +6,7 @@ import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
 import type { MasterVerbs } from "../../chaos/attack.js";
 import { type LoopsCluster, NODE_COUNT, type NodeVerbs } from "../../chaos/loops/campaign.js";
+import { demandEqualCaches } from "../caches/compared.js";
 import { type Handle, Masters, type MastersOptions } from "../masters.js";
 import { Violation } from "../record.js";
 import type { Stage } from "../stage.js";
@@ -68,6 +69,10 @@ export class SimulatedCluster implements LoopsCluster {
     const names = this.#stage.nodes.map(({ name }) => name);
     const first = this.#random.below(names.length);
     return this.#apis.client(clock, [...names.slice(first), ...names.slice(0, first)]);
+  }
+
+  demandEqualCaches(): Promise<void> {
+    return demandEqualCaches(this.#stage, this.#apis);
   }
 
   async #command(act: () => Promise<void>): Promise<void> {

@@ -67,6 +67,7 @@ async function play(stage: Stage, seed: number, { bug = "none" }: SeedOptions, c
   if (!isGoodLoops(report)) throw new Violation(loopsReportText(report));
   world.note(loopsReportText(report));
   await demandNewWork();
+  await cluster.demandEqualCaches();
 }
 
 /** Many short runs find more than a few long ones, because the next leader change hides the effects of a lost wake-up. */

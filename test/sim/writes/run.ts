@@ -3,6 +3,7 @@ import type { Transport } from "../../../src/kube/client/index.js";
 import { assertDefined, crc32c, latin1, type Random, seededRandom, utf8 } from "../../../src/lib/base/index.js";
 import { SimClock } from "../../../src/lib/host/sim/index.js";
 import { BUGS } from "../bugs.js";
+import { demandEqualCaches } from "../caches/compared.js";
 import { Truth } from "../history.js";
 import { Masters } from "../masters.js";
 import { Violation } from "../record.js";
@@ -94,6 +95,7 @@ class Story implements Surroundings, Harms {
     await Promise.all([this.workload.run(random.fork("workload"), CALL_PAUSE_MS), this.#attack(faultsOf(seed), random.fork("faults"))]);
     await this.stage.sleep(AFTERMATH_MS);
     this.#judge();
+    await demandEqualCaches(this.stage, this.#masters);
   }
   async #attack(faults: readonly Fault[], random: Random): Promise<void> {
     await calm(this, random);

@@ -8,7 +8,7 @@ import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
 import { type FieldMatch, KEY_FIELD } from "./indexed-fields.js";
 import { Indexes } from "./indexes.js";
-import { ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
+import { isWithin, ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
 import { LargeObjects } from "./large-objects.js";
 import { LateLoad, type LateParts } from "./late-load.js";
 import { CACHE_WAIT_MS, HISTORY_AT_START, INDEXED_OBJECTS_MIN, REVISION_OVERLAP_MS, REWATCH_PAUSE_MS } from "./limits.js";
@@ -46,6 +46,16 @@ export interface CacherOptions {
   readonly packed?: readonly string[];
 }
 
+/** Holds everything that the cache had at one revision. Later changes do not affect it. */
+export interface CacheState {
+  readonly revision: number;
+  readonly objects: Iterable<CachedObject>;
+  /** These resources were still loading, so their objects are incomplete. */
+  readonly loading: ReadonlySet<string>;
+  /** The stored values of these keys are left out on purpose, because their version is no longer readable. */
+  readonly skipped: ReadonlySet<string>;
+}
+
 /** All objects of the API in memory, kept by one watch on the store, whatever the number of resources and watchers. */
 export class Cacher {
   readonly #store: ObjectStore;
@@ -75,13 +85,19 @@ export class Cacher {
   /** Lists the resources that load late, in loading order. `#late` holds those that are still loading. */
   readonly #lateResources: readonly string[];
   readonly #late = new Map<string, LateLoad>();
+  readonly #skipped = new Set<string>();
+  /** Holds the keys that the watch has changed since a reload began. It is undefined if none is running. */
+  #changedDuringReload: Set<string> | undefined;
+  /** This is set while the cache is being filled again, and resolves at the end. */
+  #refilled: PromiseWithResolvers<void> | undefined;
   readonly #others: RetentionPolicy;
   readonly #large: LargeObjects;
   readonly encoded: EncodedForms;
 
   constructor(store: ObjectStore, clock: Clock, log: Log, { unknown = () => undefined, late = [], packed = [] }: CacherOptions = {}) {
     this.#unknown = unknown;
-    this.#lateResources = [...late, ...packed];
+    // Two API groups can share a prefix. A second load of it would undo the changes that arrived after the first.
+    this.#lateResources = [...new Set([...late, ...packed])];
     this.#store = store;
     this.#clock = clock;
     this.encoded = new EncodedForms(clock);
@@ -128,7 +144,8 @@ export class Cacher {
   }
   /** Returns a promise while a lazily loaded resource is loading. Await it before reading the resource's objects. */
   loading(resource: string): Promise<void> | undefined {
-    return this.#late.get(resource)?.done;
+    // A refill cancels the load and takes over its work.
+    return this.#late.get(resource)?.done.then(() => this.#refilled?.promise);
   }
   #loadLate(resource: string, revision: number, after: Promise<void> | undefined): Promise<void> {
     const parts: LateParts = {
@@ -148,16 +165,39 @@ export class Cacher {
   }
   #cancelLate(): void {
     for (const load of this.#late.values()) load.cancel();
-    this.#late.clear();
   }
   stop(): void {
     this.#stopped = true;
     this.#cancelLate();
+    this.#endRefill();
     this.#locked.stop();
     this.#large.stop();
     this.encoded.clear();
     this.#stream?.close();
     for (const waiter of [...this.#waiters]) waiter.done(false);
+  }
+
+  /** Returns undefined while the cache is being filled again, because it then has objects of two revisions. */
+  state(): CacheState | undefined {
+    if (this.#refilled !== undefined) return undefined;
+    const { objects } = this.#sorted.snapshot(ROOT);
+    return { revision: this.#revision, objects, loading: new Set(this.#late.keys()), skipped: new Set(this.#skipped) };
+  }
+  /**
+   * Replaces the objects of a resource that were found to be wrong, while it is being served. Its watchers were given the wrong objects,
+   * so they must list again. Only one reload may run at a time.
+   */
+  async reload(resource: string): Promise<void> {
+    if (this.#refilled !== undefined) return;
+    const changed = new Set<string>();
+    this.#changedDuringReload = changed;
+    try {
+      await this.#fill(this.#revision, spanOf(resource), () => this.#changedDuringReload === changed);
+    } finally {
+      this.#changedDuringReload = undefined;
+      this.#history.forget(resource, this.#revision);
+      this.#subscribers.invalidate(resource);
+    }
   }
 
   /** Retries undecryptable values immediately, because the keys may have changed. */
@@ -306,13 +346,14 @@ export class Cacher {
     }
     return revision;
   }
-  #replace(items: readonly Stored[], { from, to }: Span): void {
-    const known = items.filter((item) => this.#isKnown(item));
+  #replace(items: readonly Stored[], span: Span): void {
+    const isOutdated = (key: string): boolean => this.#changedDuringReload?.has(key) === true;
+    const known = items.filter((item) => !isOutdated(item.key) && this.#isKnown(item));
     const there = new Set(items.map(({ key }) => key));
     const gone: string[] = [];
-    for (const { key } of this.#sorted.below(ROOT, from)) {
-      if (key >= to) break;
-      if (!there.has(key)) gone.push(key);
+    for (const { key } of this.#sorted.below(ROOT, span.from)) {
+      if (key >= span.to) break;
+      if (!there.has(key) && !isOutdated(key) && isWithin(key, span)) gone.push(key);
     }
     for (const key of gone) this.#delete(key);
     for (const item of known) {
@@ -326,8 +367,10 @@ export class Cacher {
   }
   #isKnown({ key, value }: Pick<Stored, "key" | "value">): boolean {
     const version = this.#unknown(value);
-    if (version !== undefined) this.#log.error("skipping a stored object: its version is no longer readable", { key, version });
-    return version === undefined;
+    if (version === undefined) return true;
+    this.#log.error("skipping a stored object: its version is no longer readable", { key, version });
+    this.#skipped.add(key);
+    return false;
   }
 
   #watch(): void {
@@ -376,6 +419,7 @@ export class Cacher {
     const text = utf8Text(event.kv.key);
     const late = this.#late.size === 0 ? undefined : this.#late.get(resourceOf(text));
     if (late !== undefined) return late.hold(event);
+    this.#changedDuringReload?.add(text);
     // All versions share one string, instead of keeping a copy each.
     const key = this.#objects.get(text)?.key ?? text;
     const { value, modRevision: revision } = event.kv;
@@ -391,6 +435,7 @@ export class Cacher {
   }
   #set(object: CachedObject): CachedObject | undefined {
     this.#locked.note(object);
+    if (this.#skipped.size > 0) this.#skipped.delete(object.key);
     const previous = this.#objects.get(object.key);
     this.#objects.set(object.key, object);
     this.#sorted.set(object);
@@ -402,6 +447,7 @@ export class Cacher {
   }
   #delete(key: string): CachedObject | undefined {
     this.#locked.forget(key);
+    this.#skipped.delete(key);
     const previous = this.#objects.get(key);
     if (previous === undefined) return undefined;
     this.#objects.delete(key);
@@ -438,8 +484,11 @@ export class Cacher {
     if (this.#stopped) return;
     this.#log.warn("cache fell behind the compaction, reloading it");
     this.#cancelLate();
+    this.#refilled ??= Promise.withResolvers();
+    this.#changedDuringReload = undefined;
     this.#fill(0, spanOf(ROOT)).then(
       (revision) => {
+        this.#endRefill();
         this.#history.reset(revision);
         this.#subscribers.terminate();
         this.#reach(revision);
@@ -450,6 +499,12 @@ export class Cacher {
         this.#clock.after(REWATCH_PAUSE_MS, () => this.#refill());
       },
     );
+  }
+
+  #endRefill(): void {
+    this.#late.clear();
+    this.#refilled?.resolve();
+    this.#refilled = undefined;
   }
 
   #reach(revision: number): void {

@@ -2,6 +2,7 @@ export { CachedObject, type DecodeStored } from "./cached-object.js";
 export { Cacher } from "./cacher.js";
 export { atRevision, COMPLETE, encryptedBy, formatOf, isComplete, withoutRevision } from "./codec.js";
 export { Compactor } from "./compactor.js";
+export { ConsistencyChecker } from "./consistency.js";
 export { decodeAhead } from "./decode-ahead.js";
 export { type Sought, sought } from "./differences.js";
 export type { EncodedForm } from "./encoded-forms.js";

@@ -1,3 +1,5 @@
+import { compareBytes, utf8 } from "../../../lib/base/index.js";
+
 /** What the keys of all objects begin with. */
 export const ROOT = "/registry/";
 
@@ -18,6 +20,9 @@ export interface Span {
 export const prefixRangeEnd = (prefix: string): string =>
   `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
 export const spanOf = (prefix: string): Span => ({ from: prefix, to: prefixRangeEnd(prefix) });
+/** Compares as the store does. Strings sort differently from their UTF-8 bytes if they have characters beyond U+FFFF. */
+export const isWithin = (key: string, { from, to }: Span): boolean =>
+  compareBytes(utf8(key), utf8(from)) >= 0 && compareBytes(utf8(key), utf8(to)) < 0;
 /** The keys of all objects but those of these resources. */
 export function spansBeside(resources: readonly string[]): readonly Span[] {
   const left = [...resources].sort().map(spanOf);

@@ -55,6 +55,11 @@ export const STORE_CALL_MS = 10_000;
 export const storeCallMs = (electionMs = 0): number => Math.max(STORE_CALL_MS, 8_000 + 2 * electionMs);
 /** Kubernetes --etcd-compaction-interval. */
 export const COMPACT_EVERY_MS = 300_000;
+/** The cache is compared with the store this long after the start (Trimast's choice), and then at Kubernetes' interval. */
+export const CONSISTENCY_FIRST_MS = 30_000;
+export const CONSISTENCY_EVERY_MS = 300_000;
+/** The comparison pauses this long after each page of keys, which bounds its share of the CPU. This is Trimast's choice. */
+export const CONSISTENCY_PAGE_PAUSE_MS = 20;
 /** Retries of a fenced write whose Lease was renewed meanwhile, which happens every two seconds. Ours. */
 export const FENCE_TRIES_MAX = 5;
 /** A creation is retried for this long if its namespace or CRD keeps changing between attempts. This is half of the request timeout. */

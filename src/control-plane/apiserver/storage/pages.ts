@@ -17,6 +17,8 @@ export interface PagingOptions {
   readonly keysMax?: number;
   /** The count and total size of some similar objects. Their mean size determines how many keys the first page requests. */
   readonly sizeSample?: { readonly objects: number; readonly bytes: number };
+  /** The items have their keys and revisions, and empty values. */
+  readonly keysOnly?: boolean;
   /** No client waits for a background read, so a page that times out is retried with a longer timeout. */
   readonly isBackground?: boolean;
 }
@@ -109,7 +111,8 @@ async function readPage(
   size: PageSize,
   paging: PagingOptions,
 ): Promise<Page> {
-  const read = (callTimeoutMs: number): Promise<Page> => store.page(paging.prefix ?? ROOT, { ...range, limit: size.keys, callTimeoutMs });
+  const { prefix = ROOT, keysOnly = false } = paging;
+  const read = (callTimeoutMs: number): Promise<Page> => store.page(prefix, { ...range, limit: size.keys, keysOnly, callTimeoutMs });
   try {
     return await read(store.callTimeoutMs);
   } catch (error) {

@@ -6,6 +6,8 @@ export interface Subscriber {
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
   broken(): void;
+  /** Called instead of `broken` if the objects that were delivered so far may be wrong, so that resuming would not be enough. */
+  invalidated?(): void;
   /** Called when a client in this process wants to know how far its watches have come. */
   progress?(): void;
 }
@@ -71,6 +73,10 @@ export class Subscribers {
   /** Terminates the subscribers of the resource with this key prefix, or of all resources by default. */
   terminate(resourcePrefix = ""): void {
     for (const subscriber of this.#below(resourcePrefix)) subscriber.broken();
+  }
+
+  invalidate(resourcePrefix: string): void {
+    for (const subscriber of this.#below(resourcePrefix)) (subscriber.invalidated ?? subscriber.broken).call(subscriber);
   }
 
   announceProgress(): void {

@@ -263,6 +263,12 @@ class Watch {
   broken(): void {
     this.#end();
   }
+  /** Only 410 makes a client list again. After a plain end it would resume, perhaps at another master, and keep the wrong objects. */
+  invalidated(): void {
+    if (this.#over) return;
+    this.#outlet?.announceExpiry();
+    this.#error(expired("the cache of this resource was reloaded: list it again"));
+  }
   #tell(change: CacheChange): void {
     const event = this.#view.eventForChange(change);
     if (event !== undefined) this.#send(event, false);

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { HISTORY_AT_START, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
+import { HISTORY_AT_START, PAGE_KEYS_FIRST, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { revision, utf8 } from "../../../../src/lib/base/index.js";
 import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
@@ -68,6 +68,14 @@ test("with nothing to remember it begins with what is there", async () => {
   await cacher.start();
   expect(shown()).toEqual(["a", "b"]);
   expect([told(b - 1), told(b)]).toEqual([undefined, []]);
+});
+
+test("a page drops no object of an earlier page whose name sorts differently as a string", async () => {
+  const names = ["\uff21", ...Array.from({ length: 2 * PAGE_KEYS_FIRST }, (_, i) => `\u{1f600}${i}`)];
+  for (const name of names) await create(name);
+  await compact(await store.currentRevision());
+  await cacher.start();
+  expect(new Set(shown())).toEqual(new Set(names));
 });
 
 test("what was long ago is too old", async () => {
@@ -149,6 +157,33 @@ describe("a resource that is loaded after the others", () => {
     await cacher.loading(PREFIX);
     expect([shown(), cacher.loading(PREFIX)]).toEqual([["a", "d"], undefined]);
     expect(told(since)).toEqual(["deleted b", "changed a", "deleted c", "added d"]);
+  });
+
+  test("is loaded once, although two API groups name it", async () => {
+    cacher = new Cacher(store, clock, SILENT, { packed: [PREFIX, PREFIX] });
+    const page = vi.spyOn(store, "page");
+    await cacher.start();
+    await cacher.loading(PREFIX);
+    expect(page.mock.calls.filter(([, { from }]) => from === PREFIX)).toHaveLength(1);
+  });
+
+  test("is not served while a refill has taken over its load", async () => {
+    const gate = held();
+    const watch = vi.spyOn(member.api, "watch");
+    await create("a");
+    await cacher.start();
+    const loaded = cacher.loading(PREFIX)?.then(shown);
+    const refill = Promise.withResolvers<void>();
+    const page = store.page.bind(store);
+    store.page = (...args) => refill.promise.then(() => page(...args));
+    watch.mock.calls[0]?.[1].deliver({ canceled: true, compactRevision: 1, events: [] });
+    gate.release();
+    // A later read of the store ends after that of the cancelled load.
+    await settle();
+    await store.currentRevision();
+    await settle();
+    refill.resolve();
+    expect(await loaded).toEqual(["a"]);
   });
 
   test("is read as it is now after a failure, and watches from before must list again", async () => {
