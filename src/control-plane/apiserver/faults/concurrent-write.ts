@@ -26,7 +26,7 @@ export async function injectConcurrentWrite(exchange: Exchange): Promise<void> {
   const object = await decodeAndConvert(resourceType, storedEntry);
   if (hasCompetingAnnotation(object)) return touchObject(exchange);
 
-  const { value } = await getStorageCodec(resourceType).encode(withCompetingAnnotation(object), exchange.work);
+  const { value } = await getStorageCodec(resourceType).encode(withCompetingAnnotation(object), exchange.work, storedEntry);
   // Some resources, such as Events, are stored with a TTL.
   const ttlSeconds = resourceType.stored?.ttlSeconds;
   const result = await registry.store.update(storedEntry.key, storedEntry.revision, value, { ttlSeconds });

@@ -26,6 +26,11 @@ export class ConvertedObjects {
     return known === undefined || known === AS_STORED ? undefined : { ...known, metadata: { ...known.metadata } };
   }
 
+  isApproximate(value: Bytes): boolean {
+    const known = this.#known.get(value);
+    return known !== undefined && known !== AS_STORED && this.#conversion.isApproximate(known);
+  }
+
   /** Asks for all that cannot be read yet; undefined: nothing. `isFresh`: earlier answers do not count. */
   ahead(items: Iterable<Stored>, isFresh: boolean): Promise<void> | undefined {
     const running = new Set<Promise<void>>();

@@ -52,7 +52,7 @@ async function store(
   object: KubeObject,
   writer: Writer,
 ): Promise<Lost | { readonly revision: number }> {
-  const encoding = getStorageCodec(target.row).encode(object, writer.work);
+  const encoding = getStorageCodec(target.row).encode(object, writer.work, found);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   if (Buffer.compare(value, found.value) === 0) return { revision: found.revision };

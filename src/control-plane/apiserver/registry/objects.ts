@@ -83,11 +83,17 @@ class StoredObjects {
     mirrorAliases(schema, object);
     for (const field of alwaysPrinted(schema)) if (object[field.name] === undefined) object[field.name] = zeroOf(field.schema);
   }
-  encode(object: KubeObject, work?: Abortable): Soon<Encoded> {
+  /** `replaced` is the stored object that an update replaces. */
+  encode(object: KubeObject, work?: Abortable, replaced?: Stored): Soon<Encoded> {
     if (this.#convert === undefined) return this.#encoded(object);
     const { asked, write } = this.#convert;
     const own = withoutRevision(object);
-    return asked === undefined ? this.#encoded(write(own)) : whenAvailable(asked.toStorage(own, work), (stored) => this.#encoded(stored));
+    if (asked === undefined) return this.#encoded(write(own));
+    const previous = replaced && {
+      read: () => parseStored(replaced.value),
+      wasApproximated: this.#converted?.isApproximate(replaced.value) === true,
+    };
+    return whenAvailable(asked.toStorage(own, work, previous), (stored) => this.#encoded(stored));
   }
   #encoded(from: KubeObject): Encoded {
     // Kind, version and metadata come first: items of a list start after the first two, and the revision is inserted into the third.

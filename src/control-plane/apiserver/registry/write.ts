@@ -200,7 +200,7 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
 
 async function storeChanged(write: Write, found: Stored, object: KubeObject, { store }: WriteParts): Promise<Saved | Lost> {
   const { target, writer, live: old } = write;
-  const encoding = getStorageCodec(target.row).encode(object, writer.work);
+  const encoding = getStorageCodec(target.row).encode(object, writer.work, found);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   // What is equal is not written: no new revision, no event. Unless it is to be encrypted anew.

@@ -1,5 +1,6 @@
 import { apiVersionOf, copyJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { asVersion, type CustomKind, inKeyOrder, settleStored } from "../../../kube/schema/index.js";
+import { toStorageWithoutWebhook } from "./hollow-conversion.js";
 import type { Abortable, AskConverter, AskedConversion, StoredAs } from "./types.js";
 
 /** The versions of a custom kind, by name. */
@@ -23,22 +24,29 @@ export function conversionOf({ kind, storage, kinds }: Versions, converter: AskC
       if (object.apiVersion === apiVersionOf(storage.gvk)) return object;
       return asVersion(storage, copyJson(object as Json) as KubeObject);
     },
-    ...(converter === undefined ? {} : { asked: askedConversion({ kind, storage }, settle, converter) }),
+    ...(converter === undefined ? {} : { asked: askedConversion({ kind, storage, kinds }, settle, converter) }),
   };
 }
 
-function askedConversion(
-  { kind, storage }: Pick<Versions, "kind" | "storage">,
-  settle: AskedConversion["settle"],
-  ask: AskConverter,
-): AskedConversion {
+/** Holds the objects that were converted without their webhook. */
+const APPROXIMATE = new WeakSet<KubeObject>();
+
+function askedConversion({ kind, storage, kinds }: Versions, settle: AskedConversion["settle"], ask: AskConverter): AskedConversion {
   return {
     apiVersion: apiVersionOf(kind.gvk),
     settle,
+    isApproximate: (shown) => APPROXIMATE.has(shown),
     toShown: (objects, work) => inVersion(kind, objects, ask, work),
-    toStorage: (object, work) => {
-      const made = inVersion(storage, [object], ask, work);
-      return made instanceof Promise ? made.then(([o]) => o as KubeObject) : object;
+    toStorage: (object, work, replaced) => {
+      const withoutWebhook = (): KubeObject => {
+        const previous = replaced && settle(replaced.read());
+        const previousKind = kinds.get(previous?.apiVersion.split("/")[1] ?? "") ?? storage;
+        return inKeyOrder(toStorageWithoutWebhook({ kind, storage, previousKind }, object, previous) as Json) as KubeObject;
+      };
+      if (replaced?.wasApproximated) return withoutWebhook();
+      if (object.apiVersion === apiVersionOf(storage.gvk)) return object;
+      const asked = ask([object], apiVersionOf(storage.gvk), work);
+      return asked.then((answer) => (answer === undefined ? withoutWebhook() : asAnswered(storage, answer[0] as KubeObject)));
     },
   };
 }
@@ -54,8 +62,10 @@ function inVersion(
   const others = objects.filter((o) => o.apiVersion !== apiVersion);
   if (others.length === 0) return objects;
   return ask(others, apiVersion, work).then((answer) => {
-    const made = (answer ?? others.map((o) => asVersion(kind, copyJson(o as Json) as KubeObject))).values();
-    return objects.map((o) => (o.apiVersion === apiVersion ? o : asAnswered(kind, made.next().value as KubeObject)));
+    const made = (answer ?? others.map((o) => asVersion(kind, copyJson(o as Json) as KubeObject))).map((o) => asAnswered(kind, o));
+    if (answer === undefined) for (const object of made) APPROXIMATE.add(object);
+    const next = made.values();
+    return objects.map((o) => (o.apiVersion === apiVersion ? o : (next.next().value as KubeObject)));
   });
 }
 /** What a webhook answers is pruned by the schema of its version. */

@@ -157,8 +157,17 @@ export interface AskedConversion {
   settle(object: KubeObject): KubeObject;
   /** To the version of the row. Objects that are in it already are returned as they are, and need no question. */
   toShown(objects: readonly KubeObject[], work?: Abortable): readonly KubeObject[] | Promise<readonly KubeObject[]>;
-  /** To the version in which objects are stored. */
-  toStorage(object: KubeObject, work?: Abortable): KubeObject | Promise<KubeObject>;
+  /** Converts to the version in which objects are stored. */
+  toStorage(object: KubeObject, work?: Abortable, replaced?: ReplacedObject): KubeObject | Promise<KubeObject>;
+  /** Returns whether `toShown` made this object without the webhook, because its pods were hollow. */
+  isApproximate(shown: KubeObject): boolean;
+}
+/** Describes the stored object that an update replaces. */
+export interface ReplacedObject {
+  /** Returns a copy of it, in the version in which it is stored. */
+  read(): KubeObject;
+  /** The update is based on an approximate conversion, which may lack some of the stored fields. */
+  readonly wasApproximated: boolean;
 }
 
 export interface ServedVersion {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { RESOURCES, resource } from "../../../../../src/kube/api/index.js";
 import type { RestClient } from "../../../../../src/kube/client/index.js";
 import { HOLLOW } from "../../../../../src/kube/meta/index.js";
@@ -14,6 +14,16 @@ const dialled: unknown[] = [];
 const ADDRESS = "10.244.0.9";
 const names = { name: "converter", namespace: "default" };
 const service = { ...names, path: "/convert" };
+/** In v1 a lock has a `code`, which v2 does not know, and v2 has a default of its own. */
+function definitionWithLists(storage: "v1" | "v2") {
+  const crd = JSON.parse(JSON.stringify(definition({ service }, storage)));
+  const [v1, v2] = [0, 1].map((i) => crd.spec.versions[i].schema.openAPIV3Schema.properties.spec.properties);
+  const text = { type: "string" };
+  v1.locks = { type: "array", items: { type: "object", properties: { name: text, code: text } } };
+  v2.locks = { type: "array", items: { type: "object", properties: { name: text } } };
+  v2.hinge = { type: "string", default: "left" };
+  return crd;
+}
 beforeAll(async () => {
   // Nothing may leave for an invented address, not even if this fails.
   at = await openSecureApi({ dial: (target) => Promise.reject(new Error(`dialled ${dialled.push(target)}`)) });
@@ -32,16 +42,51 @@ beforeAll(async () => {
     endpoints: [{ addresses: [ADDRESS], conditions: { ready: true }, targetRef: { kind: "Pod", ...names } }],
     ports: [{ name: "", port: 443 }],
   });
-  await client.resource(RESOURCES.customResourceDefinitions).create(definition({ service }) as never);
+  await client.resource(RESOURCES.customResourceDefinitions).create(definitionWithLists("v1") as never);
+  await until("doors are served", () => doors("v1").listAll());
 });
 afterAll(() => at.stop());
 
+const doors = (version: string) => client.resource(resource("ex.dev", version, "doors", "Door", true), "default");
+
 test("where the webhook's pods are hollow, only apiVersion changes", async () => {
-  const doors = (version: string) => client.resource(resource("ex.dev", version, "doors", "Door", true), "default");
-  await until("doors are served", () => doors("v1").listAll());
   await doors("v1").create({ metadata: { name: "one" }, spec: { hostPort: "a.dev:80", note: "x" } } as never);
   expect(await doors("v2").get("one")).toMatchObject({ apiVersion: "ex.dev/v2", spec: { note: "x", color: "red" } });
   await doors("v2").patch("one", "merge", { spec: { note: "y" } });
-  expect(await doors("v1").get("one")).toMatchObject({ apiVersion: "ex.dev/v1", spec: { note: "y" } });
+  expect(await doors("v1").get("one")).toMatchObject({ apiVersion: "ex.dev/v1", spec: { note: "y", hostPort: "a.dev:80" } });
   expect(dialled).toEqual([]);
+});
+
+test("a write with a field that the stored version lacks is refused, also as a dry run", async () => {
+  const lost = /spec\.host would be lost, because the conversion webhook of Door is hollow.*Write the object as ex\.dev\/v1/;
+  const door = { metadata: { name: "two" }, spec: { host: "a.dev" } } as never;
+  await expect(doors("v2").create(door)).rejects.toThrow(lost);
+  await expect(doors("v2").create(door, { dryRun: true })).rejects.toThrow(lost);
+  await doors("v2").create({ metadata: { name: "two" }, spec: { note: "x" } } as never);
+  await expect(doors("v2").patch("two", "merge", { spec: { host: "a.dev" } })).rejects.toThrow(lost);
+  await expect(doors("v2").patch("two", "merge", { spec: { hinge: "right" } })).rejects.toThrow("spec.hinge would be lost");
+});
+
+test("updates and deletions through another version keep the fields that it cannot show", async () => {
+  const spec = { hostPort: "a.dev:80", note: "x", locks: [{ name: "front", code: "1234" }] };
+  await doors("v1").create({ metadata: { name: "three", finalizers: ["ex.dev/hold"] }, spec } as never);
+  const shown = await doors("v2").get("three");
+  await doors("v2").update({ ...shown, spec: { hinge: "left", color: "red", locks: [{ name: "front" }] } } as never);
+  const changed = doors("v2").patch("three", "merge", { spec: { locks: [{ name: "back" }, { name: "front" }] } });
+  await expect(changed).rejects.toThrow("spec.locks[0].code would be lost");
+  await doors("v2").delete("three");
+  const { note: _removed, ...kept } = spec;
+  expect(await doors("v1").get("three")).toHaveProperty("spec", { ...kept, color: "red" });
+  await doors("v2").patch("three", "merge", { metadata: { finalizers: null } });
+  await expect(doors("v1").get("three")).rejects.toThrow("not found");
+});
+
+test("after the storage version has changed, an object that does not fit into it keeps its version and its fields", async () => {
+  await doors("v1").create({ metadata: { name: "four" }, spec: { hostPort: "a.dev:80" } } as never);
+  const definitions = client.resource(RESOURCES.customResourceDefinitions);
+  await definitions.patch("doors.ex.dev", "merge", { spec: definitionWithLists("v2").spec });
+  onTestFinished(() => definitions.patch("doors.ex.dev", "merge", { spec: definitionWithLists("v1").spec }).then(() => {}));
+  await until("v2 is stored", () => doors("v2").create({ metadata: { name: "five" }, spec: { host: "a.dev" } } as never));
+  for (const version of ["v1", "v2"]) await doors(version).patch("four", "merge", { spec: { note: version } });
+  expect(await doors("v1").get("four")).toMatchObject({ spec: { hostPort: "a.dev:80", note: "v2" } });
 });
