@@ -1,15 +1,22 @@
 // Compares what each master's API lists with the keys in the store. The simulator and the runs on real processes share it.
 import { builtinRows } from "../../../src/control-plane/apiserver/index.js";
+import type { ApiObject } from "../../../src/kube/api/index.js";
 import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { prefixEnd, rangeRequest } from "../../../src/store/etcd/api/index.js";
+import { prefixEnd, type RangeRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
 
 export interface ComparedCluster {
   readonly masters: readonly string[];
   /** Sends one request to one master. It resolves to undefined if the master cannot be reached. */
   request(master: string, method: string, path: string, body?: object): Promise<{ code: number; text: string } | undefined>;
   /** Resolves to undefined if the store does not respond. */
-  range(request): Promise<{ header: { revision: number }; kvs: readonly { key: Uint8Array; modRevision: number }[] } | undefined>;
+  range(
+    request: RangeRequest,
+  ): Promise<{ header: { revision: number }; kvs: readonly { key: Uint8Array; modRevision: number }[] } | undefined>;
   sleep(ms: number): Promise<void>;
+}
+
+interface Definition {
+  spec: { group: string; names: { plural: string }; versions: { name: string; storage: boolean }[] };
 }
 
 const ATTEMPTS_MAX = 600;
@@ -42,17 +49,18 @@ async function list(cluster: ComparedCluster, master: string, path: string) {
 
 async function customResources(cluster: ComparedCluster, master: string) {
   const { items } = await list(cluster, master, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions");
-  return items.map(({ spec: { group, names, versions } }) => ({
+  return items.map(({ spec: { group, names, versions } }: Definition) => ({
     resource: names.plural,
     prefix: `/registry/${group}/${names.plural}/`,
-    base: basePath(group, versions.find(({ storage }) => storage).name),
+    base: basePath(group, versions.find(({ storage }) => storage)?.name ?? ""),
     isCustom: true,
   }));
 }
 
 /** Returns a line for each resource that a master lists differently from the store, and the number of objects that were compared. */
 export async function compareWithStore(cluster: ComparedCluster) {
-  const range = (request) => insist(cluster, "a read of the store", () => cluster.range(rangeRequest(request)));
+  const range = (request: Parameters<typeof rangeRequest>[0]) =>
+    insist(cluster, "a read of the store", () => cluster.range(rangeRequest(request)));
   const { header } = await range({ key: utf8("/registry"), countOnly: true });
   const wrong: string[] = [];
   let objects = 0;
@@ -66,7 +74,7 @@ export async function compareWithStore(cluster: ComparedCluster) {
       const { kvs } = await range({ key: utf8(prefix), rangeEnd: prefixEnd(utf8(prefix)), revision, keysOnly: true });
       const stored = new Set(kvs.map(({ key, modRevision }) => `${utf8Text(key).slice(prefix.length)}@${modRevision}`));
       const cached = new Set<string>(
-        listed.items.map(({ metadata: m }) => `${m.namespace ? `${m.namespace}/` : ""}${m.name}@${m.resourceVersion}`),
+        listed.items.map(({ metadata: m }: ApiObject) => `${m.namespace ? `${m.namespace}/` : ""}${m.name}@${m.resourceVersion}`),
       );
       objects += stored.size;
       for (const [what, keys] of [

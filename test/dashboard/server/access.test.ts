@@ -85,7 +85,10 @@ test("a topic or a watch ends with its right, and the feed and the session end w
   onTestFinished(() => feed.close());
   const path = "/api/v1/namespaces?watch=1";
   for (const [id, topic] of ["quorum", "clients", "get"].entries()) feed.send(packed({ op: "open", id, topic, args: { path } }));
-  const received = (op: string) => feed.events.flatMap((e) => (e.kind === "message" ? [unpacked(e.bytes)] : [])).filter((m) => m.op === op);
+  const received = (op: string) =>
+    feed.events
+      .flatMap((e) => (e.kind === "message" ? [unpacked(e.bytes) as { op: string; id: number; code?: number }] : []))
+      .filter((m) => m.op === op);
   await until("each topic has data", () => new Set(received("data").map(({ id }) => id)).size === 3);
   const watch = await fetch(new URL(path, dashboard.url), { headers });
 

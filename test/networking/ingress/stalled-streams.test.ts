@@ -1,6 +1,7 @@
 // Tier change: it moves hundreds of megabytes.
 import { once } from "node:events";
 import http2 from "node:http2";
+import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
@@ -30,7 +31,7 @@ async function proxyToBackend(settings = {}) {
       },
     });
   };
-  const backend = http2.createServer({ ...ROOMY, settings }).on("stream", (stream, { ":path": path }) => {
+  const backend = http2.createServer({ ...ROOMY, settings }).on("stream", (stream: http2.ServerHttp2Stream, { ":path": path }) => {
     stream.on("error", () => {});
     if (path === "/hold") return;
     stream.respond({ ":status": 200 });
@@ -39,7 +40,7 @@ async function proxyToBackend(settings = {}) {
   });
   await once(backend.listen(0, "127.0.0.1"), "listening");
   const front = new HttpFront({ clock: createNodeClock(), network: machineNetwork() });
-  const to = { address: "127.0.0.1", port: backend.address().port, isSecure: false, isHttp2: true };
+  const to = { address: "127.0.0.1", port: (backend.address() as AddressInfo).port, isSecure: false, isHttp2: true };
   const { http } = await opened(front, { route: () => to, certificate: () => undefined });
   const clients: http2.ClientHttp2Session[] = [];
   onTestFinished(async () => {

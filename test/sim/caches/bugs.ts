@@ -1,4 +1,5 @@
 import { utf8Text } from "../../../src/lib/base/index.js";
+import type { WatchEvent } from "../../../src/store/etcd/api/index.js";
 import { type BugHooks, delegate } from "../bug-hooks.js";
 
 export const CACHES_BUGS = {
@@ -12,7 +13,7 @@ export const CACHES_BUGS = {
         watch: (context, sink) =>
           etcd.watch(context, {
             deliver: (response) => {
-              const isLost = ({ type, kv }) => type === "delete" && utf8Text(kv.key).startsWith("/registry/events/");
+              const isLost = ({ type, kv }: WatchEvent) => type === "delete" && utf8Text(kv.key).startsWith("/registry/events/");
               const events = response.events.filter((event) => !isLost(event));
               if (events.length > 0 || response.events.length === 0) sink.deliver({ ...response, events });
             },

@@ -6,7 +6,7 @@ import { revision, utf8 } from "../../../../src/lib/base/index.js";
 import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest, rangeRequest, type WatchSink } from "../../../../src/store/etcd/api/index.js";
+import { putRequest, rangeRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.js";
 import { until } from "../../../kit/until.js";
 import { ManualClock, settle } from "../../../kube/client/manual-clock.js";
 
@@ -176,7 +176,7 @@ describe("a resource that is loaded after the others", () => {
     const refill = Promise.withResolvers<void>();
     const page = store.page.bind(store);
     store.page = (...args) => refill.promise.then(() => page(...args));
-    watch.mock.calls[0]?.[1].deliver({ canceled: true, compactRevision: 1, events: [] });
+    watch.mock.calls[0]?.[1].deliver({ canceled: true, compactRevision: 1 } as WatchResponse);
     gate.release();
     // A later read of the store ends after that of the cancelled load.
     await settle();

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Cacher, ConsistencyChecker, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { CONSISTENCY_EVERY_MS, CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { familiesText, utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
+import { type Clock, SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest } from "../../../../src/store/etcd/api/index.js";
@@ -17,13 +17,13 @@ let checker: ConsistencyChecker;
 let isLosing: boolean;
 let errors: object[];
 
-const checkerOn = (own) =>
+const checkerOn = (own: Clock) =>
   new ConsistencyChecker({
     cacher,
     store,
     clock: own,
-    log: { ...SILENT, debug: () => {}, warn: () => {}, error: (_text, fields) => errors.push(fields) },
-    resources: () => [MAPS, SECRETS].map((prefix) => ({ group: "", resource: prefix.split("/")[2], prefix })),
+    log: { ...SILENT, debug: () => {}, warn: () => {}, error: (_text, fields) => errors.push(fields ?? {}) },
+    resources: () => [MAPS, SECRETS].map((prefix) => ({ group: "", resource: prefix.split("/")[2] ?? "", prefix })),
   });
 
 beforeEach(async () => {
@@ -56,7 +56,7 @@ async function unnoticed(change: () => Promise<unknown>) {
   await change();
   isLosing = false;
 }
-const pairs = (items) => [...items].map(({ key, revision }) => `${key}@${revision}`).sort();
+const pairs = (items: Iterable<{ key: string; revision: number }>) => [...items].map(({ key, revision }) => `${key}@${revision}`).sort();
 const expectEqual = async () => expect(pairs(cacher.below(MAPS))).toEqual(pairs((await store.page(MAPS, { limit: 0 })).items));
 const counted = () =>
   [...familiesText(checker.families()).matchAll(/resource="(\w+)",status="(\w+)"\} (\d+)/g)].map((m) => m.slice(1).join(" "));
@@ -65,7 +65,7 @@ test.for([
   ["a creation", () => put(`${MAPS}new`)],
   ["an update", () => put(`${MAPS}a`, "{ }")],
   ["a deletion", () => remove(`${MAPS}a`)],
-])("%s that the cache has missed is logged, counted and repaired, and other resources are left alone", async ([, change]) => {
+] as const)("%s that the cache has missed is logged, counted and repaired, and other resources are left alone", async ([, change]) => {
   for (const key of [`${MAPS}a`, `${MAPS}b`, `${SECRETS}s`]) await put(key);
   const before = cacher.revision;
   await unnoticed(change);

@@ -177,6 +177,15 @@ for (const { kind, tls } of PORTS)
       expect(field.counts.drained).toBeGreaterThan(0);
     });
 
+    // Together they hold more than the 10 MB at which node:http2 by default stops reading a connection.
+    test("streams whose client does not read leave the other calls of their connection alone", async () => {
+      const stalled = Array.from({ length: 200 }, () => chat().on("error", () => {}));
+      for (const stream of stalled) stream.write(text("flood"));
+      await until("each stream is full", () => field.counts.refused >= stalled.length);
+      expect((await call(client, "/t.T/Echo", "hello", soon(60_000))).toString()).toBe("hello");
+      for (const stream of stalled) stream.cancel();
+    });
+
     test("HTTP/1.1 on the same port goes where it belongs", async () => {
       const port = field.port.port;
       if (tls === undefined) {

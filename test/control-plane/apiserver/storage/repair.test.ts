@@ -1,0 +1,39 @@
+// Tier change: it starts a whole API server.
+import { expect, onTestFinished, test, vi } from "vitest";
+import { CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
+import { RESOURCES } from "../../../../src/kube/api/index.js";
+import { utf8Text } from "../../../../src/lib/base/index.js";
+import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { openInMemory } from "../../../../src/master/memory/index.js";
+import { openSecureApi } from "../../../kit/secure-api.js";
+import { until } from "../../../kit/until.js";
+
+test("a running server finds an object that its cache has lost, serves it again, and makes its watchers list again", async () => {
+  const store = await openInMemory();
+  const watch = store.api.watch.bind(store.api);
+  store.api.watch = (context, sink) =>
+    watch(context, {
+      closed: (error) => sink.closed(error),
+      deliver: (response) => sink.deliver({ ...response, events: response.events.filter(({ kv }) => !utf8Text(kv.key).endsWith("/lost")) }),
+    });
+  const clock = createNodeClock();
+  const timers = vi.spyOn(clock, "after");
+  const at = await openSecureApi({ etcd: store.api, clock });
+  onTestFinished(() => at.stop().then(() => store.stop()));
+  const checks = timers.mock.calls.filter(([ms]) => ms === CONSISTENCY_FIRST_MS);
+  const client = at.as("root", ["system:masters"]);
+  const maps = client.resource(RESOURCES.configMaps, "default");
+  await maps.create({ metadata: { name: "lost" } });
+  const { items, metadata } = await maps.list();
+  expect(items).toEqual([]);
+  const events = await maps.watch({ resourceVersion: metadata.resourceVersion });
+  const ended = (async () => {
+    for await (const event of events) return event;
+  })().catch((error) => error);
+
+  for (const [, run] of checks) run();
+  expect(JSON.stringify(await ended)).toContain('"code":410');
+  await until("the object is served", () => maps.get("lost"));
+  const metrics = await client.text({ method: "GET", path: "/metrics" });
+  expect(metrics).toContain('apiserver_storage_consistency_checks_total{group="",resource="configmaps",status="failure"} 1');
+});
