@@ -21,6 +21,9 @@ const env = {
   TMPDIR: at.directory,
   API_TOKEN: MARKERS.token,
 };
+/** The user's own commands are passed on as they were typed, so the arguments of a run that has markers in them are not logged. */
+const withOwnArguments = { ...env, NODE_OPTIONS: "" };
+const COMMAND_FLAGS = { run: ["--setup", "--service", "--ready", "--check", "--always"], try: ["--before-each", "--check"] };
 const findInFolder = (folder: string, pattern = /./): readonly string[] => {
   const files = readdirSync(at.path(folder), { recursive: true, withFileTypes: true }).filter(
     (one) => one.isFile() && pattern.test(one.name),
@@ -60,6 +63,11 @@ describe.skipIf(lacks(missingLinux(), missingProgram("kubectl"), missingProgram(
   test("the search finds a marker in base64 at each alignment", () => {
     const encode = (text: string): string => Buffer.from(text).toString("base64");
     for (const padding of ["", "a", "ab"]) expect(findMarkers(encode(padding + encode(padding + MARKERS.value)))).not.toEqual([]);
+  });
+
+  test.for(Object.entries(COMMAND_FLAGS))("the tests know each flag of %s that takes a command", async ([command, flags]) => {
+    const { stdout } = await at.run([command, "--help"]);
+    expect([...stdout.matchAll(/(--[\w-]+) <(?:name=)?command>/g)].map(([, flag]) => flag)).toEqual(flags);
   });
 
   test(
@@ -113,14 +121,21 @@ exit 1`,
         "operator/steps.sh",
         `echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","labels":{"app":"a"}}}' | kubectl create -f -\n`,
       );
-      const args = [...TRY, "--steps", "steps.sh", "--only", "write-error", "--", process.execPath, "program.mjs"];
-      const { code, stdout, stderr } = await at.run(args, { env, cwd: "operator", timeoutMs: MS_MAX });
+      const hooks = COMMAND_FLAGS.try.flatMap((flag) => [flag, `: --password ${MARKERS.password}`]);
+      const program = `exec "${process.execPath}" program.mjs --password ${MARKERS.password}`;
+      const args = [...TRY, "--steps", "steps.sh", "--only", "write-error", ...hooks, "--", "sh", "-c", program];
+      const { code, stdout, stderr } = await at.run(args, { env: withOwnArguments, cwd: "operator", timeoutMs: MS_MAX });
       expect([code, stdout], stderr).toEqual([1, expect.stringMatching(/data\.pin: \(hidden\)\n.*data\.pin: \(another hidden value\)/)]);
       expect(at.read("operator/try/alarms.txt")).toContain("data.token");
       for (const name of readdirSync(at.path("operator/try")).filter((file) => file.endsWith(".json")))
         expect(at.read(`operator/try/${name}`), "not even a digest of the token is saved").not.toContain('"reference"');
       expect(at.read("operator/try/junit.xml")).not.toContain(btoa("4711"));
-      expect([...findInFolder("operator/try"), ...findMarkers(stdout + stderr)]).toEqual([]);
+      // The command for a replay is printed for pasting, so it has the program's arguments as they were typed.
+      expect([...findInFolder("operator/try"), ...findMarkers((stdout + stderr).replaceAll(program, ""))]).toEqual([]);
+
+      const [plan] = readdirSync(at.path("operator/try")).filter((file) => file.endsWith(".json"));
+      const replay = await at.run(["try", "--plan", `try/${plan}`, "--", "true"], { cwd: "operator" });
+      expect([replay.code, replay.stderr]).toEqual([2, expect.stringContaining("pass --before-each again")]);
     },
     MS_MAX,
   );
@@ -146,9 +161,8 @@ exit 1`,
       at.write("chaos/check.sh", `echo "cannot log in with $API_TOKEN or ${MARKERS.password}"; exit 1`);
       const flags = ["--roles", "store", "--chaos", "1", "--no-recording", "--patience", "1s", "--check", "sh chaos/check.sh"];
       const files = ["-o", "json", "--junit", "chaos/out/junit.xml", "--report", "chaos/out/report.html"];
-      // The user's own command line is passed on as it was typed, so this run's arguments are not logged.
       const command = ["sh", "-c", "sleep 60", "sh", "--db-password", MARKERS.password];
-      const options = { env: { ...env, NODE_OPTIONS: "" }, timeoutMs: MS_MAX };
+      const options = { env: withOwnArguments, timeoutMs: MS_MAX };
       const { stdout, stderr } = await at.run(["run", ...flags, ...files, "--", ...command], options);
       expect(at.read("chaos/out/report.html"), stderr).toContain("cannot log in with (hidden) or (hidden)");
       expect([...findInFolder("chaos/out"), ...findMarkers(stdout)]).toEqual([]);
@@ -156,15 +170,36 @@ exit 1`,
     MS_MAX,
   );
 
+  test(
+    "are not in the files of run --chaos if they stand inside its shell commands",
+    async () => {
+      const commands = {
+        "--setup": `: user add root:${MARKERS.password}1`,
+        "--service": `worker=sleep 200; : --password ${MARKERS.password}2`,
+        "--ready": `: --user 'root:${MARKERS.password} 3'`,
+        "--check": `echo "cannot log in as $ETCD_USER"; DB_PASSWORD=${MARKERS.password}4 false`,
+        "--always": `sh -c ': --token="${MARKERS.password}5"'`,
+      };
+      expect(Object.keys(commands)).toEqual(COMMAND_FLAGS.run);
+      const flags = ["--roles", "store", "--chaos", "1", "--no-recording", "--patience", "1s", ...Object.entries(commands).flat()];
+      const files = ["-o", "json", "--junit", "shell/junit.xml", "--report", "shell/report.html"];
+      const options = { env: { ...withOwnArguments, ETCD_USER: `root:${MARKERS.value}` }, timeoutMs: MS_MAX };
+      const { stdout, stderr } = await at.run(["run", ...flags, ...files, "--", "sleep", "200"], options);
+      expect(at.read("shell/report.html"), stderr).toContain("cannot log in as root:(hidden)");
+      expect([...findInFolder("shell"), ...findMarkers(stdout)]).toEqual([]);
+    },
+    MS_MAX,
+  );
+
   test.skipIf(lacks(missingProgram("kubectl")))(
-    "are not in the files of run --chaos if a check prints a stored Secret",
+    "are not in the files of run --chaos if a check prints a Secret, even one that is deleted by the end",
     async () => {
       // Only the first attempt calls kubectl, so that a slow one cannot be the last.
-      const read = `kubectl apply -f secret.yaml && kubectl get secret db -o 'jsonpath={.data.dsn}' >stored/value`;
+      const read = `kubectl apply -f secret.yaml && kubectl get secret db -o 'jsonpath={.data.dsn}' >stored/value && kubectl delete secret db`;
       at.write("stored/check.sh", `[ -s stored/value ] || { ${read}; }\necho "found $(cat stored/value)"; exit 1`);
       const flags = ["--nodes", "0", "--chaos", "1", "--no-recording", "--patience", "20s", "--check", "sh stored/check.sh"];
       const files = ["-o", "json", "--junit", "stored/out/junit.xml", "--report", "stored/out/report.html"];
-      const options = { env: { ...env, NODE_OPTIONS: "" }, timeoutMs: MS_MAX };
+      const options = { env: withOwnArguments, timeoutMs: MS_MAX };
       const { stdout, stderr } = await at.run(["run", ...flags, ...files, "--", "sleep", "200"], options);
       expect(at.read("stored/out/report.html"), stderr).toContain("found (hidden)");
       expect([...findInFolder("stored/out"), ...findMarkers(stdout)]).toEqual([]);

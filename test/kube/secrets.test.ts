@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery } from "../../src/kube/secrets/index.js";
+import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery, withoutSecrets } from "../../src/kube/secrets/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { findMarkers, MARKERS } from "../kit/markers.js";
 
@@ -33,11 +33,44 @@ test.each([
 test("harmless text stays, and each line of a key is removed", () => {
   const key = "-----BEGIN KEY-----\nAAAABBBBCCCC\nDDDDEEEEFFFF\n-----END KEY-----";
   const secrets = new SecretValues()
-    .addSecretData({ namespace: btoa("kube-system"), short: btoa("default"), "tls.key": btoa(key) })
+    .addSecretData({ namespace: btoa("kube-system"), short: btoa("def"), enabled: btoa("true"), "tls.key": btoa(key) })
     .addEnvironment({ TOKEN_FILE: "/var/run/token", HOME: "/home/somebody" });
-  const harmless = "secrets/kube-system/db default /var/run/token /home/somebody http://db:5432/a@b --from-literal=a=b {kind: ConfigMap}";
+  const harmless = "secrets/kube-system/db def true /var/run/token /home/somebody http://db:5432/a@b --from-literal=a=b {kind: ConfigMap}";
   expect(secrets.redact(harmless)).toBe(harmless);
   expect(secrets.redact("0.1 program DDDDEEEEFFFF")).toBe("0.1 program (hidden)");
+});
+
+test.each([
+  ["etcdctl user add root:PW1 && etcdctl get a:b", "etcdctl user add root:... && etcdctl get a:b"],
+  ["etcdctl user add --endpoints h:2379 --interactive=false root:PW1", "etcdctl user add --endpoints h:2379 --interactive=false root:..."],
+  ["etcdctl user add root --new-user-password PW1", "etcdctl user add root --new-user-password ..."],
+  ["worker=node w.js --password PW1;echo done", "worker=node w.js --password ...;echo done"],
+  ["worker=ETCD_USER=root:PW1 node w.js", "worker=ETCD_USER=root:... node w.js"],
+  ["DB_PASSWORD=PW1 node w.js", "DB_PASSWORD=... node w.js"],
+  ["export DB_PASSWORD='PW1 PW2'; w", "export DB_PASSWORD='...'; w"],
+  ["w --user='root:PW1 PW2' --name x", "w --user='root:...' --name x"],
+  ["w --password \\\n  PW1", "w --password \\\n  ..."],
+  ['sh -c "w --token \\"PW1 PW2\\" | tee log"', 'sh -c "w --token \\"...\\" | tee log"'],
+  ["--check=curl -u root:PW1 https://root:PW2@db/", "--check=curl -u root:... https://root:...@db/"],
+  ["w --password '$PW1'", "w --password '...'"],
+  ["echo it's --password PW1", "echo it's --password ..."],
+  [`w --password "$PW" --token $(cat file) --user "root:\${PW}"`, undefined],
+  ["keys=w --user root --password-file f --prefix a:b", undefined],
+])("the words of the shell command %j are searched as arguments", (command, shown = command) => {
+  expect(withoutSecrets(["sh", "-c", command])).toEqual(["sh", "-c", shown]);
+});
+
+test("a password is found in output, whatever its length and wherever it was given", () => {
+  const env = { ETCD_USER: "root:four", USER: "ann", DB_PASSWORD: "x", PW: "indirect", KEY_COUNT: "1" };
+  const secrets = new SecretValues()
+    .addEnvironment(env)
+    .addArguments(["--check", `w --password 'a b' --token "$PW"`], env)
+    .addSecretData({ pin: btoa("4711") });
+  expect(secrets.redact(`root:four x, "a b" indirect 4711 ${btoa("4711")} OTHER_USER=bob:unknown`)).toBe(
+    'root:(hidden) (hidden), "(hidden)" (hidden) (hidden) (hidden) OTHER_USER=bob:(hidden)',
+  );
+  const harmless = "ann root 1 fourth four-a ns/four exit 47110";
+  expect(secrets.redact(harmless)).toBe(harmless);
 });
 
 test("a Secret keeps its keys and labels, and loses its values and annotations", () => {

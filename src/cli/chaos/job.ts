@@ -20,7 +20,7 @@ import { exitCodeOfSignal, type RunningCommand, startCommand } from "../../testi
 import { EXIT } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { redactChaosReport } from "../try/redact.js";
+import { withRedactedReport } from "../try/redact.js";
 import type { ApplicationSettings, ChaosFlags } from "./flags.js";
 import type { PlannedProcess } from "./services.js";
 
@@ -106,19 +106,21 @@ export class ChaosJob {
     const stopped = ended.then(() => application?.summarize());
     const prefix = number === undefined ? "chaos" : `chaos, job ${number}`;
     const cure = "; for containers on a bridge, add --open-store with the bridge's address";
-    const report = await runChaos({
-      ...{ dataDir, journalDir: journalsPath(tempDir), seed, faultNames, victims, maxWaitMs, application },
-      relay: instances.relay,
-      followsLeader: flags.report !== undefined,
-      hasOwnIdentities: processes.every(({ instance }) => instance !== COMMAND_INSTANCE),
-      // Long faults stall the command for minutes, so the user needs to see why.
-      announce: flags.faults || application || process.stderr.isTTY ? (text) => out.complain(`    ${prefix}: ${text}`) : undefined,
-      onRefusal: (reason) => out.complain(warn(out.errorStyle, `the store refused a connection, because ${reason}${cure}`)),
-      startCommand: start,
-      commandExited: ended,
-      interrupted: stopped.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {}),
-    }).finally(() => finished.abort());
-    return { report: await redactChaosReport(report, dataDir), ended: await ended };
+    const play = (): Promise<ChaosReport> =>
+      runChaos({
+        ...{ dataDir, journalDir: journalsPath(tempDir), seed, faultNames, victims, maxWaitMs, application },
+        relay: instances.relay,
+        followsLeader: flags.report !== undefined,
+        hasOwnIdentities: processes.every(({ instance }) => instance !== COMMAND_INSTANCE),
+        // Long faults stall the command for minutes, so the user needs to see why.
+        announce: flags.faults || application || process.stderr.isTTY ? (text) => out.complain(`    ${prefix}: ${text}`) : undefined,
+        onRefusal: (reason) => out.complain(warn(out.errorStyle, `the store refused a connection, because ${reason}${cure}`)),
+        startCommand: start,
+        commandExited: ended,
+        interrupted: stopped.then(() => this.#waitForUserInterrupt(finished.signal)).catch(() => {}),
+      }).finally(() => finished.abort());
+    // Only the report of an application has output of the user's commands.
+    return { report: await (application === undefined ? play() : withRedactedReport(dataDir, play)), ended: await ended };
   }
 
   #createApplication({ envs, hookEnv: baseEnv }: ConnectedInstances, options: Required<CommandOptions>): Application | undefined {

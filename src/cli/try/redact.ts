@@ -1,5 +1,5 @@
 import { SecretValues, withoutSecrets } from "../../kube/secrets/index.js";
-import { listSecrets } from "../../operations/observe/api/index.js";
+import { followSecrets } from "../../operations/observe/api/index.js";
 import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
 
 // Removes secrets from the command line in a report, and from the output of a chaos run's checks. The rest of a chaos report consists of
@@ -7,7 +7,7 @@ import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.
 
 const WITHHELD = "(the output is left out, because the cluster's Secrets could not be read in order to hide them)";
 
-const collectSecrets = (): SecretValues => new SecretValues().addEnvironment(process.env).addArguments(process.argv);
+const collectSecrets = (): SecretValues => new SecretValues().addEnvironment(process.env).addArguments(process.argv, process.env);
 
 /** Returns a command line for the files that CI jobs publish. */
 export function redactCommand(command: readonly string[]): readonly string[] {
@@ -15,19 +15,20 @@ export function redactCommand(command: readonly string[]): readonly string[] {
   return withoutSecrets(command).map((word) => secrets.redact(word));
 }
 
-/** Call this while the cluster still runs, because a check may have printed the value of one of its Secrets. */
-export async function redactChaosReport(report: ChaosReport, dataDir: string): Promise<ChaosReport> {
+/** Follows the cluster's Secrets while `play` runs, because a check may print the value of one that is gone by the end. */
+export async function withRedactedReport(dataDir: string, play: () => Promise<ChaosReport>): Promise<ChaosReport> {
+  const secrets = collectSecrets();
+  await using follower = followSecrets(dataDir, ({ data }) => void secrets.addSecretData(data));
+  const report = await play();
   const { application } = report;
   if (application === undefined) return report;
   const { end, always } = application;
   const hasOutput = ("output" in end && end.output !== "") || Boolean(always?.lastNotJudged?.output);
-  const stored = hasOutput ? await listSecrets(dataDir) : [];
-  const secrets = collectSecrets();
-  for (const { data } of stored ?? []) secrets.addSecretData(data);
+  const knowsSecrets = !hasOutput || (await follower.catchUp());
   const redact = <T extends { readonly text: string; readonly output: string }>(failure: T): T => ({
     ...failure,
     text: secrets.redact(failure.text),
-    output: stored === undefined ? WITHHELD : secrets.redact(failure.output),
+    output: knowsSecrets ? secrets.redact(failure.output) : WITHHELD,
   });
   const redacted: ApplicationSummary = {
     ...application,

@@ -1,4 +1,5 @@
 import { relative } from "node:path";
+import { HIDDEN } from "../../kube/secrets/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import { findUnsupportedInterpreter, isIgnoreRule, parseSteps, shellFor } from "../../testing/try/index.js";
 import type { Scenario } from "../../testing/try/types.js";
@@ -58,8 +59,8 @@ export async function buildScenario(flags: ScenarioFlags, saved: Scenario | unde
       stepsShell: script?.shell ?? saved?.stepsShell,
       setupFile: setup?.file ?? saved?.setupFile,
       stepsFile: script?.file ?? saved?.stepsFile,
-      beforeEach: flags.beforeEach ?? saved?.beforeEach,
-      check: flags.check ?? saved?.check,
+      beforeEach: flags.beforeEach ?? requireWhole(saved?.beforeEach, "--before-each"),
+      check: flags.check ?? requireWhole(saved?.check, "--check"),
       ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
       isolates: flags.isolate ?? saved?.isolates,
       asPod: flags.asPod ?? saved?.asPod,
@@ -69,6 +70,13 @@ export async function buildScenario(flags: ScenarioFlags, saved: Scenario | unde
   };
   validateScenario(scenario, flags);
   return scenario;
+}
+
+function requireWhole(savedCommand: string | undefined, flag: string): string | undefined {
+  if (!savedCommand?.includes(HIDDEN)) return savedCommand;
+  throw new CliError("TE0002", `the plan's ${flag} command was saved without its secret: ${savedCommand}`, {
+    fix: `pass ${flag} again. A plan keeps a command that reads its secret from a variable, such as ${flag} 'tool --password "$PASSWORD"'`,
+  });
 }
 
 function validateScenario(scenario: Scenario, flags: ScenarioFlags): void {

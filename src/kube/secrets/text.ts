@@ -1,13 +1,25 @@
-import { isCredentialName, listSecretArguments } from "./arguments.js";
+import {
+  type FoundSecret,
+  findInArguments,
+  findInCommand,
+  findLoginPassword,
+  isCredentialName,
+  isPasswordName,
+  replaceFound,
+} from "./arguments.js";
 import { HIDDEN } from "./objects.js";
 
-/** Shorter values would match ordinary words by chance. */
+/** Shorter values would match parts of ordinary words by chance, so they are hidden only where they stand alone. */
 const SECRET_CHARS_MIN = 8;
+/** A value that may be a mere setting, such as `1` or `true`, is not searched for. A password is, whatever it looks like. */
+const SETTING = /^(?:.{0,3}|true|false|none|null)$/is;
+type Environment = Readonly<Record<string, string | undefined>>;
 /** These keys of a Secret hold names that also appear in harmless places, so they are not searched for in other text. */
 const PUBLIC_KEY = /^(?:namespace|ca\.crt|tls\.crt|user(?:name)?|host(?:name)?|database|dbname|type|provider)$/i;
 
 /** Recognizes credentials by their surroundings. The first group of each pattern stays. */
 const CREDENTIAL_PATTERNS = [
+  /(\b\w{0,60}USER=["']?[^\s:"']{0,200}:)[^\s"']+/g,
   /(\bBearer )[\w.~+/=-]{8,}/g,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,200}(?=@)/g,
   /((?:password|passwd|token)=)[^\s"'&]+/gi,
@@ -46,11 +58,17 @@ function listSpellings(value: string): readonly string[] {
 export class SecretValues {
   readonly #values = new Set<string>();
   readonly #spellings = new Set<string>();
+  readonly #words: RegExp[] = [];
 
-  add(untrimmed: string): this {
+  add(untrimmed: string, { isPassword = false } = {}): this {
     const value = untrimmed.trim();
-    if (value.length < SECRET_CHARS_MIN || this.#values.has(value)) return this;
+    if (value === "" || (!isPassword && SETTING.test(value)) || this.#values.has(value)) return this;
     this.#values.add(value);
+    if (value.length < SECRET_CHARS_MIN) {
+      const spellings = [value, escapeJson(value), btoa(toBinary(value))].map((spelling) => RegExp.escape(spelling));
+      this.#words.push(new RegExp(`(?<=^|[^\\w/-]|\\\\n)(?:${spellings.join("|")})(?![\\w/-])`, "g"));
+      return this;
+    }
     for (const spelling of listSpellings(value)) this.#spellings.add(spelling);
     // A log puts a prefix before each line, so a value with several lines, such as a private key, does not appear there whole.
     for (const line of value.split("\n").map((part) => part.trim()))
@@ -58,13 +76,28 @@ export class SecretValues {
     return this;
   }
 
-  addEnvironment(env: Readonly<Record<string, string | undefined>>): this {
-    for (const [name, value = ""] of Object.entries(env)) if (isCredentialName(name)) this.add(value);
+  addEnvironment(env: Environment): this {
+    for (const [name, value = ""] of Object.entries(env)) {
+      if (isCredentialName(name)) this.add(value, { isPassword: isPasswordName(name) });
+      this.#addFound(findLoginPassword(name, value), env);
+    }
     return this;
   }
 
-  addArguments(args: readonly string[]): this {
-    for (const value of listSecretArguments(args)) this.add(value);
+  /** `env` has the values of the variables that a shell command passes as secrets, such as `--password "$PW"`. */
+  addArguments(args: readonly string[], env: Environment): this {
+    return this.#addFound(findInArguments(args).flat(), env);
+  }
+
+  addShellCommands(commands: readonly string[], env: Environment): this {
+    return this.#addFound(
+      commands.flatMap((command) => findInCommand(command)),
+      env,
+    );
+  }
+
+  #addFound(found: readonly FoundSecret[], env: Environment): this {
+    for (const { value, variable } of found) this.add(variable === undefined ? value : (env[variable] ?? ""), { isPassword: true });
     return this;
   }
 
@@ -72,7 +105,7 @@ export class SecretValues {
   addSecretData(data: Readonly<Record<string, string>> = {}, isSecretKey = (key: string): boolean => !PUBLIC_KEY.test(key)): this {
     for (const [key, encoded] of Object.entries(data)) {
       const value = isSecretKey(key) ? (fromBase64(encoded) ?? "") : "";
-      this.add(value);
+      this.add(value, { isPassword: isPasswordName(key) });
       // Bytes that are not UTF-8 cannot be encoded again from their text.
       if (value.length >= SECRET_CHARS_MIN) this.#spellings.add(encoded);
     }
@@ -80,15 +113,23 @@ export class SecretValues {
   }
 
   occursIn(text: string): boolean {
-    return [...this.#spellings].some((spelling) => text.includes(spelling));
+    return [...this.#spellings].some((spelling) => text.includes(spelling)) || this.#words.some((word) => text.search(word) >= 0);
+  }
+
+  /** Removes the secrets that a shell command passes as such, and the known values. A variable that it expands stays. */
+  redactShellCommand(command: string): string {
+    return this.#removeValues(replaceFound(command, findInCommand(command), HIDDEN));
   }
 
   /** Removes the known values, quoted Secrets, and whatever looks like a credential. */
   redact(text: string): string {
+    const lines = this.#removeValues(text).split("\n").map(redactLine).join("\n");
+    return CREDENTIAL_PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${HIDDEN}`), lines);
+  }
+
+  #removeValues(text: string): string {
     // The longest goes first, so that no rest of it remains around a shorter value that it contains.
     const present = [...this.#spellings].filter((spelling) => text.includes(spelling)).sort((a, b) => b.length - a.length);
-    const withoutValues = present.reduce((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
-    const lines = withoutValues.split("\n").map(redactLine).join("\n");
-    return CREDENTIAL_PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${HIDDEN}`), lines);
+    return [...present, ...this.#words].reduce<string>((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
   }
 }

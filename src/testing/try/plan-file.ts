@@ -1,7 +1,8 @@
 import { posix } from "node:path";
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.js";
-import { encodeJson, isRecord, parseJson } from "../../lib/base/index.js";
+import { SecretValues } from "../../kube/secrets/index.js";
+import { encodeJson, isRecord, omitUndefined, parseJson } from "../../lib/base/index.js";
 import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
@@ -20,8 +21,15 @@ export interface PlanFile {
 
 type StoredPlanFile = Pick<PlanFile, "scenario" | "plan"> & { readonly reference?: PlanFile["packedBaseline"] };
 
+/**
+ * People commit and publish plan files. The calling shell may have expanded a password into `--check` or `--before-each`, so those are
+ * saved without secrets. The reference is then left out too, because its checksum covers them and would confirm a guess.
+ */
 export function serializePlanFile({ scenario, plan, packedBaseline }: PlanFile): string {
-  const stored: StoredPlanFile = { scenario, plan, reference: packedBaseline };
+  const secrets = new SecretValues().addEnvironment(process.env);
+  const [beforeEach, check] = [scenario.beforeEach, scenario.check].map((command) => command && secrets.redactShellCommand(command));
+  const reference = beforeEach === scenario.beforeEach && check === scenario.check ? packedBaseline : undefined;
+  const stored: StoredPlanFile = { scenario: { ...scenario, ...omitUndefined({ beforeEach, check }) }, plan, reference };
   return `${encodeJson({ formatVersion: FORMAT_VERSION, ...stored }, undefined, 2)}\n`;
 }
 

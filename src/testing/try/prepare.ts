@@ -35,7 +35,11 @@ import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.
 
 /** Runs the setup commands in a cluster with newly generated certificates and private keys. Throws SearchAbortedError. */
 export async function prepareSearch(scenario: Scenario, environment: RunEnvironment): Promise<PreparedSearch> {
-  const secrets = new SecretValues().addEnvironment(process.env).addArguments(environment.command);
+  const { setup, steps, beforeEach = "", check = "" } = scenario;
+  const secrets = new SecretValues()
+    .addEnvironment(process.env)
+    .addArguments(environment.command, process.env)
+    .addShellCommands([...setup, ...steps, beforeEach, check], process.env);
   const { config, initialState } = await setUpCluster({
     ...environment,
     scenario,

@@ -1,4 +1,4 @@
 export { findAdminClientOptions, getApiUrl, readAdminClientOptions } from "./admin.js";
 export { getNodeVersion, isReady, listNodeVersions, type NodeVersions, REAL_NODES_SELECTOR } from "./node-releases.js";
 export { withApiState } from "./probe.js";
-export { listSecrets } from "./secrets.js";
+export { followSecrets } from "./secrets.js";
