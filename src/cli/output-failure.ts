@@ -10,9 +10,6 @@ const FINISHING_COMMANDS: ReadonlySet<string | undefined> = new Set([
   ...["kill", "pause", "resume", "partition", "slow", "cut", "disk", "clock", "heal", "fault"],
 ]);
 
-/** These commands write only logs to standard output, and keep serving without them. */
-const SERVING_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "kube-apiserver"]);
-
 /**
  * Handles failed writes to standard output and standard error. Returns a function to call when the command has ended and its output has been
  * flushed. That function makes the exit code a failure if a result was lost, such as on a full disk.
@@ -29,7 +26,8 @@ export function watchOutput(command: string | undefined, hasEnded: () => boolean
   process.stderr.on("error", () => {});
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     failure ??= error;
-    if (hasEnded() || FINISHING_COMMANDS.has(command) || SERVING_COMMANDS.has(command)) return;
+    // `etcd` writes only its log there, and keeps serving without it.
+    if (hasEnded() || FINISHING_COMMANDS.has(command) || command === "etcd") return;
     conclude();
     process.exit(error.code === "EPIPE" ? CLOSED_PIPE_EXIT : EXIT.failed);
   });

@@ -30,6 +30,12 @@ const serverCases = (stopCode: number): readonly ScriptCase[] => [
     script: "{ serve; await ready; mode 2 >&3; kill -9 $!; wait $!; mode 2 >&3; } 3>&1 > >(cat >log) 2>&1",
     prints: "blocking blocking",
   },
+  {
+    name: "has a log pipe that is closed",
+    script: "closed_pipe; serve 2>&4; await eval 'ready || ! kill -0 $!'; kill $!; wait $!; echo $?",
+    prints: `${stopCode}`,
+    original: "141",
+  },
 ];
 
 export const ETCD_CASES: readonly ScriptCase[] = [
@@ -46,12 +52,6 @@ export const ETCD_CASES: readonly ScriptCase[] = [
     original: "129",
   },
   {
-    name: "has a log pipe that is closed",
-    script: "closed_pipe; serve 2>&4; await eval 'ready || ! kill -0 $!'; kill $!; wait $!; echo $?",
-    prints: "143",
-    original: "141",
-  },
-  {
     name: "loses no log line to a slow reader",
     script: `full_pipe; serve 2>&4; await eval 'ready || blocked $!'; cat <&5 >log & await grep -q 'ready to serve' log
       grep -c 'starting an etcd server' log`,
@@ -61,6 +61,19 @@ export const ETCD_CASES: readonly ScriptCase[] = [
 
 export const APISERVER_CASES: readonly ScriptCase[] = [
   ...serverCases(0),
+  {
+    name: "does not serve without its audit log",
+    script: `echo '{"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}' >policy
+      server+=(--audit-policy-file policy --audit-log-path -); closed_pipe; serve >&4 2>log
+      await eval 'ready; ! kill -0 $!'; wait $!; echo $?`,
+    prints: "141",
+  },
+  {
+    name: "has a log pipe that is full",
+    script: "full_pipe; serve 2>&4; await eval 'ready || blocked $!'; ready && echo serves || echo waits",
+    prints: "serves",
+    original: "waits",
+  },
   {
     name: "finds the store at an endpoint without a host, and through the machine's CAs",
     script: `SERVERS=:$PORT, serve >log 2>&1; await ready; echo serves; kill -9 $!; wait $!
