@@ -14,6 +14,7 @@ export interface OpenOptions {
   readonly dataDir: string;
   /**
    * The host:port at which etcd clients may connect. Port 0 picks a free port. Without this option, only this process can use the store.
+   * An address other than loopback needs `tls`.
    */
   readonly listen?: string;
   /** The name of this member, which must be a key of `peers`. */
@@ -55,6 +56,8 @@ export function parseOpenOptions(input: unknown): ResolvedOpenOptions {
     retentionMs === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs } as const };
   // Each member is configured as a master (a control-plane process) that runs only the store.
   const masters = peers === undefined ? [buildSingleMember(options)] : buildReplicatedMembers(options, peers);
+  const [exposedUrl] = findExposedUrls(masters);
+  if (exposedUrl !== undefined) throw new TypeError(insecureUrlMessage(exposedUrl));
   const cluster = { name: SINGLE_MEMBER_NAME, store, masters };
   return {
     cluster,
@@ -126,7 +129,7 @@ function buildSingleMember(options: Options): MasterSpec {
   if (tls !== undefined && listen === undefined) throw new TypeError(`${OPTIONS_PATH}.tls has nothing to protect: add peers or listen`);
 
   const clientUrls = toClientUrls(options);
-  const member = {
+  return {
     name: SINGLE_MEMBER_NAME,
     clientUrls,
     advertiseClientUrls: clientUrls,
@@ -135,10 +138,6 @@ function buildSingleMember(options: Options): MasterSpec {
     advertisePeerUrls: ["http://localhost:2380"],
     ...toTlsSettings(options),
   };
-
-  // A non-loopback address without TLS causes only a warning here, because earlier versions of Trimast accepted it.
-  for (const url of findExposedUrls([member])) process.emitWarning(insecureUrlMessage(url), "TrimastWarning");
-  return member;
 }
 
 function buildReplicatedMembers(options: Options, peers: ReadonlyMap<string, string>): readonly MasterSpec[] {
@@ -148,7 +147,7 @@ function buildReplicatedMembers(options: Options, peers: ReadonlyMap<string, str
 
   const clientUrls = toClientUrls(options);
   const tlsSettings = toTlsSettings(options);
-  const members = [...peers].map(([name, address]): MasterSpec => {
+  return [...peers].map(([name, address]): MasterSpec => {
     const peerUrls = [toUrl(address, options)];
     const common = { name, peerUrls, advertisePeerUrls: peerUrls, ...tlsSettings };
     if (name !== localName) return { ...common, clientUrls: [], advertiseClientUrls: [] };
@@ -156,8 +155,4 @@ function buildReplicatedMembers(options: Options, peers: ReadonlyMap<string, str
     // it comes back with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
-
-  const [exposedUrl] = findExposedUrls(members);
-  if (exposedUrl !== undefined) throw new TypeError(insecureUrlMessage(exposedUrl));
-  return members;
 }

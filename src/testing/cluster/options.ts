@@ -7,7 +7,7 @@ import type { FailoverOptions } from "./types.js";
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply", "addresses"] as const satisfies readonly (keyof FailoverOptions)[];
 const VIRTUAL_TIME_OPTIONS = ["time", "seed", "startsAt"];
 
-/** Throws for an invalid value. An unknown option only causes a warning, because existing callers pass objects with additional fields. */
+/** Throws for an invalid value and for an unknown option. */
 export function checkOptions(options: Partial<FailoverOptions>): void {
   const { masters, loops, nodes, apply, addresses } = options;
   if (addresses !== undefined && addresses !== "per-master")
@@ -23,13 +23,12 @@ export function checkOptions(options: Partial<FailoverOptions>): void {
 
   if (options.stages?.length && !nodes) process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
-    if (value !== undefined && !OPTIONS.some((option) => option === name))
-      process.emitWarning(ignoredOptionWarning(name), "TrimastWarning");
+    if (value !== undefined && !OPTIONS.some((option) => option === name)) throw new TypeError(unknownOptionMessage(name));
 }
 
-function ignoredOptionWarning(name: string): string {
+function unknownOptionMessage(name: string): string {
   if (VIRTUAL_TIME_OPTIONS.includes(name))
-    return `the option ${name} has no effect: it applies only to startCluster({ time: "virtual" }), not to real-time clusters or clone()`;
+    return `the option ${name} applies only to startCluster({ time: "virtual" }), not to real-time clusters or clone()`;
   const suggestion = nearest(name, [...OPTIONS, ...VIRTUAL_TIME_OPTIONS]);
   return `a cluster has no option ${name}${suggestion === undefined ? "" : `. Did you mean ${suggestion}?`}`;
 }

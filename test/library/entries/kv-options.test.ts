@@ -1,16 +1,14 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { parseOpenOptions } from "../../../src/library/entries/kv-options.js";
 
 const tls = { certFile: import.meta.filename, keyFile: import.meta.filename, trustedCaFile: import.meta.filename };
+const parse = (options: object) => parseOpenOptions({ dataDir: "unused", ...options });
 
-test.each([
-  [{ listen: "0.0.0.0:7100" }, 1],
-  [{ listen: "[::]:0" }, 1],
-  [{ listen: "localhost:0" }, 0],
-  [{ listen: "0.0.0.0:7100", tls }, 0],
-])("a store without peers and with %o gives %i warnings", (options, count) => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  parseOpenOptions({ dataDir: "unused", ...options });
-  expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining("is not a loopback address"), "TrimastWarning"]));
+test.each(["0.0.0.0:7100", "[::]:0", "192.0.2.1:7100"])("a store without peers needs TLS to listen at %s", (listen) => {
+  expect(() => parse({ listen })).toThrow(`${listen} is not a loopback address`);
+  expect(parse({ listen, tls }).cluster.masters[0]?.clientUrls).toEqual([`https://${listen}`]);
+});
+
+test.each(["localhost:0", "127.0.0.1:7100", "[::1]:0"])("it listens at %s without TLS", (listen) => {
+  expect(parse({ listen }).cluster.masters[0]?.clientUrls).toEqual([`http://${listen}`]);
 });

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { SILENT } from "../../../src/lib/host/index.js";
 import {
@@ -222,18 +222,16 @@ test.each<[object, string]>([
   [{ loops: ["controller"] }, "loops must be true or a list of"],
   [{ apply: "config" }, "apply must be a list"],
   [{ time: "real" }, 'time is "virtual"'],
+  [{ master: 3 }, "a cluster has no option master. Did you mean masters?"],
+  [{ time: "virtual", master: 3 }, "a cluster has no option master"],
+  [{ seed: 2 }, "the option seed applies only to"],
 ])("%j is refused", (options, text) => expect(startCluster(options)).rejects.toThrow(text));
 
 test.each([Number.NaN, -1, 1.5])("nodes: %d is refused", (nodes) => expect(startCluster({ nodes })).rejects.toThrow("nodes must be"));
 
-test("options without an effect get a warning, and wrong masters an error", async () => {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  await using cluster = await startCluster({ master: 3, seed: 2 } as ClusterOptions);
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    expect.stringContaining("Did you mean masters?"),
-    expect.stringContaining("seed has no effect"),
-  ]);
+test("an unknown option of a clone, and a wrong master, get an error", async () => {
+  await using cluster = await startCluster();
+  await expect(cluster.clone({ node: 1 } as ClusterOptions)).rejects.toThrow("Did you mean nodes?");
   await expect(cluster.kill("m2")).rejects.toThrow("there are m1");
   await expect(cluster.start("m1")).rejects.toThrow("m1 is running");
   await expect(cluster.partition("m1")).rejects.toThrow("more than one master");
