@@ -153,3 +153,18 @@ test("what a follower granted is renewed by a leader whose own disk is behind", 
     expect((await settled(world, granted)).ttl).toBe(60);
   }
 });
+
+test.each(["the old leader", "a follower"])("a renewal that waits at %s for a hanging disk goes to the next leader", async (place) => {
+  const world = await started(7);
+  const old = present(leaderOf(world.nodes));
+  const others = world.nodes.filter((n) => n !== old);
+  const { id } = await settled(world, present(old.api).leaseGrant({}, { id: NO_LEASE, ttl: 60 }));
+  old.latency.hang();
+  // The followers commit this write, which the leader cannot apply. Its reads wait for that from now on.
+  await settled(world, present(others[0]?.api).leaseGrant({}, { id: NO_LEASE, ttl: 60 }));
+
+  const renewal = present((place === "a follower" ? others[0] : old)?.api).leaseKeepAlive({}, id);
+  renewal.catch(() => {});
+  await world.run(world.nowMs + MAJORITY_WAITS_MS, () => leaderOf(others) !== undefined);
+  expect((await settled(world, renewal, 500)).ttl).toBe(60);
+});

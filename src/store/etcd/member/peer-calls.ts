@@ -6,7 +6,7 @@ import type { CallOutcome, Peers } from "../peer/index.js";
 import { HASH_RECORDS } from "./limits.js";
 import type { MemberDeps } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
-import { type RenewalPort, renewHere } from "./requests/renewals.js";
+import { type RenewalPort, renewHere, whileLeading } from "./requests/renewals.js";
 import { toClientError } from "./state-store.js";
 import type { Health } from "./upkeep/health.js";
 import { majorityRoundTripMs, type RoundTripDeps } from "./upkeep/round-trips.js";
@@ -88,7 +88,7 @@ function reachesFastMajority(member: RoundTripDeps): Promise<boolean> {
 }
 
 export async function remainingHere(member: RenewalPort, id: bigint): Promise<number> {
-  await member.readable({});
+  await whileLeading(member, member.readable({}));
   if (!member.isLeader) throw new EtcdError("notLeader");
   return member.lessor.remaining(member.mvcc, leaseId(id));
 }

@@ -13,6 +13,30 @@ export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<Leade
   readonly times: MemberTimeouts;
   /** A majority confirmed moments ago that this member leads. */
   readonly surelyLeads: boolean;
+  observe(run: () => void): { stop(): void };
+}
+
+/**
+ * Waits for `work`, but fails with `notLeader` as soon as this member does not lead, so that the request goes to its successor. A leader
+ * that was replaced because its disk hangs finishes neither reads nor proposals.
+ */
+export function whileLeading(member: Pick<RenewalPort, "isLeader" | "observe">, work: Promise<unknown>): Later<void> {
+  const outcome = new Later<void>();
+  let isSettled = false;
+  const settle = (finish: () => void): void => {
+    if (isSettled) return;
+    isSettled = true;
+    observer.stop();
+    finish();
+  };
+  const failed = (error: unknown): void => settle(() => outcome.reject(error));
+  const done = (): void => settle(() => outcome.resolve());
+  const checkRole = (): void => void (member.isLeader || failed(new EtcdError("notLeader")));
+  const observer = member.observe(checkRole);
+  if (work instanceof Later) work.tell({ done, failed });
+  else work.then(done, failed);
+  checkRole();
+  return outcome;
 }
 
 /**
@@ -20,14 +44,13 @@ export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<Leade
  * nothing any more. All renewals that come while a round of reads is in flight share the next one.
  */
 export async function renewHere(member: RenewalPort, id: LeaseId): Promise<number> {
-  if (!member.surelyLeads) await member.readable({});
+  if (!member.surelyLeads) await whileLeading(member, member.readable({}));
   if (!member.isLeader) throw new EtcdError("notLeader");
   // The next leader knows no renewals: the remaining time that the log has would end the lease early there.
   const lease = member.mvcc.lease(id);
   if (lease !== undefined && member.lessor.isCheckpointed(lease)) {
-    await member.lessor.withdrawCheckpoint(id, () =>
-      member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] }),
-    );
+    const withdraw = () => member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] });
+    await whileLeading(member, member.lessor.withdrawCheckpoint(id, withdraw));
   }
   const ttl = renewNow(member, id);
   if (ttl === undefined) throw new EtcdError("notLeader");
@@ -50,7 +73,7 @@ export function renewSoon(member: RenewalPort, id: LeaseId, context: CallContext
     renewal.done();
     return renewal;
   }
-  member.readable(context).tell(renewal);
+  whileLeading(member, member.readable(context)).tell(renewal);
   return renewal;
 }
 
@@ -69,12 +92,16 @@ class Renewal extends Later<number> implements Listener<void> {
     // Authentication may have been switched on while this waited: then the client's credentials have to be checked.
     const ttl = this.#member.gate.on ? undefined : renewNow(this.#member, this.#id);
     if (ttl !== undefined) return this.resolve(ttl);
+    this.#renewOtherwise();
+  }
+  failed(error: unknown): void {
+    if (error instanceof EtcdError && error.code === "notLeader") this.#renewOtherwise();
+    else this.reject(error);
+  }
+  #renewOtherwise(): void {
     this.#otherwise().then(
       (seconds) => this.resolve(seconds),
       (error: unknown) => this.reject(error),
     );
-  }
-  failed(error: unknown): void {
-    this.reject(error);
   }
 }
