@@ -71,7 +71,8 @@ async function lockThroughLevelDb(path: string): Promise<RecordLock> {
 
 /** The scratch folder is deleted immediately, so that a crash leaves nothing behind. The database keeps its files open. */
 async function openScratchDatabase(parent: string, lockFile: string): Promise<RecordLock> {
-  const { Level } = await import("level");
+  const { loadLevel } = await import("../../store/backend/index.js");
+  const { Level } = await loadLevel();
   const scratch = mkdtempSync(join(parent, "trimast-lock-"));
   try {
     symlinkSync(lockFile, join(scratch, "LOCK"));

@@ -9,12 +9,22 @@ import type { SpaceKey } from "./types.js";
  */
 export type NativeDb = ClassicLevel<SpaceKey, Buffer>;
 
+/** The native binding is loaded only here, so that a program without a data directory can be bundled. */
+export async function loadLevel(): Promise<typeof import("level")> {
+  try {
+    return await import("level");
+  } catch (error) {
+    if (!(error instanceof Error && error.message.includes("No native build was found"))) throw error;
+    const fix = 'install a C++ compiler and Python, then run "npm install-scripts approve classic-level" and "npm rebuild classic-level"';
+    throw new Error(`the package classic-level has no build of LevelDB for this system: ${fix}`, { cause: error });
+  }
+}
+
 export async function openNative(
   location: string,
   options: { readonly cacheBytes: number; readonly mayCreate: boolean },
 ): Promise<NativeDb> {
-  // The native binding is loaded only here, so that a program without a data directory can be bundled.
-  const { Level } = await import("level");
+  const { Level } = await loadLevel();
   // On Node.js `level` is ClassicLevel. Its own type lacks what browsers cannot do: synchronous reads, compaction.
   const NodeLevel = Level as unknown as typeof ClassicLevel;
   const db: NativeDb = new NodeLevel<SpaceKey, Buffer>(location, {

@@ -327,3 +327,12 @@ describe("hostile handshakes", () => {
     }
   });
 });
+
+needing(missingProgram("openssl")).test("an RSA key of 1,024 bits is refused with the least size", () => {
+  const [certFile, keyFile] = [ours.write("small.pem", ""), ours.write("small.key", "")];
+  const args = ["req", "-x509", "-newkey", "rsa:1024", "-nodes", "-subj", "/CN=small", "-keyout", keyFile, "-out", certFile];
+  execFileSync("openssl", args, { stdio: "ignore" });
+  const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => log };
+  const start = () => new Credentials({ files: { ...FILES, certFile, keyFile }, versions: {}, log, readRevoked: () => undefined });
+  expect(start).toThrow("is too small: RSA keys need at least 2048 bits");
+});

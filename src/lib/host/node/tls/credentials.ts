@@ -104,6 +104,10 @@ function read(file: string): Buffer {
     throw new BrokenCertificate(`${file} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`, { cause: error });
   }
 }
+/** This follows from the security level of Node.js's OpenSSL, which applies to the certificate and to its CAs. */
+const RSA_BITS_MIN = 2_048;
+const SMALL_KEY_ERRORS: ReadonlySet<string | undefined> = new Set(["ERR_SSL_EE_KEY_TOO_SMALL", "ERR_SSL_CA_KEY_TOO_SMALL"]);
+
 type Pair = SecureContextOptions & { readonly cert: Buffer; readonly key: Buffer };
 function tryOut(options: Pair, certFile = "", keyFile = ""): void {
   let isPair: boolean;
@@ -111,6 +115,8 @@ function tryOut(options: Pair, certFile = "", keyFile = ""): void {
     createSecureContext(options);
     isPair = new X509Certificate(options.cert).checkPrivateKey(createPrivateKey(options.key));
   } catch (error) {
+    if (SMALL_KEY_ERRORS.has((error as NodeJS.ErrnoException).code))
+      throw new BrokenCertificate(`a key of ${certFile} is too small: RSA keys need at least ${RSA_BITS_MIN} bits`, { cause: error });
     throw new BrokenCertificate(`${certFile} and ${keyFile} are no certificate and its key: ${(error as Error).message}`, { cause: error });
   }
   // OpenSSL compares keys of one type only, so a chain in the wrong order would be noticed by clients alone.
