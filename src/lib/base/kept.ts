@@ -1,6 +1,6 @@
-import type { Bytes } from "./bytes.js";
+import { asBuffer, type Bytes } from "./bytes.js";
 
-/** As large as the slabs that Node cuts small buffers from, so that a record that stays keeps no more memory alive than before. */
+/** This is the most that one small record keeps alive. Node's own slabs have 64 KiB, and a library must not change that size. */
 const SLAB_BYTES = 8 * 1024;
 
 /** Marks a slab, so that `keptBytes` recognises bytes that are already on one. */
@@ -13,29 +13,32 @@ function newSlab(size: number): Slab {
   slab[KEPT] = true;
   return slab;
 }
-let slab = newSlab(SLAB_BYTES);
-let used = 0;
+
+/** Bytes of one kind tend to be dropped together, so each kind has its own slabs. */
+type Kind = "values" | "log" | "reads" | "connections";
+const OPEN_SLABS: Partial<Record<Kind, { readonly slab: Slab; used: number }>> = {};
 
 /**
  * Returns a buffer for long-lived bytes. It is not zeroed, so the caller must fill it completely. Node cuts all small buffers from shared
  * slabs: one long-lived record among a request's bytes keeps them all alive until the next full collection, and that only runs each time
  * memory outside the heap has grown by 64 MiB.
  */
-export function keptRoom(size: number): Buffer {
+export function keptRoom(size: number, kind: Kind = "values"): Buffer {
   if (size > SLAB_BYTES / 2) return Buffer.from(newSlab(size));
-  if (used + size > SLAB_BYTES) {
-    slab = newSlab(SLAB_BYTES);
-    used = 0;
+  let open = OPEN_SLABS[kind];
+  if (open === undefined || open.used + size > SLAB_BYTES) {
+    open = { slab: newSlab(SLAB_BYTES), used: 0 };
+    OPEN_SLABS[kind] = open;
   }
-  const room = Buffer.from(slab, used, size);
-  used += size;
+  const room = Buffer.from(open.slab, open.used, size);
+  open.used += size;
   return room;
 }
 
 /** Returns the bytes unchanged if they are already on a kept slab, or else a copy: a view would keep its whole socket chunk in memory. */
-export function keptBytes(bytes: Bytes): Bytes {
-  if ((bytes.buffer as Slab)[KEPT]) return bytes;
-  const copy = keptRoom(bytes.length);
+export function keptBytes(bytes: Bytes, kind?: Kind): Buffer {
+  if ((bytes.buffer as Slab)[KEPT]) return asBuffer(bytes);
+  const copy = keptRoom(bytes.length, kind);
   copy.set(bytes);
   return copy;
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Bug, type Bytes, check, copyBytes } from "../../lib/base/index.js";
+import { Bug, type Bytes, check, keptBytes } from "../../lib/base/index.js";
 import { removeGeneration } from "../disposal/index.js";
 import { type Current, FORMAT, generationName, writeCurrent } from "./files.js";
 import { EVERYTHING, Generation, type Range } from "./generation.js";
@@ -59,7 +59,7 @@ export class LevelBackend implements Backend {
   get(key: SpaceKey): Bytes | undefined {
     const layered = this.#overlay.get(key);
     const view = layered === undefined ? this.#generation.get(key) : (layered ?? undefined);
-    return view && copyBytes(view);
+    return view && keptBytes(view, "reads");
   }
 
   packOf(key: SpaceKey): PairCursor | undefined {

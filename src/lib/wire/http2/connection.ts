@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.js";
+import { type Bytes, keptBytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.js";
 import {
   DEFAULT_MAX_FRAME,
   DEFAULT_WINDOW,
@@ -277,7 +277,7 @@ export class Http2Connection<App = unknown> {
 
   /** Copies the beginning of a frame, which would otherwise keep the whole chunk alive until the rest arrives. */
   #keep(rest: Buffer, needs: number): void {
-    this.#rest = [Buffer.from(rest)];
+    this.#rest = [keptBytes(rest, "connections")];
     this.#restBytes = rest.length;
     this.#restNeeds = needs;
   }
@@ -492,7 +492,7 @@ export class Http2Connection<App = unknown> {
     const endStream = (flags & FLAG.endStream) !== 0;
     if ((flags & FLAG.endHeaders) !== 0) return this.#headerBlock(streamId, endStream, this.#decode(input, start, stop));
     const block = input.subarray(start, stop);
-    this.#block = { streamId, endStream, parts: [Buffer.from(block)], bytes: block.length, frames: 1 };
+    this.#block = { streamId, endStream, parts: [keptBytes(block, "connections")], bytes: block.length, frames: 1 };
   }
 
   #onContinuation(flags: number, part: Buffer): void {
@@ -502,7 +502,7 @@ export class Http2Connection<App = unknown> {
     block.frames++;
     // CVE-2024-27316: header blocks that never end, and endless empty CONTINUATION frames.
     if (block.frames > HEADER_BLOCK_FRAMES_MAX) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too long");
-    block.parts.push(Buffer.from(part));
+    block.parts.push(keptBytes(part, "connections"));
     if ((flags & FLAG.endHeaders) === 0) return;
     this.#block = undefined;
     this.#headerBlock(block.streamId, block.endStream, this.#decode(Buffer.concat(block.parts), 0, block.bytes));
@@ -579,7 +579,7 @@ export class Http2Connection<App = unknown> {
     // that are.
     if (this.#cache.size >= HEADER_CACHE_ENTRIES || this.#cacheBytes + bytes > HEADER_CACHE_BYTES_MAX) this.#cache.clear();
     this.#cacheBytes = bytes + (this.#cache.size === 0 ? 0 : this.#cacheBytes);
-    this.#cache.set(key, { block: Buffer.from(block), list });
+    this.#cache.set(key, { block: keptBytes(block, "connections"), list });
     return list;
   }
 

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../base/index.js";
+import { type Bytes, keptBytes } from "../../base/index.js";
 import { encodeHeaders, FIELD_OVERHEAD, type HeaderList, indexedField, insertingField, STATIC, staticIndex } from "./hpack.js";
 
 /** RFC 7541 4.2: size of every peer's table until it announces another one. */
@@ -43,7 +43,7 @@ export class HpackEncoder {
     const before = this.#table.length;
     const bytes = Buffer.concat(block.fields.map((field) => this.#field(field)));
     // Do not cache a block that inserts fields: it would insert them again.
-    if (before === this.#table.length) this.#known[block.slot] = { inserted: before, bytes };
+    if (before === this.#table.length) this.#known[block.slot] = { inserted: before, bytes: keptBytes(bytes, "connections") };
     return bytes;
   }
 

@@ -1,4 +1,4 @@
-import { type Bytes, leaseId, NO_BYTES, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, keptRoom, leaseId, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import * as rpc from "../../../lib/wire/gen/etcd-rpc.js";
 import * as log from "../../../lib/wire/gen/trimast-command.js";
 import { bytesFieldSize, fieldSize, putBytesField, putField, Reader, readCounter } from "../../../lib/wire/index.js";
@@ -118,7 +118,7 @@ export function encodeCommand(command: LogCommand, head: Bytes, sequence: number
   const authRevision = context.authRevision ?? 0;
   const kind = COMMAND_KINDS[command.kind];
   const numbers = head.length + fieldSize(sequence) + fieldSize(authRevision) + fieldSize(kind);
-  const out = Buffer.allocUnsafe(numbers + bytesFieldSize(user.length) + bytesFieldSize(body.length));
+  const out = keptRoom(numbers + bytesFieldSize(user.length) + bytesFieldSize(body.length), "log");
   for (let i = 0; i < head.length; i++) out[i] = head[i] as number;
   let at = putField(out, head.length, FIELD.sequence, sequence);
   at = putBytesField(out, at, FIELD.user, user);

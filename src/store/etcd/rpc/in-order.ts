@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.js";
 import { GRPC, Later, type Listener, type Soon } from "../api/index.js";
 import { BACKLOG_MESSAGE_OVERHEAD_BYTES, BACKLOG_MESSAGES_MAX } from "./limits.js";
 import type { RpcStream, RpcStreamHandlers } from "./method.js";
@@ -64,7 +64,7 @@ class Line implements RpcStreamHandlers {
     if (this.#backlog.length >= BACKLOG_MESSAGES_MAX)
       return this.#fail(new RpcError(GRPC.resourceExhausted, `too many ${this.#questions.what} wait on this stream`));
     // A copy: a view would keep the socket's whole chunk alive.
-    this.#backlog.push(Buffer.from(message));
+    this.#backlog.push(keptBytes(message, "connections"));
     this.#backlogBytes += message.length + BACKLOG_MESSAGE_OVERHEAD_BYTES;
     this.#stream.throttle?.(this.#backlogBytes);
   }

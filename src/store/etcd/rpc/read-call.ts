@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.js";
 import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
 import { type CallContext, GRPC, Later, type Listener, type Soon } from "../api/index.js";
 import type { AnswerLine, WaitingRead } from "./answer-line.js";
@@ -67,7 +67,7 @@ export class ReadCall implements Listener<Bytes>, WaitingRead {
 
   #wait(): void {
     // A copy: a view would keep the socket's whole chunk alive.
-    this.#request = Buffer.from(this.#request);
+    this.#request = keptBytes(this.#request, "connections");
     const { line } = this.#parts;
     if (line.join(this) === "full") return this.failed(new RpcError(GRPC.resourceExhausted, TAKES_NO_ANSWERS));
     this.#state = "waited";

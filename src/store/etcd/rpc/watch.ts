@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.js";
 import { WatchService } from "../../../lib/wire/gen/etcd-rpc.js";
 import type { EtcdApi, WatchResponse, WatchStream } from "../api/index.js";
 import { toWatchCreate, watchResponseBytes, watchResponsesFramed } from "../codec/index.js";
@@ -90,7 +90,7 @@ function finish(rpc: RpcStream, error: unknown): void {
 
 function onRequest(stream: WatchStream, bytes: Bytes, watchers: WatcherSizes): void {
   // Copy the bytes, or a watcher's keys would keep the socket's whole chunk alive.
-  const m = decodeWith(WatchService.watch.request, Buffer.from(bytes));
+  const m = decodeWith(WatchService.watch.request, keptBytes(bytes, "connections"));
   if (m.createRequest) watchers.requested(bytes.length);
   if (m.createRequest) stream.create(toWatchCreate(m.createRequest));
   else if (m.cancelRequest) stream.cancel(m.cancelRequest.watchId);

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.js";
 import type { CallHandler, GrpcCall, RequestHead } from "../../../lib/wire/grpc/index.js";
 import { type CallContext, type Caller, GRPC, type Soon } from "../api/index.js";
 import type { Expiring } from "./deadlines.js";
@@ -58,7 +58,7 @@ const NO_REQUEST = { code: GRPC.internal, message: "grpc: a unary call needs a r
 /** A request that stays beyond this turn: it must not keep the socket's chunk alive. */
 function keep(call: GrpcCall, bytes: Bytes): Bytes {
   call.hold(bytes.length);
-  return Buffer.from(bytes);
+  return keptBytes(bytes, "connections");
 }
 
 export class UnaryCall implements CallHandler {
