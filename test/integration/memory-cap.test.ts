@@ -1,5 +1,5 @@
 // Floods a real master with each kind of connection. Its peak RSS, as the kernel reports it, must stay below the cap.
-import { once } from "node:events";
+import { on, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import tls from "node:tls";
@@ -8,7 +8,9 @@ import { readClusterFile } from "../../src/cluster/directory/index.js";
 import { encodeHeaders, PREFACE } from "../../src/lib/wire/http2/index.js";
 import { CONNECTIONS_BYTES_MAX } from "../../src/lib/wire/socket/index.js";
 import { binaryMessage, pingFrame, textMessage } from "../../src/lib/wire/websocket/index.js";
+import { connect as connectStore } from "../../src/library/entries/kv.js";
 import { TestApi } from "../kit/api.js";
+import { longCases } from "../kit/long.js";
 import { lacks } from "../kit/needs.js";
 
 const MB = 1_000_000;
@@ -136,7 +138,12 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
   });
   afterEach(() => api.stop());
 
-  function dialer({ port, isAdmin }: Flood) {
+  function peakBytes(): number {
+    const pid = readClusterFile(api.directory)?.masters[0]?.pid ?? 0;
+    return 1024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+  }
+
+  function dialer({ port, isAdmin }: Pick<Flood, "port" | "isAdmin">) {
     const { ca, cert, key, server } = api.access;
     const at = { host: "127.0.0.1", port: Number(new URL(port === "store" ? api.stores.join() : server).port) };
     const secureContext = tls.createSecureContext({ ca, ...(isAdmin && { cert, key }) });
@@ -144,8 +151,6 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
   }
 
   test.for(FLOODS)("lives and serves others through $name", async (flood, { onTestFinished }) => {
-    const pid = readClusterFile(api.directory)?.masters[0]?.pid ?? 0;
-    const peakBytes = () => 1024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     const [dial, parts] = [dialer(flood), flood.sends()];
     const sockets: Socket[] = [];
     onTestFinished(() => {
@@ -166,4 +171,45 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
     expect(await (await fetch(`${api.stores[0]}/health`)).json()).toMatchObject({ health: "true" });
     expect(peakBytes()).toBeLessThan(CAP_BYTES);
   });
+
+  test.for([
+    { valueBytes: MB, puts: 20, watchIds: 1 },
+    ...longCases([
+      { valueBytes: MB, puts: 20, watchIds: 150 },
+      { valueBytes: 20_000, puts: 1_000, watchIds: 150 },
+    ]),
+  ])(
+    "serves others beside 150 WebSocket watchers that read none of $puts values of $valueBytes bytes ($watchIds IDs)",
+    { timeout: 600_000 },
+    async ({ valueBytes, puts, watchIds }, { onTestFinished }) => {
+      // Watchers with different IDs cannot share their responses.
+      const watchRequest = (i: number) =>
+        textMessage(JSON.stringify({ create_request: { key: btoa("watched"), watch_id: i % watchIds } }), MASK);
+      const sockets = Array.from({ length: 150 }, dialer({ port: "store" }));
+      onTestFinished(() => {
+        for (const socket of sockets) socket.destroy();
+      });
+      const stall = async (socket: Socket, i: number): Promise<void> => {
+        socket.on("error", () => {}).write(Buffer.concat([STORE_SOCKET, watchRequest(i)]));
+        for await (const [chunk] of on(socket, "data")) if (String(chunk).includes('"created":true')) break;
+        socket.pause();
+      };
+      await Promise.all(sockets.map(stall));
+
+      await using store = connectStore({ endpoints: api.stores });
+      const healthy = store.kv.watch("watched");
+      await healthy.ready;
+      const readAll = async (): Promise<void> => {
+        let count = 0;
+        for await (const _ of healthy) if (++count === puts) break;
+      };
+      const writeAll = async (): Promise<void> => {
+        for (let i = 0; i < puts; i++) await store.kv.put("watched", Buffer.alloc(valueBytes));
+      };
+      await Promise.all([readAll(), writeAll()]);
+      expect((await api.request("POST", CONFIG_MAPS, { metadata: { name: "ordinary" } })).code).toBe(201);
+      console.log(`the master's memory peaked at ${Math.round(peakBytes() / MB)} MB of ${Math.round(CAP_BYTES / MB)}`);
+      expect(peakBytes()).toBeLessThan(CAP_BYTES);
+    },
+  );
 });

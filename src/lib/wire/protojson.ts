@@ -1,3 +1,4 @@
+import { asBuffer } from "../base/index.js";
 import { JSON_ENUMS, JSON_MESSAGES, type JsonField } from "./gen/json.js";
 import { isRepeated, JsonError, JsonNumber, type JsonValue, positionOf } from "./json.js";
 
@@ -139,11 +140,14 @@ export function messageToJson(type: string, message: object): string {
     if (value === undefined) continue;
     if (repeated) {
       const items = value as readonly unknown[];
-      if (items.length > 0) parts.push(`"${name}":[${items.map((x) => scalarTo(kind, x)).join(",")}]`);
+      if (items.length > 0) parts.push(`"${name}":[${withCommas(items.map((x) => scalarTo(kind, x)))}]`);
     } else if (oneof !== "" || !isZero(value)) parts.push(`"${name}":${scalarTo(kind, value)}`);
   }
-  return `{${parts.join(",")}}`;
+  return `{${withCommas(parts)}}`;
 }
+
+/** Concatenation copies nothing until the whole string is used, while `join` would copy a large value at each level of nesting. */
+const withCommas = (parts: readonly string[]): string => parts.reduce((all, part, i) => (i === 0 ? part : `${all},${part}`), "");
 
 const isZero = (value: unknown): boolean =>
   value === 0 || value === 0n || value === "" || value === false || (value instanceof Uint8Array && value.length === 0);
@@ -156,7 +160,7 @@ function scalarTo(kind: string, value: unknown): string {
     case "enum":
       return JSON.stringify(JSON_ENUMS[type]?.[value as number] ?? value);
     case "bytes":
-      return `"${Buffer.from(value as Uint8Array).toString("base64")}"`;
+      return `"${asBuffer(value as Uint8Array).toString("base64")}"`;
     case "id":
     case "wide":
       return `"${String(value)}"`;

@@ -40,6 +40,16 @@ describe("messages", () => {
     ]);
   });
 
+  test.each([1, 7, 40])("a large message arrives whole in reads of %i bytes, and is counted meanwhile", (step) => {
+    const bytes = Buffer.alloc(700_000).map((_, i) => i % 251);
+    const frame = binaryMessage(bytes, KEY);
+    const [reader, last] = [server(), frame.length - 1];
+    for (let at = 0; at < last; at += step) reader.push(frame.subarray(at, Math.min(at + step, last)));
+    expect(reader.heldBytes).toBe(bytes.length - 1);
+    const [event] = reader.push(frame.subarray(last));
+    expect(event?.kind === "message" && equalBytes(event.bytes, bytes)).toBe(true);
+  });
+
   test("the same events come, however the bytes are cut", async () => {
     const bytes = Buffer.concat([
       binaryMessage(new Uint8Array(300), KEY),

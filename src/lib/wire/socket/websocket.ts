@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
-import { type Bytes, concatBytes, utf8Text } from "../../base/index.js";
+import type { Bytes } from "../../base/index.js";
 import type * as Codec from "../websocket/index.js";
 import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.js";
 import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
@@ -110,8 +110,10 @@ export class WebSocketStream extends Duplex {
   }
   override _writev(chunks: readonly { readonly chunk: Bytes }[], done: (error?: Error | null) => void): void {
     if (this.#isClosed || this.#socket.destroyed) return done(null);
-    const frames = chunks.map(({ chunk }) => (this.#options.text ? codec.textMessage(utf8Text(chunk)) : codec.binaryMessage(chunk)));
-    this.#socket.write(concatBytes(frames), done);
+    const parts = chunks.flatMap(({ chunk }) => codec.messageParts(chunk, this.#options.text === true));
+    this.#socket.cork();
+    for (const [i, part] of parts.entries()) this.#socket.write(part, i === parts.length - 1 ? done : undefined);
+    this.#socket.uncork();
     reportBufferedBytes(this.#socket);
   }
   override _final(done: (error?: Error | null) => void): void {

@@ -1,6 +1,7 @@
 export {
   binaryMessage,
   closeFrame,
+  messageParts,
   pingFrame,
   pongFrame,
   textMessage,

@@ -4,5 +4,5 @@ export const MESSAGE_BYTES_MAX = 1024 * 1024;
 export const CONTROL_BYTES_MAX = 125;
 /** Maximum number of frames in one message. This limit is Trimast's own: empty frames could otherwise continue forever. */
 export const FRAGMENTS_MAX = 1_024;
-/** Maximum number of reads in which one frame may arrive. Each is kept until the frame is complete, and costs more than its bytes. */
-export const CHUNKS_MAX = 16_384;
+/** The reads of an incomplete frame are joined into pieces of this size, because each piece costs more than its bytes. */
+export const PIECE_BYTES_MIN = 32 * 1024;

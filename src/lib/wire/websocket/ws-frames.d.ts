@@ -7,12 +7,14 @@ declare module "ws" {
       readonly isServer: boolean;
       readonly maxPayload: number;
       readonly maxFragments: number;
-      readonly maxBufferedChunks: number;
       readonly skipUTF8Validation: boolean;
     });
     /** These count the bytes of an incomplete frame, and those of a message's earlier frames. */
     readonly _bufferedBytes: number;
     readonly _messageLength: number;
+    /** These are the part of a frame that is read next, and the length of the frame's payload once its header is complete. */
+    readonly _state: number;
+    readonly _payloadLength: number;
   }
 
   export const Sender: {

@@ -140,7 +140,7 @@ async function answerExchange(asked: {
   exchange.hold(answer.heldBytes ?? 0);
   for await (const line of answer.body) {
     if (!exchange.isOpen) return;
-    if (!exchange.write(Buffer.from(line, "utf8"))) await asked.drained();
+    if (!exchange.write(typeof line === "string" ? Buffer.from(line, "utf8") : line)) await asked.drained();
   }
   exchange.end();
 }

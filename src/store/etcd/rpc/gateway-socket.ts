@@ -85,10 +85,11 @@ async function converse(gateway: Serve, { path, headers, certificateName, stream
   };
   // Whatever the client's request says: its WebSocket began with a GET.
   const answer = await gateway({ method: "POST", path, headers, certificateName, body, signal: abort.signal, keep });
-  for await (const text of typeof answer?.body === "string" ? [answer.body] : (answer?.body ?? [])) {
+  for await (const piece of typeof answer?.body === "string" ? [answer.body] : (answer?.body ?? [])) {
     if (abort.signal.aborted) break;
-    const line = text.trimEnd();
-    if (line !== "" && !stream.write(line)) await drained(stream);
+    // Bytes are always one line with its newline.
+    const line = typeof piece === "string" ? piece.trimEnd() : piece.subarray(0, -1);
+    if (line.length > 0 && !stream.write(line)) await drained(stream);
   }
   stream.end();
 }

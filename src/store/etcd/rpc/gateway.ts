@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import { type Bytes, equalBytes, noteGarbage, utf8 } from "../../../lib/base/index.js";
 import { ElectionService } from "../../../lib/wire/gen/etcd-election.js";
 import { LockService } from "../../../lib/wire/gen/etcd-lock.js";
 import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
@@ -43,7 +43,7 @@ export interface LiveBody {
 export interface GatewayResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | AsyncIterable<string>;
+  readonly body: string | AsyncIterable<string | Bytes>;
   /** The memory that a streamed body holds until it is sent. */
   readonly heldBytes?: number;
 }
@@ -224,7 +224,7 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
   };
   try {
     const context = contextOf(options, request);
-    if (method.kind === "bidi") return await streamed(lines(at, conversation(method, context, at, request), ended));
+    if (method.kind === "bidi") return await streamed(lines(at, conversation(method, context, at, request), ended, encodeSharedLine));
     const text = await textOf(request.body);
     switch (method.kind) {
       case "unary": {
@@ -338,26 +338,45 @@ async function streamed(answers: AsyncGenerator<Line>): Promise<GatewayResponse>
   if (first.done) return { status: 200, headers: {}, body: "" };
   return { status: HTTP_STATUS[first.value.code], headers: JSON_HEADERS, body: behind(first.value, answers) };
 }
-async function* behind(first: Line, rest: AsyncGenerator<Line>): AsyncGenerator<string> {
-  yield first.text;
-  for await (const { text } of rest) yield text;
+async function* behind(first: Line, rest: AsyncGenerator<Line>): AsyncGenerator<Bytes> {
+  yield first.bytes;
+  for await (const { bytes } of rest) yield bytes;
 }
 
 interface Line {
   readonly code: GrpcCode;
-  readonly text: string;
+  /** These are bytes, so that a stalled client does not hold the string as well. */
+  readonly bytes: Bytes;
 }
+function encodeLine(at: Row, answer: Bytes): Bytes {
+  // The strings are garbage immediately, and one event may reach hundreds of watchers in the same turn.
+  noteGarbage(answer.length);
+  return utf8(`{"result":${toJson(at, answer)}}\n`);
+}
+
+const SHARED_LINE_BYTES_MIN = 16 * 1024;
+let lastSharedLine: WeakRef<{ readonly at: Row; readonly answer: Bytes; readonly line: Bytes }> | undefined;
+/** One event reaches all its watchers in the same turn, so equal responses share their line. `answer` must not change afterwards. */
+function encodeSharedLine(at: Row, answer: Bytes): Bytes {
+  if (answer.length < SHARED_LINE_BYTES_MIN) return encodeLine(at, answer);
+  const last = lastSharedLine?.deref();
+  if (last?.at === at && equalBytes(last.answer, answer)) return last.line;
+  const line = encodeLine(at, answer);
+  lastSharedLine = new WeakRef({ at, answer, line });
+  return line;
+}
+
 /** One answer a line. */
-async function* lines(at: Row, answers: AsyncIterable<Bytes>, ended: Ended): AsyncGenerator<Line> {
+async function* lines(at: Row, answers: AsyncIterable<Bytes>, ended: Ended, encode = encodeLine): AsyncGenerator<Line> {
   // A client that leaves ends this generator where it is.
   let outcome: GrpcCode = GRPC.cancelled;
   try {
-    for await (const answer of answers) yield { code: GRPC.ok, text: `{"result":${toJson(at, answer)}}\n` };
+    for await (const answer of answers) yield { code: GRPC.ok, bytes: encode(at, answer) };
     outcome = GRPC.ok;
   } catch (error) {
     const { code, message } = statusOf(error);
     outcome = code;
-    yield { code, text: `{"error":${JSON.stringify({ code, message })}}\n` };
+    yield { code, bytes: utf8(`{"error":${JSON.stringify({ code, message })}}\n`) };
   } finally {
     ended(outcome);
   }
@@ -431,6 +450,7 @@ async function* conversation(
     request.keep?.(bytes);
   };
   const answers: Bytes[] = [];
+  let waitingBytes = 0;
   let wake = (): void => {};
   let over: { readonly error: unknown } | undefined;
   const handlers = method.open(context, {
@@ -441,9 +461,10 @@ async function* conversation(
     },
     write: (bytes) => {
       answers.push(Buffer.from(bytes));
+      waitingBytes += bytes.length;
       keep(bytes.length + BACKLOG_MESSAGE_OVERHEAD_BYTES);
       wake();
-      return answers.length < ANSWERS_WAITING_MAX;
+      return answers.length < ANSWERS_WAITING_MAX && waitingBytes < ANSWERS_WAITING_BYTES_MAX;
     },
     end: () => {
       over ??= { error: undefined };
@@ -465,6 +486,7 @@ async function* conversation(
       const next = answers.shift();
       if (next !== undefined) {
         yield next;
+        waitingBytes -= next.length;
         keep(-next.length - BACKLOG_MESSAGE_OVERHEAD_BYTES);
         if (answers.length === 0) handlers.drained();
       } else if (over !== undefined) {
@@ -485,3 +507,4 @@ async function* conversation(
 }
 /** Answers that a slow reader of the gateway may have waiting before its watchers are paused. */
 const ANSWERS_WAITING_MAX = 64;
+const ANSWERS_WAITING_BYTES_MAX = 64 * 1024;

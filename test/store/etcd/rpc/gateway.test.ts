@@ -75,7 +75,7 @@ describe("the JSON gateway", () => {
   test("a stream takes each value of the body, and ends with the first that cannot be read", async () => {
     const lines: string[] = [];
     const { body = "" } = (await ask("POST", "/v3/lease/keepalive", '{"ID":1} {"ID":"2"}{"ID":true}{"ID":3}')) ?? {};
-    for await (const line of body) lines.push(line);
+    for await (const line of body) lines.push(String(line));
     expect(lines.map((line) => JSON.parse(line))).toEqual([{ result: { ID: "1" } }, { result: { ID: "2" } }]);
     expect((await ask("POST", "/v3/lease/keepalive", ""))?.body).toBe("");
   });

@@ -75,7 +75,7 @@ test.each([0, 5_000])("the gateway writes a large range in pieces (limit %d)", a
   const body = utf8(JSON.stringify({ key: "aw==", range_end: "bA==", limit }));
   const response = await gateway({ method: "POST", path: "/v3/kv/range", headers: {}, body, signal: new AbortController().signal });
   const pieces: string[] = [];
-  for await (const piece of typeof response?.body === "object" ? response.body : []) pieces.push(piece);
+  for await (const piece of typeof response?.body === "object" ? response.body : []) pieces.push(String(piece));
   expect(pieces.length).toBeGreaterThan(3);
   const bytes = await call(pb.KVService.range.path, pb.RangeRequest.bytes({ ...SPAN, limit }));
   expect(pieces.join("") === messageToJson("RangeResponse", pb.RangeResponse.decode(Reader.create(bytes)))).toBe(true);
@@ -86,7 +86,7 @@ async function gatewayPieces(path: string, request: object): Promise<string[]> {
   const body = utf8(JSON.stringify(request));
   const response = await gateway({ method: "POST", path, headers: {}, body, signal: new AbortController().signal });
   const pieces: string[] = [];
-  for await (const piece of typeof response?.body === "object" ? response.body : []) pieces.push(piece);
+  for await (const piece of typeof response?.body === "object" ? response.body : []) pieces.push(String(piece));
   return pieces;
 }
 
