@@ -18,6 +18,7 @@ import { runCommandsChaos } from "./commands/run.js";
 import { runContenders } from "./contenders.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
+import { runInSmallHeap, runQuotaRounds } from "./embedded/run.js";
 import { playExamples } from "./image/examples.js";
 import { runImage } from "./image/run.js";
 import { runLargeRanges } from "./large-ranges.js";
@@ -109,6 +110,11 @@ async function contenders(): Promise<void> {
     process.stdout.write(`${JSON.stringify({ flock, ...report })}\n`);
     if (report.wrong.length > 0) process.exitCode = 1;
   }
+}
+async function embedded(): Promise<void> {
+  const rounds = Number(values.repeats ?? 200);
+  process.stdout.write(`${rounds} rounds on disk: ${JSON.stringify(await runQuotaRounds({ seed: common.seed, rounds }))}\n`);
+  process.stdout.write(`five million writes in memory: ${JSON.stringify(await runInSmallHeap("counter", 5_000_000))}\n`);
 }
 async function planned(): Promise<void> {
   const repeats = values.repeats === undefined ? undefined : Number(values.repeats);
@@ -320,6 +326,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   watches,
   webhooks,
   contenders,
+  embedded,
   planned,
   resizes,
   ranges,

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { getHeapStatistics } from "node:v8";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { DEFAULT_STORE } from "../../cluster/settings/index.js";
 import { type Bytes, utf8 } from "../../lib/base/index.js";
 import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom, isFakeTimer, requireRealTimers } from "../../lib/host/node/index.js";
@@ -90,6 +92,16 @@ const WAIT_WARNING_MS = 10_000;
 const REPLAY_MS_MAX = 60_000;
 const REPLAY_POLL_MS = 10;
 
+/** V8's heap limit includes up to this much for young objects, which lasting data cannot use. */
+const YOUNG_HEAP_BYTES = 96 * 1024 * 1024;
+
+/** A store in memory may fill half of the heap, so that it refuses writes before the process runs out of memory. */
+function memoryQuotaBytes(): number {
+  const limitBytes = getHeapStatistics().heap_size_limit;
+  const oldHeapBytes = Math.max(limitBytes - YOUNG_HEAP_BYTES, limitBytes / 4);
+  return Math.min(DEFAULT_STORE.quotaBytes, Math.floor(oldHeapBytes / 2));
+}
+
 /** A `Session` runs the calls of the higher-level handle, with their retries and timeouts. */
 const createSession = (api: etcd.EtcdApi, nowMs?: () => number): Session =>
   new Session({ api, clock: createNodeClock(), random: createNodeRandom(), nowMs });
@@ -106,7 +118,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   // The lifetime ends when the store fails or is closed. Calls that go through `lifetime.run` then reject.
   const lifetime = new Lifetime();
   if (options === undefined) {
-    const member = await openInMemory(undefined, undefined, { compactsNearQuota: true });
+    const member = await openInMemory(undefined, undefined, { compactsNearQuota: true, quotaBytes: memoryQuotaBytes() });
     return { ...createHandle(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
   }
   const config = parseOpenOptions(options);

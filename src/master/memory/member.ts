@@ -82,6 +82,8 @@ export async function openMember(
     config: {
       ...DEFAULT_STORE,
       ...quota,
+      // An embedded store in memory has no followers for which it would keep log entries.
+      ...(quota.compactsNearQuota && { isInMemory: true, keepEntries: 1 }),
       heartbeatMs: MEMBER_LIMITS.HEARTBEAT_MS,
       electionMs: MEMBER_LIMITS.ELECTION_MS,
       name: self.name,

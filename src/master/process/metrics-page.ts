@@ -48,7 +48,7 @@ const SERVER: readonly Row[] = [
     "Requests that wait for their place in the log or their turn.",
     ({ member }) => member.waiters.size,
   ),
-  counter("etcd_server_proposals_failed_total", "Requests that ended without an outcome.", ({ member }) => member.counters.proposalsFailed),
+  counter("etcd_server_proposals_failed_total", "Requests that ended without an outcome.", ({ member }) => member.waiters.failed),
   counter("etcd_server_slow_apply_total", "Reads and writes of keys that took more than 100 ms.", ({ metrics }) => metrics.slowRequests),
   counter(
     "etcd_server_heartbeat_send_failures_total",
@@ -93,11 +93,6 @@ const STORE: readonly Row[] = [
   gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", ({ member }) => member.mvcc.watches.counts().streams),
   gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", ({ member }) => member.mvcc.watches.counts().watchers),
   gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers behind the present.", ({ member }) => member.mvcc.watches.counts().slow),
-  gauge(
-    "etcd_debugging_mvcc_pending_events_total",
-    "Events that watchers still wait for.",
-    ({ member }) => member.mvcc.watches.counts().pendingEvents,
-  ),
   counter("etcd_mvcc_put_total", "Keys written.", ({ member }) => member.mvcc.totals().puts),
   counter("etcd_mvcc_delete_total", "Keys deleted.", ({ member }) => member.mvcc.totals().deletes),
   counter("etcd_mvcc_txn_total", "Transactions.", ({ member }) => member.mvcc.totals().txns),

@@ -57,7 +57,7 @@ class MemoryBackend implements Backend {
   }
 
   put(key: SpaceKey, value: Bytes): void {
-    this.#overlay.put(key, value);
+    this.#overlay.put(key, withOwnMemory(value));
   }
 
   delete(key: SpaceKey): void {
@@ -143,6 +143,14 @@ class MemoryBackend implements Backend {
       });
     });
   }
+}
+
+/** Copies a view, which would keep its whole slab alive long after the records beside it were compacted. */
+function withOwnMemory(bytes: Bytes): Bytes {
+  if (bytes.length === bytes.buffer.byteLength) return bytes;
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return copy;
 }
 
 function sortedPairs(pairs: ReadonlyMap<SpaceKey, Bytes>, range: Range): readonly Pair[] {

@@ -225,6 +225,7 @@ class StateMachine implements Mvcc {
     this.#corrupt = kinds.has("corrupt");
   }
   alarms(): readonly Alarm[] {
+    if (this.#store.alarms.size === 0) return [];
     return [...this.#store.alarms.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, alarm]) => alarm);
   }
 
@@ -288,6 +289,17 @@ class StateMachine implements Mvcc {
   }
   keyCount(): number {
     return this.#store.liveKeys;
+  }
+  leaseCount(): number {
+    return this.#store.leases.count;
+  }
+  recordCount(): number {
+    return this.#store.log.live;
+  }
+  keyBytes(key: Bytes): number {
+    const { table, log } = this.#store;
+    const slot = table.find(key);
+    return this.#store.isLive(slot) ? log.bytes(table.head[slot] as number) : 0;
   }
   compactStep(recordsMax: number): "done" | "more" {
     return this.#hashes.stepCompaction() === "more" ? "more" : this.#compactor.sweep(recordsMax);

@@ -100,6 +100,11 @@ export interface Mvcc {
   sizeInUseBytes(): number;
   alarms(): readonly { readonly memberId: bigint; readonly alarm: AlarmKind }[];
   keyCount(): number;
+  leaseCount(): number;
+  /** The records in this member's backend, including those that its sweep has not removed yet. */
+  recordCount(): number;
+  /** What the key's current value adds to `sizeInUseBytes`, or 0 if the key does not exist. */
+  keyBytes(key: Bytes): number;
   /** A range for the master's own polling, which `totals` does not count. */
   peek(request: RangeRequest): RangeResult;
 
@@ -179,7 +184,6 @@ export interface WatchHub {
     readonly streams: number;
     readonly watchers: number;
     readonly slow: number;
-    readonly pendingEvents: number;
   };
 }
 

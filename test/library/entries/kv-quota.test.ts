@@ -1,11 +1,13 @@
 // Tier change: it writes many times the quota.
 import { expect, onTestFinished, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
+import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
+import { NO_BYTES, utf8 } from "../../../src/lib/base/index.js";
 import { open } from "../../../src/library/entries/kv.js";
 import { openInMemory } from "../../../src/master/memory/index.js";
 import { prefixEnd, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { longCases } from "../../kit/long.js";
+import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
 
 const QUOTA_BYTES = 4_000_000;
@@ -37,13 +39,78 @@ test.each([0, 240])("overwriting a key never fails beside %i others, and recent 
   expect(live.count).toBe(liveKeys);
 });
 
-test("current values still fill the quota, and deleting them makes the store writable again", async () => {
-  const { member, api, put, write } = await openSmall(true);
+test("current values still fill the quota, and one deletion makes room for the very next write", async () => {
+  const { api, put, write } = await openSmall(true);
   await expect(write(500, (i) => `live/${i}`)).rejects.toMatchObject({ code: "noSpace" });
-  await until("the alarm is raised", () => member.mvcc.alarms().length > 0);
-  await api.deleteRange({}, { kind: "deleteRange", key: utf8("live/"), rangeEnd: prefixEnd(utf8("live/")), prevKv: false });
-  await until("the alarm is cleared", () => member.mvcc.alarms().length === 0);
+  expect((await api.status({})).errors).toEqual(["etcdserver: mvcc: database space exceeded"]);
+  await put("live/0");
+  await api.deleteRange({}, { kind: "deleteRange", key: utf8("live/1"), rangeEnd: NO_BYTES, prevKv: false });
+  expect((await api.status({})).errors).toEqual([]);
   await put("a");
+});
+
+test.each([5, 83, 98])("with %i%% of live data, a burst of overwrites of twice the quota is applied in its order", async (percent) => {
+  const { member, put, write } = await openSmall(true);
+  const liveKeys = Math.floor((percent * QUOTA_BYTES) / 100 / 10_500);
+  await write(liveKeys, (i) => `live/${i}`);
+  const responses = await Promise.all(Array.from({ length: 800 }, (_, i) => put(`live/${i % liveKeys}`)));
+  const revisions = responses.map(({ header }) => header.revision);
+  expect(revisions).toEqual(revisions.toSorted((a, b) => a - b));
+  await until("the history is compacted", () => member.sizeBytes < QUOTA_BYTES * 1.02);
+});
+
+test("a burst of new keys cannot exceed the quota", async () => {
+  const { member, put } = await openSmall(true);
+  const outcomes = await Promise.allSettled(Array.from({ length: 800 }, (_, i) => put(`live/${i}`)));
+  expect(outcomes.at(-1)).toMatchObject({ reason: { code: "noSpace" } });
+  expect(member.sizeBytes / QUOTA_BYTES).toSatisfy((share: number) => share > 0.99 && share < 1);
+});
+
+test("data that was stored with its alarm, and with a quota full of tombstones, takes its first write", async () => {
+  const before = await openInMemory(undefined, undefined, { quotaBytes: 100_000 });
+  onTestFinished(before.stop);
+  const fill = async (): Promise<never> => {
+    for (let i = 0; ; i++) await before.api.put({}, putRequest({ key: utf8(`live/${i}`), value: NO_BYTES }));
+  };
+  await expect(fill()).rejects.toMatchObject({ code: "noSpace" });
+  await until("the alarm is raised", () => before.member.mvcc.alarms().length > 0);
+  await before.api.deleteRange({}, { kind: "deleteRange", key: utf8("live/"), rangeEnd: prefixEnd(utf8("live/")), prevKv: false });
+
+  const after = await openInMemory(await before.copyStore(), undefined, { quotaBytes: 100_000, compactsNearQuota: true });
+  onTestFinished(after.stop);
+  await after.api.put({}, putRequest({ key: utf8("a"), value: VALUE }));
+  expect(after.member.mvcc.alarms()).toEqual([]);
+});
+
+test("the alarm of a full disk stays, and makes the store give up its history", async () => {
+  const { member, put, write } = await openSmall(true);
+  await write(10, () => "a");
+  await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
+  await until("the history is compacted", () => member.mvcc.compactRevision() === member.mvcc.revision());
+  await expect(put("a")).rejects.toMatchObject({ code: "noSpace" });
+});
+
+test("any member of a replicated store takes a write for which another one has just made room, also after the leader has left", async () => {
+  // The quota is no option of `open`.
+  const { quotaBytes } = DEFAULT_STORE;
+  Object.assign(DEFAULT_STORE, { quotaBytes: 100_000 });
+  onTestFinished(() => void Object.assign(DEFAULT_STORE, { quotaBytes }));
+  const peers = Object.fromEntries((await freePorts(3)).map((port, i) => [`m${i}`, `127.0.0.1:${port}`]));
+  const stores = await Promise.all(Object.keys(peers).map((name) => open({ dataDir: folderFor("trimast-quota-"), name, peers })));
+  onTestFinished(async () => void (await Promise.all(stores.map((store) => store.close()))));
+  const large = new Uint8Array(60_000);
+  const takeTurns = async (members: typeof stores): Promise<void> => {
+    for (const store of [...members, ...members]) {
+      await store.put("first", large);
+      await expect(store.put("second", large)).rejects.toMatchObject({ code: "noSpace" });
+      await store.delete("first");
+    }
+  };
+  await takeTurns(stores);
+  const statuses = await Promise.all(stores.map((store) => store.api.status({})));
+  const leader = stores[statuses.findIndex(({ header, leader }) => header.memberId === leader)];
+  await leader?.close();
+  await takeTurns(stores.filter((store) => store !== leader));
 });
 
 for (const place of longCases(["in memory", "on disk"]))

@@ -255,7 +255,7 @@ describe("watch: history", () => {
     mvcc.apply(put("a", "2"));
     mvcc.apply(put("b"));
     mvcc.apply(put("a", "3"));
-    expect(mvcc.watches.counts()).toEqual({ streams: 1, watchers: 1, slow: 1, pendingEvents: 0 });
+    expect(mvcc.watches.counts()).toEqual({ streams: 1, watchers: 1, slow: 1 });
     expect(mvcc.watches.catchUp(100)).toBe("idle");
     expect(client.lines()).toEqual([]);
     stream.resume();
@@ -411,7 +411,7 @@ test("10,000 watchers of one key get one shared array, and closing their streams
   expect(arrays.length).toBe(10_000);
   expect(new Set(arrays).size).toBe(1);
   for (const c of clients) c.stream.close();
-  expect(mvcc.watches.counts()).toEqual({ streams: 0, watchers: 0, slow: 0, pendingEvents: 0 });
+  expect(mvcc.watches.counts()).toEqual({ streams: 0, watchers: 0, slow: 0 });
 });
 
 test("watchers of one stream hear of a small event together; of a large one only as many as a client may leave unread", () => {

@@ -3,7 +3,6 @@ export interface MemberCounters {
   leaderChanges: number;
   proposalsCommitted: number;
   proposalsApplied: number;
-  proposalsFailed: number;
   snapshotsSent: number;
   snapshotsInstalled: number;
   /** Times that the stored state was found damaged while the member ran. */
@@ -18,7 +17,6 @@ export const newCounters = (): MemberCounters => ({
   leaderChanges: 0,
   proposalsCommitted: 0,
   proposalsApplied: 0,
-  proposalsFailed: 0,
   snapshotsSent: 0,
   snapshotsInstalled: 0,
   statesLost: 0,

@@ -64,6 +64,15 @@ export const FREE_DISK_BYTES_MIN = 64 * 1024 * 1024;
 export const FREE_DISK_BYTES_ENOUGH = 96 * 1024 * 1024;
 export const FREE_DISK_CHECK_MS = 5_000;
 
+/** An embedded store's history may fill this share of the room that its live data leaves in the quota. */
+export const HISTORY_ROOM_SHARE = 3 / 4;
+/** It may always fill this share of the quota, so that a nearly full store does not compact at every write. */
+export const HISTORY_QUOTA_SHARE_MIN = 1 / 64;
+/** In memory, the history is no larger than the live data, or than this. */
+export const MEMORY_HISTORY_BYTES_MIN = 32 * 1024 * 1024;
+/** What the objects of a record take in a backend in memory: its name, its buffer and the entries of the maps. */
+export const MEMORY_RECORD_BYTES = 384;
+
 /** Between a member's learning that it was removed and its stop. etcd: 1 s. */
 export const REMOVED_STOP_MS = 1_000;
 /** etcd: 4 s. */

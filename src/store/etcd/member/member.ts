@@ -27,6 +27,7 @@ import type { MemberDeps } from "./options.js";
 import { answerCall } from "./peer-calls.js";
 import { Gate } from "./requests/gate.js";
 import { Proposals } from "./requests/proposals.js";
+import { QuotaGate } from "./requests/quota-gate.js";
 import { Reads } from "./requests/reads.js";
 import type { Waiters } from "./requests/waiters.js";
 import type { MemberWatchStream } from "./requests/watch.js";
@@ -50,6 +51,7 @@ import { LeaderTransferMonitor } from "./upkeep/handover.js";
 import { Health } from "./upkeep/health.js";
 import { QuotaAlarm } from "./upkeep/quota-alarm.js";
 import { QuotaCompaction } from "./upkeep/quota-compaction.js";
+import { measureUsage } from "./upkeep/quota-usage.js";
 import { RoundTripMonitor } from "./upkeep/round-trips.js";
 import { SpotCheck, serveSpotCheck } from "./upkeep/spot-check.js";
 import { addUpkeep } from "./upkeep/upkeep.js";
@@ -102,7 +104,9 @@ export class StoreMember {
   readonly #chores: Chores;
   readonly #removal: Removal;
   readonly #quota = new QuotaAlarm(this);
-  readonly #quotaCompaction = new QuotaCompaction(this, () => this.#compaction.idle());
+  /** Only an embedded store has these two. */
+  readonly #quotaGate: QuotaGate | undefined;
+  readonly #quotaCompaction: QuotaCompaction | undefined;
   readonly #linkObservers = new Set<(isUp: boolean) => void>();
   #stopping: Promise<void> | undefined;
   #handingOver: { readonly term: number; readonly done: Promise<void> } | undefined;
@@ -117,6 +121,7 @@ export class StoreMember {
     const fatal = (error: unknown): void => this.#fatal(error);
     const failed = (error: unknown): void => this.#repair.handleStateError(error);
     const origin = originOf(host.random);
+    const managesQuota = config.compactsNearQuota === true && config.quotaBytes > 0;
     hooks.onQuotaExceeded = () => this.#quota.onQuotaExceeded();
     store.onFailure = failed;
     this.parts = parts;
@@ -136,6 +141,7 @@ export class StoreMember {
     const loop = this.#createLoop(fatal);
     this.#loop = loop;
     this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), log, counters });
+    this.#quotaGate = managesQuota ? new QuotaGate(this, () => loop.wake()) : undefined;
     this.#proposals = this.#createProposals(origin);
     this.waiters = this.#proposals.waiters;
     this.#writer = this.#createWriter(fatal);
@@ -154,7 +160,8 @@ export class StoreMember {
     const base = { parts, raft, state, store, wal, promise: hardStateFile, loop, counters, failed, fatal };
     const checkpoints = new Checkpoints({ ...base, keepEntries: config.keepEntries, periodMs: tuning.checkpointMs });
     this.#checkpoints = checkpoints;
-    this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
+    this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords, keepsPace: managesQuota });
+    this.#quotaCompaction = managesQuota ? new QuotaCompaction(this, this.#compaction) : undefined;
     const sizes = { chunkBytes: tuning.snapshotChunkBytes, recordBytes: () => state.mvcc.sizeBytes() };
     this.#sender = new SnapshotSender({ ...host, ...sizes, backend: store, peers: this.peers, config, onFatalError: fatal });
     const shared = { ...base, leadership: this.#leadership, writer: this.#writer, checkpoints };
@@ -185,6 +192,7 @@ export class StoreMember {
       clock: this.parts.host.clock,
       loop: this.#loop,
       reaches: (leader) => leader === this.id || this.peers.isUp(leader),
+      quotaGate: this.#quotaGate,
     });
   }
 
@@ -220,8 +228,11 @@ export class StoreMember {
   #createLoop(fatal: (error: unknown) => void): Loop {
     return new Loop(this.parts.host.clock, this.parts.config, {
       turn: (events, nowMs) => {
+        const { appliedIndex } = this.state;
         this.#turn.run(events, nowMs);
-        if (this.parts.config.compactsNearQuota) this.#quotaCompaction.check();
+        if (this.#quotaCompaction === undefined) return;
+        this.#quotaCompaction.check();
+        if (this.#proposals.isWaiting && this.state.appliedIndex > appliedIndex) this.#loop.wake();
       },
       ticksUntilDeadline: () => this.raft.ticksUntilDeadline(),
       deadlineMs: (nowMs) => Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs),
@@ -354,9 +365,19 @@ export class StoreMember {
     if (this.#store.condition === "lost") return "state";
     return this.raft.floor() === undefined ? undefined : "log";
   }
-  /** The quota that apply enforces, or 0 for none. */
+  /** The quota that is enforced, or 0 for none. */
   get quotaBytes(): number {
-    return (this.state.members.limits ?? localLimits(this.parts.config)).quotaBytes;
+    const { config } = this.parts;
+    return this.#quotaGate === undefined ? (this.state.members.limits ?? localLimits(config)).quotaBytes : config.quotaBytes;
+  }
+  /** The size of the store with its history, as the quota counts it. */
+  get sizeBytes(): number {
+    const { liveBytes, historyBytes } = measureUsage(this);
+    return liveBytes + historyBytes;
+  }
+  /** True if an embedded store has refused a write, and no room has been freed since. */
+  get isFull(): boolean {
+    return this.#quotaGate?.isFull ?? false;
   }
   /** The cluster's version, the newest version that this release supports, and the members that block the upgrade. */
   get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {
@@ -656,6 +677,8 @@ export class StoreMember {
     const now = this.nowMs();
     const code = this.#leadership.isLeaderKnown ? "timeout" : "timeoutLeaderFail";
     this.#proposals.expire(now, code);
+    // The write that held back the others may have timed out.
+    if (this.#quotaGate !== undefined && this.#proposals.isWaiting) this.#loop.wake();
     this.reads.expire(now, code);
     this.gate.tokens.sweep(now);
     this.health.check();

@@ -40,8 +40,10 @@ export interface MemberConfig {
   readonly leaseReads: boolean;
   readonly progressNotifyMs: number;
   readonly autoCompaction: AutoCompaction;
-  /** If true, the leader compacts old revisions before they fill the quota. etcd does not. */
+  /** If true, the quota limits only the current values and raises no alarm, and the leader compacts old revisions. etcd does neither. */
   readonly compactsNearQuota?: boolean;
+  /** With `compactsNearQuota`: the backend is in memory, so the quota also counts its objects, and less history is kept. */
+  readonly isInMemory?: boolean;
   /** How often the leader compares the data of all members. Absent or 0: never. */
   readonly corruptCheckMs?: number;
   /** Advice on replacing this member, for errors that have no other fix. The default advice uses etcdctl. */

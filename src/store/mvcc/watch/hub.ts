@@ -46,8 +46,8 @@ export class Hub implements WatchHub {
     this.queue(stream);
   }
 
-  counts(): { readonly streams: number; readonly watchers: number; readonly slow: number; readonly pendingEvents: number } {
-    return { streams: this.#streams.size, watchers: this.#watchers, slow: this.#slow, pendingEvents: 0 };
+  counts(): { readonly streams: number; readonly watchers: number; readonly slow: number } {
+    return { streams: this.#streams.size, watchers: this.#watchers, slow: this.#slow };
   }
 
   revisionsBehind(): number {

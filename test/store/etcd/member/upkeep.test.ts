@@ -87,7 +87,7 @@ async function runChores({ hasOptions = true, stopped = false } = {}) {
     ...{ id: 1n, isLeader: true, stopped, nowMs: () => 0, status: { term: TERM }, health: {} },
     state: { appliedTerm: 0, members: { shortOfRoom: [], list: () => [{ id: 1n }, { id: 2n }, { id: 3n }] } },
     peers: { call: async (id: bigint) => (id === 3n ? "unreachable" : {}) },
-    mvcc: { watches: { notifyProgress: note("progress") }, revision: note("compaction"), alarms: () => [] },
+    mvcc: { watches: { notifyProgress: note("progress") }, revision: note("compaction"), compactRevision: () => -1, alarms: () => [] },
     parts: {
       config,
       tuning: hasOptions ? { spotCheckMs: PERIODS_MS.spotCheck } : undefined,

@@ -8,9 +8,10 @@ import { listOtherMembers, type OtherMember, type VersionDeps } from "./peer-ver
 // exchange their settings when they connect, and the leader replicates the strictest through the Raft log.
 
 /** Returns the limits that follow from a member's own settings. The minimum TTL is chosen so that a lease survives a leader election. */
-export const localLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
-  quotaBytes: Math.max(0, quotaBytes),
-  leaseTtlMinSeconds: Math.ceil((1.5 * electionMs) / 1_000),
+export const localLimits = (config: Pick<MemberConfig, "quotaBytes" | "electionMs" | "compactsNearQuota">): ClusterLimits => ({
+  // An embedded store checks its quota before it proposes a write (`QuotaGate`).
+  quotaBytes: config.compactsNearQuota ? 0 : Math.max(0, config.quotaBytes),
+  leaseTtlMinSeconds: Math.ceil((1.5 * config.electionMs) / 1_000),
 });
 
 /** Picks the smallest quota (0 means unlimited) and the largest minimum lease TTL. */
@@ -73,10 +74,10 @@ export class LimitsReplicator {
   warnIfOverridden(): void {
     const { parts, state } = this.#member;
     const effective = state.members.limits?.quotaBytes;
-    const own = localLimits(parts.config).quotaBytes;
+    const own = Math.max(0, parts.config.quotaBytes);
     if (effective === undefined || effective === this.#lastCheckedQuotaBytes) return;
     this.#lastCheckedQuotaBytes = effective;
-    if (effective === own) return;
+    if (effective === own || effective === localLimits(parts.config).quotaBytes) return;
     parts.host.log.warn("the cluster's quota overrides this member's quota until no member has a smaller quota", {
       cluster: effective,
       member: own,

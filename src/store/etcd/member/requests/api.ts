@@ -74,6 +74,8 @@ export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, Aut
   readonly hasState: boolean;
   readonly outOfService: EtcdCode | undefined;
   readonly quotaBytes: number;
+  readonly sizeBytes: number;
+  readonly isFull: boolean;
   header(revision?: Revision): ResponseHeader;
   openWatch(sink: WatchSink, context: CallContext): WatchStream;
   compacted(): Promise<void>;
@@ -359,13 +361,14 @@ export class MemberApi implements EtcdApi {
     await this.#gate.somebody(context);
     const errors = m.mvcc.alarms().map((a) => `memberID:${a.memberId} alarm:${a.alarm.toUpperCase()} `);
     if (m.outOfService === "unhealthy" || m.raft.floor() !== undefined) errors.push("the member is repairing itself from its peers");
+    if (m.isFull) errors.push(new EtcdError("noSpace").message);
     if (m.status.leader === 0n) errors.push(new EtcdError("noLeader").message);
     return {
       header: m.header(),
       version: ETCD_VERSION,
-      dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
+      dbSize: Math.max(m.sizeBytes, MIN_DB_BYTES),
       // In etcd, `dbSize` minus this is what defragmentation frees. Here history counts as in use, and compaction alone lowers `dbSize`.
-      dbSizeInUse: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
+      dbSizeInUse: Math.max(m.sizeBytes, MIN_DB_BYTES),
       dbSizeQuota: m.quotaBytes,
       leader: m.status.leader,
       raftIndex: m.raft.status().commit,

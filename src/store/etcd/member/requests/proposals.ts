@@ -6,6 +6,7 @@ import type { Applied } from "../applier.js";
 import { encodeCommand, headOf, type LogCommand } from "../commands.js";
 import { PROPOSAL_BATCH_BYTES, PROPOSAL_BATCH_ENTRIES, PROPOSALS_BEFORE_TURN, PROPOSALS_WAITING_MAX, TICK_MS } from "../limits.js";
 import type { Loop } from "../loop.js";
+import type { QuotaGate } from "./quota-gate.js";
 import { Waiter, Waiters } from "./waiters.js";
 
 export interface ProposalsOptions {
@@ -18,6 +19,8 @@ export interface ProposalsOptions {
   readonly loop: Pick<Loop, "wake" | "runNow">;
   /** True if a proposal can reach the leader now: it is this member, or the link to it is up. */
   readonly reaches: (leader: MemberId) => boolean;
+  /** Only an embedded store has one. */
+  readonly quotaGate?: Pick<QuotaGate, "admit"> | undefined;
 }
 
 /** Requests on their way into the log: from the call until their entry is applied, or certainly never will be. */
@@ -89,15 +92,25 @@ export class Proposals {
     if (this.#queue.length === 0 || leader === NO_MEMBER || !this.#options.reaches(leader)) return [];
     let bytes = 0;
     let count = 0;
-    while (count < this.#queue.length && count < PROPOSAL_BATCH_ENTRIES && bytes < PROPOSAL_BATCH_BYTES) {
-      bytes += this.#queue[count]?.data.length ?? 0;
+    let isHeld = false;
+    const refused = new Set<Waiter<Applied>>();
+    const hasWritesInFlight = (): boolean => count > refused.size || this.waiters.hasSent;
+    for (const waiter of this.#queue) {
+      if (count >= PROPOSAL_BATCH_ENTRIES || bytes >= PROPOSAL_BATCH_BYTES) break;
+      const admission = this.#options.quotaGate?.admit(waiter, hasWritesInFlight);
+      isHeld = admission === "wait";
+      if (isHeld) break;
+      if (admission === "refuse") refused.add(waiter);
+      bytes += waiter.data.length;
       count++;
     }
     const nowMs = this.#options.clock.monotonicMs();
-    const batch = this.#queue.splice(0, count).filter((waiter) => !this.#dropIfEnded(waiter, nowMs));
+    const batch = this.#queue.splice(0, count).filter((waiter) => !refused.has(waiter) && !this.#dropIfEnded(waiter, nowMs));
+    for (const waiter of refused) this.waiters.take(waiter.sequence)?.reject(new EtcdError("noSpace"));
     const entries: Proposal[] = batch.map((w) => ({ kind: w.command.kind === "membership" ? "membership" : "command", data: w.data }));
     if (entries.length > 0) events.push({ kind: "propose", entries });
-    if (this.#queue.length > 0) this.#options.loop.wake();
+    // Writes that the quota holds back are tried again after the next apply.
+    if (this.#queue.length > 0 && (!isHeld || batch.length < count)) this.#options.loop.wake();
     return batch;
   }
 
@@ -105,7 +118,7 @@ export class Proposals {
   #dropIfEnded(waiter: Waiter<Applied>, nowMs: number): boolean {
     const isLate = waiter.deadlineMs <= nowMs;
     if (!isLate && !hasEnded(waiter.context)) return false;
-    this.waiters.take(waiter.sequence)?.reject(isLate ? waiter.toTimeoutError("timeout") : asUnsent(new EtcdError("requestCanceled")));
+    this.waiters.fail(waiter, isLate ? waiter.toTimeoutError("timeout") : asUnsent(new EtcdError("requestCanceled")));
     return true;
   }
 
@@ -158,6 +171,6 @@ export class Proposals {
   }
 
   #reject(waiter: Waiter<Applied>, code: EtcdCode): void {
-    this.waiters.take(waiter.sequence)?.reject(new EtcdError(code));
+    this.waiters.fail(waiter, new EtcdError(code));
   }
 }

@@ -40,6 +40,8 @@ export class Waiters<R> {
   readonly #bySequence = new NumberMap<Waiter<R>>();
   readonly #max: number;
   #next = 1;
+  /** Counts the requests that ended without an outcome: they timed out, were cancelled, or were dropped with their leader. */
+  failed = 0;
 
   constructor(max: number) {
     this.#max = max;
@@ -50,6 +52,13 @@ export class Waiters<R> {
   }
   get isFull(): boolean {
     return this.#bySequence.size >= this.#max;
+  }
+  get lastSequence(): number {
+    return this.#next - 1;
+  }
+  /** True if Raft has a request whose entry is not applied yet. */
+  get hasSent(): boolean {
+    return this.#bySequence.values().some((waiter) => waiter.sentIn !== undefined);
   }
   nextSequence(): number {
     return this.#next++;
@@ -65,6 +74,13 @@ export class Waiters<R> {
     const waiter = this.#bySequence.get(sequence);
     if (waiter !== undefined) this.#bySequence.delete(sequence);
     return waiter;
+  }
+
+  /** Rejects a request that will get no outcome. */
+  fail(waiter: Waiter<R>, error: EtcdError): void {
+    if (this.take(waiter.sequence) === undefined) return;
+    this.failed++;
+    waiter.reject(error);
   }
 
   /** Entries of `term` are being applied: what was sent in an earlier term and is not applied yet never will be, because terms only
@@ -83,18 +99,14 @@ export class Waiters<R> {
   /** A snapshot jumped over entries of `term` and before: whether those held a waiting request cannot be told here any more. */
   unknownUpTo(term: Term, code: EtcdCode): void {
     for (const waiter of this.#bySequence.values()) {
-      if (waiter.sentIn === undefined || waiter.sentIn > term) continue;
-      this.#bySequence.delete(waiter.sequence);
-      waiter.reject(new EtcdError(code));
+      if (waiter.sentIn !== undefined && waiter.sentIn <= term) this.fail(waiter, new EtcdError(code));
     }
   }
 
   /** Rejects requests that have passed their deadline. An entry that was sent may still be applied later, so its outcome is unknown. */
   expire(nowMs: number, code: EtcdCode): void {
     for (const waiter of this.#bySequence.values()) {
-      if (waiter.deadlineMs > nowMs) continue;
-      this.#bySequence.delete(waiter.sequence);
-      waiter.reject(waiter.toTimeoutError(code));
+      if (waiter.deadlineMs <= nowMs) this.fail(waiter, waiter.toTimeoutError(code));
     }
   }
 

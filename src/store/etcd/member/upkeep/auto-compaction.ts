@@ -13,7 +13,6 @@ export class AutoCompaction {
   readonly #mode: Mode;
   readonly #member: AutoCompactionPort;
   #samples: { readonly atMs: number; readonly revision: number }[] = [];
-  #last = 0;
 
   constructor(mode: Mode, member: AutoCompactionPort) {
     this.#mode = mode;
@@ -29,8 +28,8 @@ export class AutoCompaction {
 
   run(): void {
     const target = this.#target();
-    if (target <= this.#last || !this.#member.isLeader) return;
-    this.#last = target;
+    // The stored revision decides, so that a proposal that was lost is made again.
+    if (target <= Math.max(0, this.#member.mvcc.compactRevision()) || !this.#member.isLeader) return;
     this.#member.propose({ kind: "compact", revision: target, physical: false }, {}).catch(() => {});
   }
 

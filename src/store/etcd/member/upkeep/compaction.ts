@@ -5,12 +5,17 @@ import type { Loop } from "../loop.js";
 import type { Checkpoints } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
 
+/** A sweep that keeps pace examines this many records for each one that is written meanwhile. */
+const SWEPT_PER_WRITTEN = 8;
+
 export interface CompactionOptions {
   readonly clock: Clock;
   readonly state: Pick<State, "mvcc">;
   readonly store: Pick<StateStore, "condition">;
   /** Maximum number of records to examine in one step. */
   readonly recordsMax: number;
+  /** If true, a step grows with the writes since the last one, so that no writer can outrun the sweep. */
+  readonly keepsPace?: boolean;
   readonly checkpoints: Pick<Checkpoints, "changed">;
   readonly loop: Pick<Loop, "wake" | "isStopped">;
 }
@@ -20,6 +25,7 @@ export class Compaction {
   readonly #options: CompactionOptions;
   #isRunning = false;
   #waiting: (() => void)[] = [];
+  #recordsAfterStep = 0;
 
   constructor(options: CompactionOptions) {
     this.#options = options;
@@ -32,15 +38,16 @@ export class Compaction {
   start(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
+    this.#recordsAfterStep = this.#options.state.mvcc.recordCount();
     this.#options.clock.after(0, this.#step);
   }
 
   readonly #step = (): void => {
-    const { clock, state, store, recordsMax, checkpoints, loop } = this.#options;
+    const { clock, store, checkpoints, loop } = this.#options;
     if (loop.isStopped) return;
     checkpoints.changed(clock.monotonicMs());
     // A discarded index must not delete from the state that replaces it. That state starts its own sweep when it is loaded.
-    if (store.condition === "sound" && state.mvcc.compactStep(recordsMax) === "more") {
+    if (store.condition === "sound" && this.#sweep() === "more") {
       clock.after(COMPACT_PAUSE_MS, this.#step);
       return;
     }
@@ -48,6 +55,16 @@ export class Compaction {
     for (const resolve of this.#waiting.splice(0)) resolve();
     loop.wake();
   };
+
+  #sweep(): "done" | "more" {
+    const { state, recordsMax, keepsPace } = this.#options;
+    const written = keepsPace ? state.mvcc.recordCount() - this.#recordsAfterStep : 0;
+    let outcome = state.mvcc.compactStep(recordsMax);
+    for (let owed = written * SWEPT_PER_WRITTEN; owed > recordsMax && outcome === "more"; owed -= recordsMax)
+      outcome = state.mvcc.compactStep(recordsMax);
+    this.#recordsAfterStep = state.mvcc.recordCount();
+    return outcome;
+  }
 
   /** Resolves when the records are removed, which the next checkpoint makes durable. */
   async idle(): Promise<void> {

@@ -1,62 +1,60 @@
-import type { LeadershipPort, ProposePort, StatePort } from "../ports.js";
+import type { LogCommand } from "../commands.js";
+import { HISTORY_QUOTA_SHARE_MIN, HISTORY_ROOM_SHARE, MEMORY_HISTORY_BYTES_MIN } from "../limits.js";
+import type { DecidePort, LeadershipPort } from "../ports.js";
+import { listQuotaAlarms, measureUsage, type QuotaUsagePort } from "./quota-usage.js";
 
-export type QuotaCompactionPort = ProposePort &
-  Pick<LeadershipPort, "isLeader"> &
-  Pick<StatePort, "mvcc"> & { readonly quotaBytes: number };
+export type QuotaCompactionPort = DecidePort & QuotaUsagePort & Pick<LeadershipPort, "isLeader">;
 
-/** Both are shares of the room that the last compaction left. The revisions that were written between the two are kept. */
-const KEEP_FROM_SHARE = 0.5;
-const COMPACT_AT_SHARE = 0.75;
+/** A compaction keeps the revisions that were written after the history had reached this share of its budget. */
+const KEEP_FROM_SHARE = 2 / 3;
 
-/** Compacts old revisions on the leader before they fill the quota. Current values are never removed, so those can still fill it. */
+/**
+ * Keeps the history of an embedded store within its budget, and clears quota alarms, which such a store does not need (see `QuotaGate`).
+ * Each decision follows from the stored state, so a new leader or a restarted member continues where another one stopped.
+ */
 export class QuotaCompaction {
   readonly #member: QuotaCompactionPort;
-  readonly #waitForSweep: () => Promise<void>;
-  /** The smallest size since the last compaction. Measuring from here keeps a store with much live data from compacting at every write. */
-  #baseBytes = 0;
+  readonly #sweep: { readonly isRunning: boolean };
   #keepFromRevision = 0;
-  #isRunning = false;
+  #isProposing = false;
 
-  constructor(member: QuotaCompactionPort, waitForSweep: () => Promise<void>) {
+  constructor(member: QuotaCompactionPort, sweep: { readonly isRunning: boolean }) {
     this.#member = member;
-    this.#waitForSweep = waitForSweep;
+    this.#sweep = sweep;
   }
 
-  /** Call this after entries were applied. A timer would be too late for a fast writer of large values. */
+  /** Call this after each turn. A timer would be too late for a fast writer of large values. */
   check(): void {
-    const { mvcc, quotaBytes, isLeader } = this.#member;
-    if (this.#isRunning || quotaBytes === 0) return;
-    const sizeBytes = mvcc.sizeBytes();
-    this.#baseBytes = Math.min(this.#baseBytes, sizeBytes);
-    const share = (sizeBytes - this.#baseBytes) / (quotaBytes - this.#baseBytes);
-    if (share < KEEP_FROM_SHARE) this.#keepFromRevision = mvcc.revision();
-    if (!isLeader || sizeBytes < quotaBytes * COMPACT_AT_SHARE) return;
-    // Under the alarm the store cannot grow, but deleting keys makes room that only a compaction frees.
-    const isFull = this.#listAlarms().length > 0;
-    if (share < COMPACT_AT_SHARE && !isFull) return;
-    const revision = isFull || this.#keepFromRevision <= mvcc.compactRevision() ? mvcc.revision() : this.#keepFromRevision;
-    if (revision <= mvcc.compactRevision()) return;
-    this.#isRunning = true;
-    // After a failure, such as a change of leader, the next check tries again.
-    void this.#compact(revision)
-      .catch(() => {})
-      .finally(() => {
-        this.#isRunning = false;
-      });
+    if (this.#isProposing) return;
+    const revision = this.#pickRevision();
+    if (!this.#member.isLeader) return;
+    const commands = listQuotaAlarms(this.#member).map((alarm): LogCommand => ({ kind: "alarm", action: "deactivate", ...alarm }));
+    if (revision > this.#member.mvcc.compactRevision()) commands.unshift({ kind: "compact", revision, physical: false });
+    if (commands.length === 0) return;
+    this.#isProposing = true;
+    // After a failure, such as a change of leader, the next check decides again.
+    void Promise.allSettled(commands.map((command) => this.#member.proposeAsLeader(command))).then(() => {
+      this.#isProposing = false;
+    });
   }
 
-  #listAlarms() {
-    return this.#member.mvcc.alarms().filter(({ alarm }) => alarm === "nospace");
+  /** Returns the revision to compact to, or -1 if no compaction is due. */
+  #pickRevision(): number {
+    const { mvcc, state } = this.#member;
+    const { liveBytes, historyBytes } = measureUsage(this.#member);
+    const budgetBytes = this.#historyBudget(liveBytes);
+    if (historyBytes < budgetBytes * KEEP_FROM_SHARE) this.#keepFromRevision = mvcc.revision();
+    // The records that a running sweep has not reached yet still count as history. Its end wakes the loop.
+    if (this.#sweep.isRunning || mvcc.alarms().some(({ alarm }) => alarm === "corrupt")) return -1;
+    // On a full disk, the history is all that the store can give back by itself.
+    if (state.members.shortOfRoom.size > 0 && historyBytes > 0) return mvcc.revision();
+    if (historyBytes < budgetBytes) return -1;
+    return this.#keepFromRevision > mvcc.compactRevision() ? this.#keepFromRevision : mvcc.revision();
   }
 
-  async #compact(revision: number): Promise<void> {
-    const member = this.#member;
-    await member.propose({ kind: "compact", revision, physical: false }, {});
-    // The quota counts the room as free at once. Waiting for the sweep would let a fast writer fill it before the next check.
-    if (this.#listAlarms().length > 0) await this.#waitForSweep();
-    this.#baseBytes = member.mvcc.sizeBytes();
-    if (this.#baseBytes >= member.quotaBytes * COMPACT_AT_SHARE) return;
-    for (const { memberId, alarm } of this.#listAlarms())
-      await member.propose({ kind: "alarm", action: "deactivate", memberId, alarm }, {});
+  #historyBudget(liveBytes: number): number {
+    const { quotaBytes, isInMemory } = this.#member.parts.config;
+    const budgetBytes = Math.max((quotaBytes - liveBytes) * HISTORY_ROOM_SHARE, quotaBytes * HISTORY_QUOTA_SHARE_MIN);
+    return isInMemory ? Math.min(budgetBytes, Math.max(liveBytes, MEMORY_HISTORY_BYTES_MIN)) : budgetBytes;
   }
 }

@@ -1,0 +1,35 @@
+import type { Mvcc } from "../../../mvcc/types.js";
+import { MEMORY_RECORD_BYTES } from "../limits.js";
+import type { MemberConfig } from "../options.js";
+import type { StatePort } from "../ports.js";
+
+export interface QuotaUsagePort extends StatePort {
+  readonly parts: { readonly config: Pick<MemberConfig, "quotaBytes" | "isInMemory"> };
+}
+
+/** What a store holds, in the bytes that its quota counts. */
+export interface QuotaUsage {
+  /** The current values and leases. */
+  readonly liveBytes: number;
+  /** What a compaction at the current revision would free. */
+  readonly historyBytes: number;
+}
+
+/** What each record and lease costs beyond the replicated size, which knows nothing of a backend's objects. */
+export const extraRecordBytes = ({ parts }: QuotaUsagePort): number => (parts.config.isInMemory ? MEMORY_RECORD_BYTES : 0);
+
+export function measureUsage(member: QuotaUsagePort): QuotaUsage {
+  const { mvcc } = member;
+  const extraBytes = extraRecordBytes(member);
+  const inUseBytes = mvcc.sizeInUseBytes();
+  return {
+    liveBytes: inUseBytes + (mvcc.keyCount() + mvcc.leaseCount()) * extraBytes,
+    historyBytes: mvcc.sizeBytes() - inUseBytes + (mvcc.recordCount() - mvcc.keyCount()) * extraBytes,
+  };
+}
+
+type Alarm = ReturnType<Mvcc["alarms"]>[number];
+
+/** Lists the NOSPACE alarms that no full disk has caused. Those of a full disk are cleared by `DiskSpaceMonitor`. */
+export const listQuotaAlarms = ({ mvcc, state }: StatePort): readonly Alarm[] =>
+  mvcc.alarms().filter(({ alarm, memberId }) => alarm === "nospace" && !state.members.shortOfRoom.has(memberId));
