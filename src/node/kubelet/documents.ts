@@ -4,7 +4,15 @@ import { configurationOf } from "./configuration.js";
 import type { NodeContext } from "./pods/context.js";
 import type { NodePods } from "./pods/pods.js";
 import type { NodeDocument } from "./server/runtime.js";
-import { cadvisorFamilies, KernelDetails, type NodeLoad, resourceFamilies, summaryOf, type UsageMeter } from "./usage/index.js";
+import {
+  cadvisorFamilies,
+  KernelDetails,
+  type NodeLoad,
+  resourceFamilies,
+  scrapeErrorFamily,
+  summaryOf,
+  type UsageMeter,
+} from "./usage/index.js";
 
 export interface DocumentSources {
   readonly context: NodeContext;
@@ -29,7 +37,13 @@ function nodeDocument(from: DocumentSources, details: KernelDetails, path: strin
     case "stats/summary":
       return meter.read().then((load) => json(summaryOf(load, details)));
     case "metrics/resource":
-      return meter.read().then((load) => metrics(resourceFamilies(load)));
+      return meter.read().then(
+        (load) => metrics(resourceFamilies(load)),
+        (error: unknown) => {
+          context.log.warn("cannot measure the usage of resources", { why: String(error) });
+          return metrics([scrapeErrorFamily(true, context.clock.wallMs())]);
+        },
+      );
     case "metrics/cadvisor":
       return meter.read().then((load) => metrics(cadvisorFamilies(load, details)));
     case "metrics":

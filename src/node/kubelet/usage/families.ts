@@ -64,9 +64,13 @@ export function resourceFamilies({ atMs, machine, pods }: NodeLoad): readonly Fa
       "When a container began, since 1970.",
       ofContainers((c) => c.startedMs / 1_000),
     ),
-    put("resource_scrape_error", "gauge", "1: something could not be measured.", [[{}, 0]]),
+    scrapeErrorFamily(false, atMs),
   ];
 }
+
+/** If the measurement fails, this is all that /metrics/resource has, as with Kubernetes' kubelet. */
+export const scrapeErrorFamily = (hasFailed: boolean, atMs: number): Family =>
+  family("resource_scrape_error", "gauge", "1: something could not be measured.", atMs, [[{}, hasFailed ? 1 : 0]]);
 
 const CPU_PERIOD = 100_000;
 const limitOf = ({ name }: ContainerLoad, { pod }: PodLoad, resource: string): string | undefined =>

@@ -576,7 +576,10 @@ export class Peers {
 
   /** Takes ownership of `bytes`. */
   #sendBytes(peer: Peer, bytes: Bytes): boolean {
-    if (peer.state.kind !== "up") return false;
+    if (peer.state.kind !== "up") {
+      peer.dropped++;
+      return false;
+    }
     const link = peer.state.link;
     peer.sentBytes += bytes.length;
     if (peer.fault === undefined) {

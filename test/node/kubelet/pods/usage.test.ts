@@ -2,7 +2,7 @@
 import { request } from "node:https";
 import { type AddressInfo, createServer } from "node:net";
 import { text } from "node:stream/consumers";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type Node, RESOURCES } from "../../../../src/kube/api/index.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
@@ -43,6 +43,14 @@ test("a node says what its containers use, at first over their whole life, then 
   expect(await coresOf()).toBeCloseTo(0.5, 1);
   clock.advance(20_000);
   expect(await coresOf()).toBeCloseTo(0.5, 1);
+});
+
+test("a scrape whose measurement fails reports that", async () => {
+  const listing = vi.spyOn(cri, "listContainerUsage").mockRejectedValue(new Error("the runtime is down"));
+  clock.advance(20_000);
+  expect(await page("/metrics/resource")).toMatch(/^resource_scrape_error 1 /m);
+  listing.mockRestore();
+  expect(await page("/metrics/resource")).toMatch(/^resource_scrape_error 0 /m);
 });
 
 test("scrapers find the names that they know", async () => {
