@@ -13,6 +13,7 @@ import { upgradeEach } from "../promises/upgrade/releases.js";
 import { EXERCISED } from "../sim/writes/exercised.js";
 import { runAccidents } from "./accidents/run.js";
 import { API_FAULTS } from "./attack.js";
+import { runCachesChaos } from "./caches/run.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { runCommandsChaos } from "./commands/run.js";
 import { runContenders } from "./contenders.js";
@@ -51,7 +52,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks|image|examples] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|caches|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks|image|examples] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
@@ -135,6 +136,11 @@ async function webhooks(): Promise<void> {
 async function writes(): Promise<void> {
   const report = await runWritesChaos({ ...common, wanted: EXERCISED });
   process.stdout.write(`${writesReportText(report)}\n`);
+  process.exitCode = report.wrong.length === 0 ? 0 : 1;
+}
+async function caches(): Promise<void> {
+  const report = await runCachesChaos({ ...common, restarts: Number(values.repeats ?? 50) });
+  process.stdout.write(`${JSON.stringify(report, undefined, 2)}\n`);
   process.exitCode = report.wrong.length === 0 ? 0 : 1;
 }
 async function nodes(): Promise<void> {
@@ -331,6 +337,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   resizes,
   ranges,
   writes,
+  caches,
   nodes,
   traffic,
   "lost-node": lostNode,

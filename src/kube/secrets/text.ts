@@ -54,19 +54,29 @@ function listSpellings(value: string): readonly string[] {
   return [value, escapeJson(value), escapeJson(escapeJson(value)), btoa(binary), ...embedded];
 }
 
+/** Hyphens and slashes continue a word, so that a password such as "test" leaves the names of objects readable. */
+const WORD_CHARACTER = /[\w/-]/;
+
+function hideWord(text: string, word: string): string {
+  return text.replaceAll(word, (_, at: number) => {
+    const followsEscapedLineBreak = text.endsWith("\\n", at);
+    const isWordStart = followsEscapedLineBreak || !WORD_CHARACTER.test(text.charAt(at - 1));
+    return isWordStart && !WORD_CHARACTER.test(text.charAt(at + word.length)) ? HIDDEN : word;
+  });
+}
+
 /** Collects secret values, and removes them from text that will be shared, such as a program's output in a report. */
 export class SecretValues {
   readonly #values = new Set<string>();
   readonly #spellings = new Set<string>();
-  readonly #words: RegExp[] = [];
+  readonly #words = new Set<string>();
 
   add(untrimmed: string, { isPassword = false } = {}): this {
     const value = untrimmed.trim();
     if (value === "" || (!isPassword && SETTING.test(value)) || this.#values.has(value)) return this;
     this.#values.add(value);
     if (value.length < SECRET_CHARS_MIN) {
-      const spellings = [value, escapeJson(value), btoa(toBinary(value))].map((spelling) => RegExp.escape(spelling));
-      this.#words.push(new RegExp(`(?<=^|[^\\w/-]|\\\\n)(?:${spellings.join("|")})(?![\\w/-])`, "g"));
+      for (const spelling of [value, escapeJson(value), btoa(toBinary(value))]) this.#words.add(spelling);
       return this;
     }
     for (const spelling of listSpellings(value)) this.#spellings.add(spelling);
@@ -113,7 +123,7 @@ export class SecretValues {
   }
 
   occursIn(text: string): boolean {
-    return [...this.#spellings].some((spelling) => text.includes(spelling)) || this.#words.some((word) => text.search(word) >= 0);
+    return [...this.#spellings].some((spelling) => text.includes(spelling)) || [...this.#words].some((word) => hideWord(text, word) !== text);
   }
 
   /** Removes the secrets that a shell command passes as such, and the known values. A variable that it expands stays. */
@@ -130,6 +140,7 @@ export class SecretValues {
   #removeValues(text: string): string {
     // The longest goes first, so that no rest of it remains around a shorter value that it contains.
     const present = [...this.#spellings].filter((spelling) => text.includes(spelling)).sort((a, b) => b.length - a.length);
-    return [...present, ...this.#words].reduce<string>((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
+    const withoutValues = present.reduce((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
+    return [...this.#words].reduce(hideWord, withoutValues);
   }
 }

@@ -24,12 +24,10 @@ test("a running server finds an object that its cache has lost, serves it again,
   const client = at.as("root", ["system:masters"]);
   const maps = client.resource(RESOURCES.configMaps, "default");
   await maps.create({ metadata: { name: "lost" } });
-  const { items, metadata } = await maps.list();
+  const { items, resourceVersion } = await maps.list();
   expect(items).toEqual([]);
-  const events = await maps.watch({ resourceVersion: metadata.resourceVersion });
-  const ended = (async () => {
-    for await (const event of events) return event;
-  })().catch((error) => error);
+  const events = await maps.watch({ resourceVersion });
+  const ended = events[Symbol.asyncIterator]().next().catch((error) => error);
 
   for (const [, run] of checks) run();
   expect(JSON.stringify(await ended)).toContain('"code":410');

@@ -1,8 +1,10 @@
 // Tier change: it is too slow for the quick tier.
+import { connect } from "node:http2";
 import { get } from "node:https";
 import * as grpc from "@grpc/grpc-js";
-import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { TestCa } from "../../../kit/certificates.js";
+import { pacedCall } from "../../../kit/paced-call.js";
 import { until } from "../../../kit/until.js";
 import { call, Field, type FieldTls, FLOOD_MESSAGES, soon } from "../../../lib/wire/field.js";
 
@@ -177,13 +179,14 @@ for (const { kind, tls } of PORTS)
       expect(field.counts.drained).toBeGreaterThan(0);
     });
 
-    // Together they hold more than the 10 MB at which node:http2 by default stops reading a connection.
-    test("streams whose client does not read leave the other calls of their connection alone", async () => {
-      const stalled = Array.from({ length: 200 }, () => chat().on("error", () => {}));
-      for (const stream of stalled) stream.write(text("flood"));
-      await until("each stream is full", () => field.counts.refused >= stalled.length);
-      expect((await call(client, "/t.T/Echo", "hello", soon(60_000))).toString()).toBe("hello");
-      for (const stream of stalled) stream.cancel();
+    test("responses that are not read leave the other calls of their connection alone", async () => {
+      const credentials = tls && { ca: tls.ca, cert: tls.client?.certPem, key: tls.client?.keyPem };
+      const session = connect(`${tls ? "https" : "http"}://127.0.0.1:${field.port.port}`, { ...credentials, maxSessionMemory: 1_000 });
+      onTestFinished(() => session.destroy());
+      // Together they hold more than the 10 MB at which node:http2 by default stops reading a connection.
+      for (let i = 0; i < 24; i++)
+        await new Promise((begun) => pacedCall(session, "/t.T/Echo", Buffer.alloc(1_000_000), () => new Promise(() => begun(true))));
+      expect((await pacedCall(session, "/t.T/Echo", text("hello"))).message?.toString()).toBe("hello");
     });
 
     test("HTTP/1.1 on the same port goes where it belongs", async () => {
