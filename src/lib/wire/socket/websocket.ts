@@ -1,6 +1,7 @@
+import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
-import type { Bytes } from "../../base/index.js";
+import { type Bytes, utf8, utf8Text } from "../../base/index.js";
 import type * as Codec from "../websocket/index.js";
 import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.js";
 import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
@@ -11,6 +12,9 @@ export const CLOSE = { normal: 1000, tooLarge: 1009, internalError: 1011 } as co
 
 /** Most processes never serve a WebSocket, so the library is loaded for the first one. A stream neither reads nor writes before that. */
 let codec: typeof Codec;
+
+/** A client must close the connection if a text is no UTF-8, so such bytes are replaced. */
+const toValidUtf8 = (bytes: Bytes): Bytes => (isUtf8(bytes) ? bytes : utf8(utf8Text(bytes)));
 
 interface Asking {
   header(name: string): string | undefined;
@@ -110,7 +114,8 @@ export class WebSocketStream extends Duplex {
   }
   override _writev(chunks: readonly { readonly chunk: Bytes }[], done: (error?: Error | null) => void): void {
     if (this.#isClosed || this.#socket.destroyed) return done(null);
-    const parts = chunks.flatMap(({ chunk }) => codec.messageParts(chunk, this.#options.text === true));
+    const { text = false } = this.#options;
+    const parts = chunks.flatMap(({ chunk }) => codec.messageParts(text ? toValidUtf8(chunk) : chunk, text));
     this.#socket.cork();
     for (const [i, part] of parts.entries()) this.#socket.write(part, i === parts.length - 1 ? done : undefined);
     this.#socket.uncork();

@@ -1,6 +1,5 @@
-import { isUtf8 } from "node:buffer";
 import { Receiver, Sender } from "ws";
-import { asBuffer, ByteCollector, type Bytes, concatBytes, utf8, utf8Text } from "../../base/index.js";
+import { asBuffer, ByteCollector, type Bytes, concatBytes, utf8 } from "../../base/index.js";
 import { CONTROL_BYTES_MAX, FRAGMENTS_MAX, MESSAGE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.js";
 
 const OP = { text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
@@ -68,9 +67,8 @@ const frameParts = (opcode: number, payload: Bytes, mask?: Bytes): readonly Byte
     generateMask: () => {},
   });
 const frame = (opcode: number, payload: Bytes, mask: Bytes | undefined): Bytes => concatBytes(frameParts(opcode, payload, mask));
-/** Encodes a server's message without copying it. In a text, bytes that are no UTF-8 are replaced. */
-export const messageParts = (bytes: Bytes, isText: boolean): readonly Bytes[] =>
-  isText ? frameParts(OP.text, isUtf8(bytes) ? bytes : utf8(utf8Text(bytes))) : frameParts(OP.binary, bytes);
+/** Encodes a server's message without copying it. A text must be valid UTF-8. */
+export const messageParts = (bytes: Bytes, isText: boolean): readonly Bytes[] => frameParts(isText ? OP.text : OP.binary, bytes);
 export const binaryMessage = (bytes: Bytes, mask?: Bytes): Bytes => frame(OP.binary, bytes, mask);
 export const textMessage = (text: string, mask?: Bytes): Bytes => frame(OP.text, utf8(text), mask);
 export const pingFrame = (payload: Bytes, mask?: Bytes): Bytes => frame(OP.ping, payload, mask);

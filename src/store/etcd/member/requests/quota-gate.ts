@@ -87,8 +87,8 @@ export class QuotaGate {
         // A put that keeps the value cannot create a key.
         return command.ignoreValue ? 0 : this.#recordBytes(command) - replacedBytes(command.key);
       case "txn": {
-        const branches = [command.success, command.failure];
-        return Math.max(...branches.map((ops) => ops.reduce((sum, op) => sum + this.#growth(op, replacedBytes), 0)));
+        const sumOf = (ops: readonly RequestOp[]): number => ops.reduce((sum, op) => sum + this.#growth(op, replacedBytes), 0);
+        return Math.max(sumOf(command.success), sumOf(command.failure));
       }
       case "leaseGrant":
         return mvccLimits.LEASE_OVERHEAD_BYTES + extraRecordBytes(this.#member);
