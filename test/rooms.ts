@@ -41,7 +41,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["lib/host/lookup", "lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/host/start", "lib/wire"],
     node: true,
   },
-  "lib/host/node/tls": { may: ["lib/host/lookup", "lib/pki", "lib/base", "lib/host"], node: true },
+  "lib/host/node/tls": { may: ["lib/host/trust", "lib/host/lookup", "lib/pki", "lib/base", "lib/host"], node: true },
   "lib/host/sim": { may: ["lib/base", "lib/host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
   "lib/pki": { may: ["lib/base", "lib/pki/codec"], node: true },

@@ -47,9 +47,17 @@ export const ETCD_CASES: readonly ScriptCase[] = [
   },
   {
     name: "without nohup or a terminal, gets a hangup",
-    script: "serve 2>log; await ready; kill -HUP $!; kill $!; wait $!; echo $?",
+    script: "serve 2>log; await ready; kill -HUP $!; stop_unless_ending; wait $!; echo $?",
     prints: "143",
     original: "129",
+  },
+  {
+    name: "verifies its peers with the machine's CAs",
+    script: `export SSL_CERT_FILE=$CA; a=https://127.0.0.1:$OWN_PORT b=https://127.0.0.1:$PEER_PORT
+      for m in a b; do etcd --name $m --initial-cluster a=$a,b=$b --listen-peer-urls \${!m} --initial-advertise-peer-urls \${!m} \\
+        --listen-client-urls unix://$m:0 --advertise-client-urls unix://$m:0 --peer-cert-file $CERT --peer-key-file $KEY 2>$m.log & done
+      await etcdctl --endpoints unix://a:0 put a b; echo serves`,
+    prints: "serves",
   },
   {
     name: "loses no log line to a slow reader",
@@ -126,7 +134,7 @@ export const ETCDCTL_CASES: readonly ScriptCase[] = [
   },
   {
     name: "in the background, gets its script's Ctrl-C",
-    script: "etcdctl $AT watch ready --rev 1 >out & await grep -q yes out; kill -INT $!; kill $!; wait $!; echo $?",
+    script: "etcdctl $AT watch ready --rev 1 >out & await grep -q yes out; kill -INT $!; stop_unless_ending; wait $!; echo $?",
     prints: "130",
     original: "143",
   },

@@ -12,6 +12,16 @@ await() {
   done
 }
 
+# A SIGTERM that came directly after another signal could overtake it, so this first gives that signal time to end the last job.
+stop_unless_ending() {
+  local end=$((SECONDS + 5))
+  while [ $SECONDS -lt $end ]; do
+    kill -0 $! 2>/dev/null || return 0
+    sleep 0.1
+  done
+  kill $!
+}
+
 # Prints whether each of these descriptors of the shell is blocking.
 mode() {
   local fd shell=$BASHPID

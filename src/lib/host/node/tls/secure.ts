@@ -1,9 +1,10 @@
 import { constants } from "node:crypto";
 import { isIP, type Socket } from "node:net";
-import { connect, createServer, type TLSSocket } from "node:tls";
+import { connect, createSecureContext, createServer, type SecureContext, type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../../../base/index.js";
 import { addressOf, type Endpoint, type Log } from "../../index.js";
 import { lookup } from "../../lookup/index.js";
+import { clientTrustOptions } from "../../trust/index.js";
 import type { Credentials, Loaded } from "./credentials.js";
 import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.js";
 import { certificateOf, commonNameOf, refuseCertificate, refuseStranger } from "./verify.js";
@@ -117,6 +118,18 @@ function refusals(log: Log, where: string): (socket: Socket, why: string) => voi
   };
 }
 
+const machineTrustContexts = new WeakMap<Loaded, SecureContext>();
+
+/** Without a CA file, etcd verifies its peers with the machine's CAs. The context is kept, because parsing them would slow every redial. */
+function getMachineTrustContext(loaded: Loaded): SecureContext {
+  const { client } = loaded;
+  const context =
+    machineTrustContexts.get(loaded) ??
+    createSecureContext({ ...client, ...clientTrustOptions({ cert: client.cert }), secureOptions: SECURE_OPTIONS });
+  machineTrustContexts.set(loaded, context);
+  return context;
+}
+
 /** Connects with our certificate and verifies the server's. Data written before the handshake ends is queued. */
 export function connectSecurely(endpoint: Endpoint, options: Pick<SecureOptions, "credentials" | "protocols">): TLSSocket {
   const { credentials } = options;
@@ -125,6 +138,7 @@ export function connectSecurely(endpoint: Endpoint, options: Pick<SecureOptions,
   const host = endpoint.kind === "tcp" ? endpoint.host : "localhost";
   const socket = connect({
     ...loaded.client,
+    ...(files.trustedCaFile === undefined && files.selfSigned !== true && { secureContext: getMachineTrustContext(loaded) }),
     ...addressOf(endpoint),
     lookup,
     secureOptions: SECURE_OPTIONS,
