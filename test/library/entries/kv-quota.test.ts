@@ -59,6 +59,19 @@ test.each([5, 83, 98])("with %i%% of live data, a burst of overwrites of twice t
   await until("the history is compacted", () => member.sizeBytes < QUOTA_BYTES * 1.02);
 });
 
+test("steady bursts of writes leave the event loop a turn after each, so that the sweep's timer runs", async () => {
+  const { api } = await openSmall(true);
+  let turns = 0;
+  let immediate = setImmediate(function count() {
+    turns++;
+    immediate = setImmediate(count);
+  });
+  onTestFinished(() => clearImmediate(immediate));
+  const write = (i: number) => api.put({}, putRequest({ key: utf8(`key/${i}`), value: NO_BYTES }));
+  for (let round = 0; round < 100; round++) await Promise.all(Array.from({ length: 100 }, (_, i) => write(i)));
+  expect(turns).toBeGreaterThanOrEqual(100);
+});
+
 test("a burst of new keys cannot exceed the quota", async () => {
   const { member, put } = await openSmall(true);
   const outcomes = await Promise.allSettled(Array.from({ length: 800 }, (_, i) => put(`live/${i}`)));

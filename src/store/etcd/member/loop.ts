@@ -58,7 +58,7 @@ export class Loop {
   wake(): void {
     if (this.#isScheduled || this.#isStopped) return;
     this.#isScheduled = true;
-    this.#clock.soon(this.#run);
+    this.#clock.soon(this.#runScheduled);
   }
   /** Runs a turn before this call returns; inside of a turn, schedules the next one. */
   runNow(): void {
@@ -79,8 +79,13 @@ export class Loop {
     this.#timer?.cancel();
   }
 
-  readonly #run = (): void => {
+  /** Only this clears the flag. If other turns did, callbacks would pile up under steady load, and the process's timers would starve. */
+  readonly #runScheduled = (): void => {
     this.#isScheduled = false;
+    this.#run();
+  };
+
+  readonly #run = (): void => {
     if (this.#isStopped || this.#isPaused) return;
     this.#isTurning = true;
     try {
