@@ -57,7 +57,13 @@ export async function putBack(table: ResourceTable, request: AdmissionRequest, s
 async function asRequested(table: ResourceTable, request: AdmissionRequest, seen: Seen, object: KubeObject): Promise<KubeObject> {
   if (request.kind.kind !== request.row.kind) return object;
   const asked = request.row.stored?.convert?.asked;
-  if (asked !== undefined) return (await asked.toShown([object], request.work))[0] as KubeObject;
+  if (asked !== undefined) {
+    const convertBack = async (one: KubeObject): Promise<KubeObject> => (await asked.toShown([one], request.work))[0] as KubeObject;
+    const [changed, original] = [await convertBack(object), request.object];
+    if (original === undefined || !asked.isApproximate(changed)) return changed;
+    const visible = await convertBack((await inVersion(table, request, seen, original)) as KubeObject);
+    return asked.withHiddenFields(changed, visible, original);
+  }
   const found = table.find(seen.resource.group, seen.kind.version, seen.resource.resource);
   const stored = found === undefined ? object : await toStored(found.row, found.version, object, request.work);
   const own = request.object?.apiVersion;

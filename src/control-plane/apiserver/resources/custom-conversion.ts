@@ -1,6 +1,6 @@
 import { apiVersionOf, copyJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { asVersion, type CustomKind, inKeyOrder, settleStored } from "../../../kube/schema/index.js";
-import { toStorageWithoutWebhook } from "./hollow-conversion.js";
+import { toStorageWithoutWebhook, withHiddenFields } from "./hollow-conversion.js";
 import type { Abortable, AskConverter, AskedConversion, StoredAs } from "./types.js";
 
 /** The versions of a custom kind, by name. */
@@ -36,6 +36,7 @@ function askedConversion({ kind, storage, kinds }: Versions, settle: AskedConver
     apiVersion: apiVersionOf(kind.gvk),
     settle,
     isApproximate: (shown) => APPROXIMATE.has(shown),
+    withHiddenFields: (changed, visible, original) => withHiddenFields(kind, changed, visible, original),
     toShown: (objects, work) => inVersion(kind, objects, ask, work),
     toStorage: (object, work, replaced) => {
       const withoutWebhook = (): KubeObject => {

@@ -10,7 +10,6 @@ import {
   setKey,
 } from "../../../kube/meta/index.js";
 import { asVersion, type CustomKind, settleStored } from "../../../kube/schema/index.js";
-import { hollowText } from "./hollow.js";
 
 // While a conversion webhook's pods are hollow, only `apiVersion` is converted, and each version shows the fields that its schema has.
 // A write must then lose neither the fields that it brings nor the stored ones that its version cannot show.
@@ -34,20 +33,28 @@ function findLostField(wanted: Json, others: readonly Field[], path: string): st
   return undefined;
 }
 
+/** A value may be removed or replaced only by a client that could see all of it. */
+function assertWasShownWhole(stored: Json, shown: Field, path: string): void {
+  const hidden = findLostField(stored, [shown], path);
+  if (hidden !== undefined) throw new FieldWouldBeLost(hidden);
+}
+
 /** Returns `wanted` with the fields of `stored` that its client could not see in `shown`. */
 function restoreHiddenFields(wanted: Json, shown: Field, stored: Field, path: string): Json {
   if (shown === undefined || stored === undefined) return wanted;
   if (equalJson(wanted, shown)) return stored;
   if (isObject(wanted) && isObject(shown) && isObject(stored)) {
     const merged: JsonObject = {};
-    for (const [key, value] of Object.entries(stored)) if (!Object.hasOwn(shown, key)) setKey(merged, key, value);
+    for (const [key, value] of Object.entries(stored)) {
+      if (!Object.hasOwn(shown, key)) setKey(merged, key, value);
+      else if (!Object.hasOwn(wanted, key)) assertWasShownWhole(value, ownField(shown, key), `${path}.${key}`);
+    }
     for (const [key, value] of Object.entries(wanted))
       setKey(merged, key, restoreHiddenFields(value, ownField(shown, key), ownField(stored, key), `${path}.${key}`));
     return merged;
   }
   // The items of a changed list cannot be matched with the stored ones.
-  const hidden = Array.isArray(wanted) && wanted.length > 0 ? findLostField(stored, [shown], path) : undefined;
-  if (hidden !== undefined) throw new FieldWouldBeLost(hidden);
+  assertWasShownWhole(stored, shown, path);
   return wanted;
 }
 
@@ -76,14 +83,21 @@ function convertWhole({ kind, storage, previousKind }: Versions, object: KubeObj
   throw new FieldWouldBeLost(lost);
 }
 
-/** Converts an object for storage without a webhook. `previous` is the stored object that it replaces. Throws if a field would be lost. */
-export function toStorageWithoutWebhook(versions: Versions, object: KubeObject, previous: KubeObject | undefined): KubeObject {
+function refusingLosses({ gvk }: CustomKind, convert: () => KubeObject): KubeObject {
   try {
-    return convertWhole(versions, object, previous);
+    return convert();
   } catch (error) {
     if (!(error instanceof FieldWouldBeLost)) throw error;
-    const why = hollowText(`the conversion webhook of ${versions.kind.gvk.kind}`);
-    const advice = `Write the object as ${apiVersionOf(versions.previousKind.gvk)}, or run the webhook on a node with containers`;
+    const why = `the pods of ${gvk.kind}'s conversion webhook are hollow`;
+    const advice = `Change the object only as ${apiVersionOf(gvk)}, or run the webhook on a node with containers`;
     throw failure("BadRequest", `${error.message.slice(1)} would be lost, because ${why}. ${advice}`);
   }
 }
+
+/** Converts an object for storage without a webhook. `previous` is the stored object that it replaces. Throws if a field would be lost. */
+export const toStorageWithoutWebhook = (versions: Versions, object: KubeObject, previous: KubeObject | undefined): KubeObject =>
+  refusingLosses(versions.previousKind, () => convertWhole(versions, object, previous));
+
+/** Gives `changed` the fields of `original` that `visible` lacks. All three are in the version `kind`. Throws if a field would be lost. */
+export const withHiddenFields = (kind: CustomKind, changed: KubeObject, visible: KubeObject, original: KubeObject): KubeObject =>
+  refusingLosses(kind, () => restoreHiddenFields(changed as Json, visible as Json, original as Json, "") as KubeObject);

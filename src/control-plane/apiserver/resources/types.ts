@@ -161,6 +161,8 @@ export interface AskedConversion {
   toStorage(object: KubeObject, work?: Abortable, replaced?: ReplacedObject): KubeObject | Promise<KubeObject>;
   /** Returns whether `toShown` made this object without the webhook, because its pods were hollow. */
   isApproximate(shown: KubeObject): boolean;
+  /** Returns `changed` with those fields of `original` that an approximate round trip, whose result is `visible`, has dropped. */
+  withHiddenFields(changed: KubeObject, visible: KubeObject, original: KubeObject): KubeObject;
 }
 /** Describes the stored object that an update replaces. */
 export interface ReplacedObject {

@@ -45,7 +45,12 @@ function converted(x: Exchange, object: KubeObject, from: string, to: string): R
   const [source, target] = [formOf(x, from), formOf(x, to)];
   if (source === undefined || target === undefined) return undefined;
   const asked = x.found.row.custom?.definedViews.get(target.schema.gvk.version)?.stored?.convert?.asked;
-  if (asked !== undefined && object.kind !== undefined) return { object: answered(x, asked, object), kind: target.schema };
+  if (asked !== undefined && object.kind !== undefined) {
+    const answer = answered(x, asked, object);
+    // An apply converts to each manager's version and back, so an approximation would prune the fields that such a version lacks.
+    if (asked.isApproximate(answer)) return { object: { ...object, apiVersion: to }, kind: x.found.version.schema() };
+    return { object: answer, kind: target.schema };
+  }
   const stored = oneOf(source.conversion?.toStored([object])) ?? object;
   const shown = oneOf(target.conversion?.fromStored([stored])) ?? stored;
   return { object: { ...shown, apiVersion: to }, kind: target.schema };

@@ -58,7 +58,7 @@ test("where the webhook's pods are hollow, only apiVersion changes", async () =>
 });
 
 test("a write with a field that the stored version lacks is refused, also as a dry run", async () => {
-  const lost = /spec\.host would be lost, because the conversion webhook of Door is hollow.*Write the object as ex\.dev\/v1/;
+  const lost = /spec\.host would be lost, because the pods of Door's conversion webhook are hollow.*Change the object only as ex\.dev\/v1/;
   const door = { metadata: { name: "two" }, spec: { host: "a.dev" } } as never;
   await expect(doors("v2").create(door)).rejects.toThrow(lost);
   await expect(doors("v2").create(door, { dryRun: true })).rejects.toThrow(lost);
@@ -74,11 +74,50 @@ test("updates and deletions through another version keep the fields that it cann
   await doors("v2").update({ ...shown, spec: { hinge: "left", color: "red", locks: [{ name: "front" }] } } as never);
   const changed = doors("v2").patch("three", "merge", { spec: { locks: [{ name: "back" }, { name: "front" }] } });
   await expect(changed).rejects.toThrow("spec.locks[0].code would be lost");
+  await expect(doors("v2").patch("three", "merge", { spec: { locks: null } })).rejects.toThrow("spec.locks[0].code would be lost");
   await doors("v2").delete("three");
   const { note: _removed, ...kept } = spec;
   expect(await doors("v1").get("three")).toHaveProperty("spec", { ...kept, color: "red" });
   await doors("v2").patch("three", "merge", { metadata: { finalizers: null } });
   await expect(doors("v1").get("three")).rejects.toThrow("not found");
+});
+
+test("an apply keeps the fields that another manager's version lacks", async () => {
+  const apply = (fieldManager: string, version: string, spec: object) =>
+    client.apply({ apiVersion: `ex.dev/${version}`, kind: "Door", metadata: { name: "applied" }, spec }, { fieldManager });
+  const stored = async () => ((await doors("v1").get("applied")) as { spec?: object }).spec;
+  await apply("user", "v2", { note: "x" });
+  await apply("user", "v1", { note: "x", hostPort: "a.dev:80" });
+  expect(await stored()).toEqual({ note: "x", hostPort: "a.dev:80", color: "red" });
+  await apply("operator", "v2", { color: "blue" });
+  await apply("user", "v1", { hostPort: "a.dev:81" });
+  expect(await stored()).toEqual({ hostPort: "a.dev:81", color: "blue" });
+  await doors("v1").patch("applied", "merge", { spec: { locks: [{ code: "1" }] } });
+  await apply("operator", "v1", { note: "y" });
+  await apply("operator", "v2", { note: "z" });
+  expect(await stored()).toEqual({ hostPort: "a.dev:81", color: "red", note: "z", locks: [{ code: "1" }] });
+});
+
+test("a mutating policy for another version leaves the fields that it cannot see", async () => {
+  const metadata = { name: "notes" };
+  const rule = {
+    apiGroups: ["ex.dev"],
+    apiVersions: ["v2"],
+    operations: ["CREATE", "UPDATE"],
+    resources: ["doors"],
+    resourceNames: ["mutated"],
+  };
+  const mutation = { patchType: "JSONPatch", jsonPatch: { expression: '[JSONPatch{op: "add", path: "/spec/note", value: "mutated"}]' } };
+  const spec = { matchConstraints: { resourceRules: [rule] }, reinvocationPolicy: "Never", mutations: [mutation] };
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  await client.apply({ apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec });
+  await client.apply({ apiVersion, kind: "MutatingAdmissionPolicyBinding", metadata, spec: { policyName: metadata.name } });
+  await doors("v1").create({ metadata: { name: "mutated" }, spec: { hostPort: "a.dev:80" } } as never);
+  const patched = await until("the policy is in force", async () => {
+    const door = await doors("v1").patch("mutated", "merge", { spec: { note: "mine" } });
+    return JSON.stringify(door).includes('"note":"mutated"') && door;
+  });
+  expect(patched).toMatchObject({ spec: { hostPort: "a.dev:80" } });
 });
 
 test("after the storage version has changed, an object that does not fit into it keeps its version and its fields", async () => {
