@@ -116,9 +116,19 @@ export class CrdTracker {
   }
 
   /** Decode here and drop the result: a decoded definition in the cache would take ten times its bytes. */
+  /** A client of the store may have written any value. It must not keep the master from starting, or nothing could delete it. */
+  #tryDecode(key: string, decode: () => KubeObject): KubeObject | undefined {
+    try {
+      return decode();
+    } catch (error) {
+      this.#parts.log.error("skipping a stored CRD that cannot be decoded", { key, why: (error as Error).message });
+      return undefined;
+    }
+  }
   #changed(object: CachedObject): void {
     const decode = (): KubeObject => getStorageCodec(this.#row).decode(object.value);
-    const crd = decode();
+    const crd = this.#tryDecode(object.key, decode);
+    if (crd === undefined) return;
     const name = crd.metadata.name ?? "";
     const old = this.#known.get(name);
     const definition = servedDefinition(crd, decode, this.#parts.converterOf(crd));

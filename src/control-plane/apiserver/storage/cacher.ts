@@ -69,7 +69,10 @@ export class Cacher {
   /** By resource: every write lists several resources that are usually empty. */
   readonly #amounts = new Map<string, { objects: number; bytes: number }>();
   readonly #history: History;
-  readonly #subscribers = new Subscribers();
+  readonly #subscribers = new Subscribers(({ key }, error) =>
+    // The error's message may quote the value, which may be that of a Secret.
+    this.#log.error("cannot process the change of a stored object", { key, error: (error as Error).name }),
+  );
   readonly #waiters = new Set<Waiter>();
   #revision = 0;
   #stream: WatchStream | undefined;

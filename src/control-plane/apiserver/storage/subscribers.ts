@@ -1,7 +1,7 @@
 import type { CacheChange } from "./history.js";
 import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
 
-/** Receives the changes of a resource in revision order. The methods are called from the store's watch, and must not throw. */
+/** Receives the changes of a resource in revision order. The methods are called from the store's watch. */
 export interface Subscriber {
   change(change: CacheChange): void;
   /** Called when the subscription must end because changes were missed: the cache was reloaded, or a change could not be decrypted. */
@@ -30,6 +30,12 @@ const MATCH_ALL: FieldMatch = { field: { id: "any", read: () => "" }, value: "" 
 export class Subscribers {
   /** Groups subscribers by the store key prefix of the resource or namespace that they watch, and then by the ID of the field. */
   readonly #byPrefix = new Map<string, Map<string, FieldSubscribers>>();
+  readonly #onFailure: (change: CacheChange, error: unknown) => void;
+
+  /** A subscriber throws if a client of the store has written a value that cannot be decoded. That must not end the master. */
+  constructor(onFailure: (change: CacheChange, error: unknown) => void) {
+    this.#onFailure = onFailure;
+  }
 
   /** Returns a function that unsubscribes. */
   add(prefix: string, subscriber: Subscriber, { field, value } = MATCH_ALL): () => void {
@@ -62,11 +68,11 @@ export class Subscribers {
       const newValue = change.object && field.read(change.object);
       const oldValue = change.previous && field.read(change.previous);
       if (newValue === UNKNOWN || oldValue === UNKNOWN) {
-        for (const subscribers of byValue.values()) deliver(subscribers, change);
+        for (const subscribers of byValue.values()) this.#deliver(subscribers, change);
         continue;
       }
-      if (newValue !== undefined) deliver(byValue.get(newValue), change);
-      if (oldValue !== undefined && oldValue !== newValue) deliver(byValue.get(oldValue), change);
+      if (newValue !== undefined) this.#deliver(byValue.get(newValue), change);
+      if (oldValue !== undefined && oldValue !== newValue) this.#deliver(byValue.get(oldValue), change);
     }
   }
 
@@ -87,8 +93,14 @@ export class Subscribers {
     const groups = [...this.#byPrefix].flatMap(([prefix, byField]) => (prefix.startsWith(resourcePrefix) ? [...byField.values()] : []));
     return groups.flatMap(({ byValue }) => [...byValue.values()]).flatMap((set) => [...set]);
   }
-}
 
-function deliver(subscribers: ReadonlySet<Subscriber> | undefined, change: CacheChange): void {
-  if (subscribers !== undefined) for (const subscriber of subscribers) subscriber.change(change);
+  #deliver(subscribers: ReadonlySet<Subscriber> | undefined, change: CacheChange): void {
+    for (const subscriber of subscribers ?? []) {
+      try {
+        subscriber.change(change);
+      } catch (error) {
+        this.#onFailure(change, error);
+      }
+    }
+  }
 }

@@ -242,7 +242,11 @@ class Watch {
 
   #show(object: CachedObject): void {
     if (!object.isReadable) return this.#failWith(object);
-    if (this.#view.selects(object)) this.#send(eventOf("ADDED", object), true);
+    try {
+      if (this.#view.selects(object)) this.#send(eventOf("ADDED", object), true);
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   change(change: CacheChange): void {
@@ -270,8 +274,13 @@ class Watch {
     this.#error(expired("the cache of this resource was reloaded: list it again"));
   }
   #tell(change: CacheChange): void {
-    const event = this.#view.eventForChange(change);
-    if (event !== undefined) this.#send(event, false);
+    // A client of the store may have written a value that cannot be decoded. That must end this watch, and not the store's.
+    try {
+      const event = this.#view.eventForChange(change);
+      if (event !== undefined) this.#send(event, false);
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #send(event: OutgoingEvent, isInitial: boolean): void {

@@ -82,7 +82,7 @@ test.each([
   ["one that goes", onNode("p", "c"), undefined, ["all", "c"]],
   ["one that cannot be told", FOREIGN, onNode("p", "a"), ["all", "a", "b", "c"]],
 ])("the change of %s reaches only those that it may concern", (_name, previous, object, expected) => {
-  const subscribers = new Subscribers();
+  const subscribers = new Subscribers((_change, error) => expect.unreachable(String(error)));
   const reached: string[] = [];
   const add = (name: string, term?: ReturnType<typeof matchNodeName>) =>
     subscribers.add(PODS, { change: () => reached.push(name), broken: () => {} }, term);

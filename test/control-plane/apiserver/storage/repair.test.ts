@@ -2,9 +2,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { utf8Text } from "../../../../src/lib/base/index.js";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { openInMemory } from "../../../../src/master/memory/index.js";
+import { putRequest } from "../../../../src/store/etcd/api/index.js";
 import { openSecureApi } from "../../../kit/secure-api.js";
 import { until } from "../../../kit/until.js";
 
@@ -27,11 +28,32 @@ test("a running server finds an object that its cache has lost, serves it again,
   const { items, resourceVersion } = await maps.list();
   expect(items).toEqual([]);
   const events = await maps.watch({ resourceVersion });
-  const ended = events[Symbol.asyncIterator]().next().catch((error) => error);
+  const ended = events[Symbol.asyncIterator]()
+    .next()
+    .catch((error) => error);
 
   for (const [, run] of checks) run();
   expect(JSON.stringify(await ended)).toContain('"code":410');
   await until("the object is served", () => maps.get("lost"));
   const metrics = await client.text({ method: "GET", path: "/metrics" });
   expect(metrics).toContain('apiserver_storage_consistency_checks_total{group="",resource="configmaps",status="failure"} 1');
+});
+
+test("a stored value that cannot be decoded fails the watches of its resource, and the server still starts and serves the others", async () => {
+  const store = await openInMemory();
+  const put = (key: string) => store.api.put({}, putRequest({ key: utf8(`/registry/${key}`), value: utf8("damaged") }));
+  await put("apiextensions.k8s.io/customresourcedefinitions/damaged");
+  const at = await openSecureApi({ etcd: store.api });
+  onTestFinished(() => at.stop().then(() => store.stop()));
+  const client = at.as("root", ["system:masters"]);
+  const maps = client.resource(RESOURCES.configMaps, "default");
+  const events = await maps.watch({ resourceVersion: (await maps.list()).resourceVersion });
+  await put("configmaps/default/damaged");
+  await put("ipaddresses/10.96.0.9");
+  const ended = await events[Symbol.asyncIterator]()
+    .next()
+    .catch((error) => error);
+  expect(JSON.stringify(ended)).toContain('"code":500');
+  await client.resource(RESOURCES.secrets, "default").create({ metadata: { name: "served" } });
+  expect((await client.resource(RESOURCES.secrets, "default").list()).items).toHaveLength(1);
 });

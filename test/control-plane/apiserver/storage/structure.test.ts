@@ -46,7 +46,7 @@ property([fc.array(thing, { minLength: 5, maxLength: 9 })])("indexes and subscri
     await indexes.prepare(PREFIX, term.field);
     const indexed = [...(indexes.snapshot(PREFIX, term, { prefix: PREFIX, from: PREFIX })?.objects ?? [])].map(({ key }) => key);
     expect(indexed).toEqual(expect.arrayContaining(scanned));
-    const [subscribers, delivered] = [new Subscribers(), [] as string[]];
+    const [subscribers, delivered] = [new Subscribers((_change, error) => expect.unreachable(String(error))), [] as string[]];
     subscribers.add(PREFIX, { change: ({ key }) => delivered.push(key), broken: () => {} }, term);
     for (const object of objects) subscribers.dispatch(PREFIX, { key: object.key, revision: REVISION, object, previous: undefined });
     expect(delivered).toEqual(expect.arrayContaining(scanned));
