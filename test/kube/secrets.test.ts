@@ -55,9 +55,31 @@ test.each([
   ["w --password '$PW1'", "w --password '...'"],
   ["echo it's --password PW1", "echo it's --password ..."],
   [`w --password "$PW" --token $(cat file) --user "root:\${PW}"`, undefined],
+  ["curl -uroot:PW1 -su root:PW2 --db-pass=PW3 --secret-key PW4", "curl -uroot:... -su root:... --db-pass=... --secret-key ..."],
+  ["KEY=jobs/1 docker run -u 1000:1000 psql --no-password -h db; date -u +%H:%M", undefined],
   ["keys=w --user root --password-file f --prefix a:b", undefined],
 ])("the words of the shell command %j are searched as arguments", (command, shown = command) => {
   expect(withoutSecrets(["sh", "-c", command])).toEqual(["sh", "-c", shown]);
+});
+
+test.each([
+  [
+    "curl -H 'Authorization: Bearer abcdefghi' 'http://a/?token=PW1&b=c'",
+    "curl -H 'Authorization: Bearer (hidden)' 'http://a/?token=(hidden)&b=c'",
+  ],
+  [
+    `curl -H 'Authorization: Basic abcdefghi' -d '{"password":"PW1"}'`,
+    `curl -H 'Authorization: Basic (hidden)' -d '{"password":"(hidden)"}'`,
+  ],
+  [
+    "w --from-literal=a=PW1 --set a=1,db.password=PW2 from-the-environment",
+    "w --from-literal=a=(hidden) --set a=1,db.password=(hidden) (hidden)",
+  ],
+  ["npm test && go run main.go", undefined],
+  [`w --password "\${PW:?unset}" --from-literal=a="$PW" "http://a:$PW@b/?token=$PW" "{\\"password\\":\\"$PW\\"}"`, undefined],
+])("the command %j is saved without secrets, and otherwise so that it runs again", (command, saved = command) => {
+  const secrets = new SecretValues().addEnvironment({ DB_PASSWORD: "test", CACHE_KEY: "main", API_TOKEN: "from-the-environment" });
+  expect(secrets.redactShellCommand(command)).toBe(saved);
 });
 
 test("a password is found in output, whatever its length and wherever it was given", () => {

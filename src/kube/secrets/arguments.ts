@@ -8,16 +8,21 @@ const REFERENCE_NAME = /(?:file|path|dir|name|namespace)$/i;
 export const isCredentialName = (name: string): boolean => CREDENTIAL_NAME.test(name) && !REFERENCE_NAME.test(name);
 
 /** Matches flags, variables and keys whose values are certainly secret, in Trimast's commands and in users' programs. */
-const PASSWORD_NAME = /^-{0,2}(?:creds|(?:[\w.-]{0,40}[-_.])?(?:passwd|token|api[-_]?key|client[-_]secret)|[\w.-]{0,40}password)$/i;
+const PASSWORD_NAME =
+  /^(?!--no-)-{0,2}(?:creds|secret|(?:[\w.-]{0,40}[-_.])?(?:pass|passwd|token|(?:api|secret|secret[-_]access)[-_]?key|client[-_]secret)|[\w.-]{0,40}password)$/i;
 export const isPasswordName = (name: string): boolean => PASSWORD_NAME.test(name);
-/** Matches flags and variables whose values have the form NAME:PASSWORD, or are only a name. */
-const LOGIN_NAME = /^(?:-u|--?user|\w{0,60}USER)$/;
+/** Matches flags and variables whose values have the form NAME:PASSWORD, or are only a name. curl's `-u` may end a group of short flags. */
+const LOGIN_NAME = /^(?:-[a-zA-Z]{0,8}u|--?user|\w{0,60}USER)$/;
+/** Other programs use these flags for UID:GID, or before the format of a date. */
+const NO_LOGIN = /^(?:\d+:\d+$|\+)/;
+/** Shorter values would match parts of ordinary words by chance. */
+export const SECRET_CHARS_MIN = 8;
 const VARIABLE_NAME = /^[A-Z][A-Z0-9_]*$/;
 /** Matches a join token, which `join` takes as an argument. */
 const JOIN_TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}:/;
-const URL_PASSWORD = /:\/\/[^\s/:@]{0,200}:([^\s/@]{1,200})@/d;
-/** Matches the expansion of a variable, whose name is the group, or of a command. */
-const EXPANSION = /^\$(?:\{?(\w+)\}?|\(.*\))?$/s;
+const URL_PASSWORD = /^([^:]*:\/\/[^/:@]*:)([^/@]+)@/;
+/** Matches the expansion of a variable, whose name is in a group, or of a command. */
+const EXPANSION = /^\$(?:(\w+)|\{(\w+)(?::?\?.*)?\}|\(.*\))?$/s;
 /** Shell commands are searched inside each other to this depth, as in `--service 'a=sh -c "..."'`. */
 const NESTING_MAX = 8;
 /** It is short, because a process title cannot be longer than the command line that it replaces. */
@@ -39,15 +44,18 @@ const findAfterColon = (text: string): readonly FoundSecret[] => (text.includes(
 
 /** Returns the password in the value of a flag or variable that has the form NAME:PASSWORD. */
 export const findLoginPassword = (name: string, value: string): readonly FoundSecret[] =>
-  LOGIN_NAME.test(name) ? findAfterColon(value) : [];
+  LOGIN_NAME.test(name) && !NO_LOGIN.test(value) ? findAfterColon(value) : [];
 
 function findInValue(name: string, value: string, depth: number): readonly FoundSecret[] {
-  if (isPasswordName(name) || (VARIABLE_NAME.test(name) && isCredentialName(name))) return findRest(value, 0);
-  return LOGIN_NAME.test(name) ? findAfterColon(value) : findInWord(value, depth);
+  const mayBeCredential = VARIABLE_NAME.test(name) && isCredentialName(name) && value.length >= SECRET_CHARS_MIN;
+  if (isPasswordName(name) || mayBeCredential) return findRest(value, 0);
+  const login = findLoginPassword(name, value);
+  return login.length > 0 ? login : findInWord(value, depth);
 }
 
 function findInWord(word: string, depth: number): readonly FoundSecret[] {
   if (JOIN_TOKEN.test(word)) return findRest(word, 0);
+  if (/^-u\w+:/.test(word)) return findAfterColon(word);
   if (depth >= NESTING_MAX) return [];
   const [assignment, name = ""] = /^([\w.-]+)=/.exec(word) ?? [];
   // A whole argument such as `NAME=value more` is a command with a variable. Inside a command, only quotes can have joined those words.
@@ -56,8 +64,8 @@ function findInWord(word: string, depth: number): readonly FoundSecret[] {
     return found.map((secret) => ({ ...secret, from: secret.from + assignment.length, to: secret.to + assignment.length }));
   }
   if (/\s/.test(word)) return findInCommand(word, depth + 1);
-  const [from, to] = URL_PASSWORD.exec(word)?.indices?.[1] ?? [];
-  return from === undefined || to === undefined ? [] : [{ from, to, value: word.slice(from, to) }];
+  const [, start = "", value] = URL_PASSWORD.exec(word) ?? [];
+  return value === undefined ? [] : [{ from: start.length, to: start.length + value.length, value }];
 }
 
 /** Returns the secrets of each argument. */
@@ -82,7 +90,7 @@ export function findInCommand(command: string, depth = 0): readonly FoundSecret[
       (found[i] ?? []).map((secret): FoundSecret => {
         const expansion = hasLiterals ? null : EXPANSION.exec(secret.value);
         const place = { from: positions[secret.from] ?? 0, to: (positions[secret.to - 1] ?? command.length) + 1 };
-        return { ...secret, ...place, ...(expansion && { variable: expansion[1] ?? "" }) };
+        return { ...secret, ...place, ...(expansion && { variable: expansion[1] ?? expansion[2] ?? "" }) };
       }),
     );
   });

@@ -6,21 +6,22 @@ import {
   isCredentialName,
   isPasswordName,
   replaceFound,
+  SECRET_CHARS_MIN,
 } from "./arguments.js";
 import { HIDDEN } from "./objects.js";
 
-/** Shorter values would match parts of ordinary words by chance, so they are hidden only where they stand alone. */
-const SECRET_CHARS_MIN = 8;
 /** A value that may be a mere setting, such as `1` or `true`, is not searched for. A password is, whatever it looks like. */
 const SETTING = /^(?:.{0,3}|true|false|none|null)$/is;
 type Environment = Readonly<Record<string, string | undefined>>;
 /** These keys of a Secret hold names that also appear in harmless places, so they are not searched for in other text. */
-const PUBLIC_KEY = /^(?:namespace|ca\.crt|tls\.crt|user(?:name)?|host(?:name)?|database|dbname|type|provider)$/i;
+const PUBLIC_KEY =
+  /^(?:namespace|ca\.crt|tls\.crt|user(?:name)?|host(?:name)?|port|database|dbname|type|provider|(?:ssl)?mode|env|region)$/i;
 
 /** Recognizes credentials by their surroundings. The first group of each pattern stays. */
 const CREDENTIAL_PATTERNS = [
-  /(\b\w{0,60}USER=["']?[^\s:"']{0,200}:)[^\s"']+/g,
-  /(\bBearer )[\w.~+/=-]{8,}/g,
+  /(USER=["']?[\w.@-]*:)[^\s"']+/g,
+  /(\bBearer |\bAuthorization: Basic )[\w.~+/=-]{8,}/g,
+  /((?:password|token)\\?": ?\\?")[^"\\]+/gi,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,200}(?=@)/g,
   /((?:password|passwd|token)=)[^\s"'&]+/gi,
 ];
@@ -123,24 +124,31 @@ export class SecretValues {
   }
 
   occursIn(text: string): boolean {
-    return [...this.#spellings].some((spelling) => text.includes(spelling)) || [...this.#words].some((word) => hideWord(text, word) !== text);
+    return (
+      [...this.#spellings].some((spelling) => text.includes(spelling)) || [...this.#words].some((word) => hideWord(text, word) !== text)
+    );
   }
 
-  /** Removes the secrets that a shell command passes as such, and the known values. A variable that it expands stays. */
+  /**
+   * Removes the secrets from a shell command that is meant to run again. So the variables that it expands stay, and so do short values
+   * that it does not pass as secrets: a password "test" in the environment must not turn `npm test` into something else.
+   */
   redactShellCommand(command: string): string {
-    return this.#removeValues(replaceFound(command, findInCommand(command), HIDDEN));
+    const withoutValues = this.#removeLongValues(replaceFound(command, findInCommand(command), HIDDEN));
+    const unlessExpansion = (whole: string, start: string): string => (/^"?\$/.test(whole.slice(start.length)) ? whole : start + HIDDEN);
+    return [LITERAL, ...CREDENTIAL_PATTERNS].reduce((result, pattern) => result.replace(pattern, unlessExpansion), withoutValues);
   }
 
   /** Removes the known values, quoted Secrets, and whatever looks like a credential. */
   redact(text: string): string {
-    const lines = this.#removeValues(text).split("\n").map(redactLine).join("\n");
+    const withoutValues = [...this.#words].reduce(hideWord, this.#removeLongValues(text));
+    const lines = withoutValues.split("\n").map(redactLine).join("\n");
     return CREDENTIAL_PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${HIDDEN}`), lines);
   }
 
-  #removeValues(text: string): string {
+  #removeLongValues(text: string): string {
     // The longest goes first, so that no rest of it remains around a shorter value that it contains.
     const present = [...this.#spellings].filter((spelling) => text.includes(spelling)).sort((a, b) => b.length - a.length);
-    const withoutValues = present.reduce((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
-    return [...this.#words].reduce(hideWord, withoutValues);
+    return present.reduce((result, spelling) => result.replaceAll(spelling, HIDDEN), text);
   }
 }
