@@ -1516,6 +1516,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/control",
       "cluster/processes",
       "kube/api",
+      "lib/host",
       "lib/host/node",
     ],
   },

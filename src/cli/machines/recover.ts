@@ -80,7 +80,7 @@ export function describeLosses({ name, droppedMasters, backup, revisionBump }: R
 
   warnings.push(
     `the new revision will be the highest revision on this machine plus ${revisionBump}. Clients may have seen higher revisions elsewhere: ` +
-      "the default of --bump-revision grows with the clock, and passes those of an earlier recovery or restore that used it too",
+      "the default of --bump-revision grows with the clock, and passes those of one earlier recovery or restore that used it too, but not of several",
   );
   return warnings;
 }

@@ -207,7 +207,7 @@ export function recoverMember(
   { dataDir, cluster, master, log }: StoppedMaster,
   backup: string,
   oldClusterId = "0",
-  bumpRevision: number = CLUSTER_LIMITS.RESTORE_REVISION_BUMP,
+  bumpRevision: number,
 ): Promise<RecoveredMember> {
   const directory = masterDirectory(dataDir, master.name);
   const restoreAndMove = async (staged: string): Promise<RecoveredMember> => {

@@ -73,7 +73,7 @@ test("uploads that the backend does not read leave their connection's last strea
 });
 
 test.for([
-  { why: "their data", stalled: 700, settings: {} },
+  { why: "their data", stalled: 60 * BACKEND_SESSIONS_MAX, settings: {} },
   { why: "the backend's limit on streams", stalled: 4 * BACKEND_SESSIONS_MAX, settings: { maxConcurrentStreams: 2 } },
 ])("clients that stop reading do not block another client through $why", async ({ stalled, settings }) => {
   const { connect, fillWindows } = await proxyToBackend(settings);

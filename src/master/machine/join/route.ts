@@ -101,7 +101,7 @@ async function throwIfNodeIsRunning(deps: JoinDependencies, { name, address }: J
 
 /**
  * Returns true if the Node is Ready only because `trimast recover` has restored its old status. A recovery raises the store's revision
- * by RESTORE_REVISION_BUMP. If the node's Lease is at least that many revisions old, the node has sent no heartbeat since the recovery.
+ * by at least RESTORE_REVISION_BUMP. If the node's Lease is at least that many revisions old, the node has sent no heartbeat since the recovery.
  */
 async function isStaleAfterRecovery({ client, etcd }: JoinDependencies, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(ignoreNotFound);
