@@ -121,7 +121,6 @@ function captureWarnings(): () => string {
   return () => spy.mock.calls.map(([text]) => text).join("\n");
 }
 
-// An ineffective option that an earlier release accepted causes only a warning, so that existing programs keep running.
 export const EFFECT = {
   "kube-apiserver": hasEffect(KUBE_APISERVER),
   apiserver: hasEffect(APISERVER),
@@ -146,9 +145,10 @@ export const EFFECT = {
       const warnings = captureWarnings();
       for (const [name, value] of Object.entries({ masters: 7, loops: ["none"], apply: "file", time: "fast", startsAt: new Date("") }))
         await expect(startCluster({ time: "virtual", [name]: value })).rejects.toThrow(name);
-      const ineffective = { encryptionConfig: "file", seed: 1, stages: [{}] };
-      await (await startCluster(ineffective as never)).stop();
-      for (const name of Object.keys(ineffective)) expect(warnings()).toContain(name);
+      for (const [name, value] of Object.entries({ encryptionConfig: "file", seed: 1 }))
+        await expect(startCluster({ [name]: value })).rejects.toThrow(name);
+      await (await startCluster({ stages: [{}] } as never)).stop();
+      expect(warnings()).toContain("stages");
       await using cluster = await startCluster({ time: "virtual", startsAt: new Date("2040-06-01"), masters: 3, nodes: 2 });
       expect(cluster.now().getUTCFullYear()).toBe(2040);
       expect((await cluster.client.resource(RESOURCES.nodes).list()).items).toHaveLength(2);
