@@ -4,7 +4,7 @@ import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
 import { NO_BYTES, utf8 } from "../../../src/lib/base/index.js";
 import { open } from "../../../src/library/entries/kv.js";
 import { openInMemory } from "../../../src/master/memory/index.js";
-import { prefixEnd, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
+import { prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../../src/store/etcd/api/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { longCases } from "../../kit/long.js";
 import { freePorts } from "../../kit/ports.js";
@@ -37,6 +37,16 @@ test.each([0, 240])("overwriting a key never fails beside %i others, and recent 
   expect(member.mvcc.revision() - member.mvcc.compactRevision()).toBeGreaterThan(10);
   const live = await api.range({}, rangeRequest({ key: utf8("live/"), rangeEnd: prefixEnd(utf8("live/")), countOnly: true }));
   expect(live.count).toBe(liveKeys);
+});
+
+test("a full store moves a value to another key, and counts a key that is deleted twice only once", async () => {
+  const { api, write } = await openSmall(true);
+  await expect(write(500, (i) => `live/${i}`)).rejects.toMatchObject({ code: "noSpace" });
+  const remove = { kind: "deleteRange", key: utf8("live/1"), rangeEnd: NO_BYTES, prevKv: false } as const;
+  const putTo = (key: string) => putRequest({ key: utf8(key), value: VALUE });
+  const transact = (...success: RequestOp[]) => api.txn({}, { kind: "txn", compare: [], success, failure: [] });
+  await expect(transact(remove, remove, putTo("done/100"), putTo("done/200"))).rejects.toMatchObject({ code: "noSpace" });
+  expect((await transact(remove, putTo("done/1"))).succeeded).toBe(true);
 });
 
 test("current values still fill the quota, and one deletion makes room for the very next write", async () => {

@@ -6,6 +6,8 @@ import {
   LeaseService,
   RangeRequest,
   RangeResponse,
+  WatchResponse,
+  WatchService,
 } from "../../../../src/lib/wire/gen/etcd-rpc.js";
 import { Reader } from "../../../../src/lib/wire/protobuf.js";
 import { EtcdError } from "../../../../src/store/etcd/api/index.js";
@@ -108,4 +110,21 @@ test("the gateway passes the User-Agent on if it is configured to record it", as
   const request = { method: "POST", path: "/v3/kv/range", headers: { "user-agent": "app/1" }, body: Buffer.from("{}") };
   await createGateway({ methods, nowMs: () => 0, keepsUserAgent: true })({ ...request, signal: new AbortController().signal });
   expect(handle.mock.calls[0]?.[0]).toMatchObject({ userAgent: "app/1" });
+});
+
+test("large events share a line only if they are equal", async () => {
+  const values = ["a", "b", "b", "a"].map((letter) => Buffer.alloc(30_000, letter));
+  const open: Extract<RpcMethod, { kind: "bidi" }>["open"] = (_context, stream) => ({
+    message: () => {
+      for (const value of values) stream.write(WatchResponse.bytes({ events: [{ kv: { value } }] }));
+    },
+    ended: () => stream.end(),
+    drained: () => {},
+    closed: () => {},
+  });
+  const watching = createGateway({ methods: [{ kind: "bidi", path: WatchService.watch.path, open }], nowMs: () => 0 });
+  const request = { method: "POST", path: "/v3/watch", headers: {}, body: Buffer.from("{}"), signal: new AbortController().signal };
+  const received: string[] = [];
+  for await (const line of (await watching(request))?.body ?? "") received.push(JSON.parse(String(line)).result.events[0].kv.value);
+  expect(received.map((value) => atob(value)[0])).toEqual(["a", "b", "b", "a"]);
 });

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../../lib/base/index.js";
+import { type Bytes, latin1 } from "../../../../lib/base/index.js";
 import { mvccLimits } from "../../../mvcc/index.js";
 import type { RequestOp } from "../../api/index.js";
 import type { LogCommand } from "../commands.js";
@@ -14,6 +14,12 @@ export type Admission = "propose" | "wait" | "refuse";
 interface Write {
   readonly sequence: number;
   readonly command: LogCommand;
+}
+
+/** Returns what the deletions of single keys free, so that a full store can still move a value to another key. */
+function freedBytes(ops: readonly RequestOp[], storedBytes: (key: Bytes) => number): number {
+  const keys = ops.flatMap((op) => (op.kind === "deleteRange" && op.rangeEnd.length === 0 ? [op.key] : []));
+  return new Map(keys.map((key) => [latin1(key), storedBytes(key)])).values().reduce((sum, bytes) => sum + bytes, 0);
 }
 
 /**
@@ -87,7 +93,8 @@ export class QuotaGate {
         // A put that keeps the value cannot create a key.
         return command.ignoreValue ? 0 : this.#recordBytes(command) - replacedBytes(command.key);
       case "txn": {
-        const sumOf = (ops: readonly RequestOp[]): number => ops.reduce((sum, op) => sum + this.#growth(op, replacedBytes), 0);
+        const sumOf = (ops: readonly RequestOp[]): number =>
+          ops.reduce((sum, op) => sum + this.#growth(op, replacedBytes), -freedBytes(ops, replacedBytes));
         return Math.max(sumOf(command.success), sumOf(command.failure));
       }
       case "leaseGrant":
