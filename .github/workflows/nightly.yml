@@ -47,6 +47,7 @@ jobs:
           - npm run sim -- kubernetes --seeds 100
           - npm run sim -- lasting --seed 0 --seeds 400
           - npm run sim -- writes --seeds 1000
+          - npm run sim -- caches --seeds 100
           - npm run sim -- loops --seeds 1000
           - npm run sim -- guarantees --seeds 100
           - npm run floor
@@ -62,6 +63,7 @@ jobs:
           - npm run chaos -- definitions
           - npm run chaos -- watches
           - npm run chaos -- contenders
+          - npm run chaos -- embedded
           - npm run chaos -- image
           - npm run chaos -- examples
           - npm run chaos -- planned
@@ -69,6 +71,7 @@ jobs:
           - npm run chaos -- ranges --minutes 5
           - npm run chaos -- webhooks
           - npm run chaos -- writes --minutes 10
+          - npm run chaos -- caches
           - npm run chaos -- volumes
           - npm run chaos -- nodes
           - npm run chaos -- traffic
