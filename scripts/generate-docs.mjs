@@ -94,7 +94,7 @@ const VARIABLES = [
   ["TRIMAST_DATA_DIR TRIMAST_NAME", "the cluster flags"],
   ["TRIMAST_ENDPOINTS TRIMAST_USER TRIMAST_PASSWORD TRIMAST_CACERT TRIMAST_CERT TRIMAST_KEY", "the connection flags of the same names"],
   ["TRIMAST_CONFIG TRIMAST_MASTERS TRIMAST_ROLES TRIMAST_SCHEDULER_CONFIG TRIMAST_GRPC_SERVER", "the flags of the same names"],
-  ["TRIMAST_ALLOWED_USERS", "`--allowed-users`; it also applies to the ports of `try` and of the libraries"],
+  ["TRIMAST_ALLOWED_USERS", "`--allowed-users` for the ports of `try` and of the libraries; the masters of a cluster take only the flag"],
   ["TRIMAST_TEMPORARY_CLUSTER", "is set for [the commands of a temporary cluster](../testing/ci.md)"],
   ["TRIMAST_NODES TRIMAST_RUNTIME TRIMAST_CONTAINER_NODES TRIMAST_PORTS TRIMAST_LISTEN", "the flags of `trimast up` of the same names"],
   [

@@ -22,6 +22,8 @@ const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "maste
 const REPLACING_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "etcdctl", "kube-apiserver"]);
 
 /** Verbs load when they are used: a start must not wait for what it does not need. */
+const OWN_SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["serve", "master", "node"]);
+
 async function main(): Promise<void> {
   const isEtcd = isNamedEtcd();
   if (isNamedEtcdctl()) process.argv.splice(2, 0, "etcdctl");
@@ -35,7 +37,8 @@ async function main(): Promise<void> {
     restartWithEngineSettings();
   }
   if (command === "etcd") dieOfStopSignal();
-  keepPipeModes();
+  // A master must keep its heartbeats while its journal hangs. The originals wait for their logs, and so do their replacements.
+  keepPipeModes({ mayWait: !OWN_SERVER_COMMANDS.has(command) });
   replaceNodeLookup();
   if (isEtcd) {
     showAsEtcd();

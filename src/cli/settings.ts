@@ -53,7 +53,8 @@ type FlagKey = keyof typeof SETTING_FLAG_EXAMPLES;
 const ALL_FLAGS = Object.keys(SETTING_FLAG_EXAMPLES) as readonly FlagKey[];
 /** `trimast master` accepts only these flags from the list above. */
 const MASTER_FLAGS: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer", "allowedUsers"];
-const FLAGS_WITHOUT_ENV_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
+/** TRIMAST_ALLOWED_USERS is meant for tests. As a setting it would be stored, and keep a cluster open after it was unset. */
+const FLAGS_WITHOUT_ENV_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan", "allowedUsers"];
 /** These are set per master, so they are not in the table of cluster-wide settings. */
 const PER_MASTER_SCHEMAS = { grpcServer: oneOf(...GRPC_ADAPTERS), allowedUsers: users };
 type AllowedUsers = NonNullable<ServingSettings["allowedUsers"]>;

@@ -12,7 +12,7 @@ const CLUSTER_VARIABLES = {
   ],
   // Source: etcdctl's global flags, each of which has a variable.
   etcdctl: ["ETCDCTL_ENDPOINTS", "ETCDCTL_DISCOVERY_SRV", "ETCDCTL_DISCOVERY_SRV_NAME"],
-  trimast: ["ETCD_ENDPOINTS", "TRIMAST_ENDPOINTS", "TRIMAST_DATA_DIR", "TRIMAST_NAME"],
+  trimast: ["ETCD_ENDPOINTS", "ETCD_CACERT", "ETCD_CERT", "ETCD_KEY", "TRIMAST_ENDPOINTS", "TRIMAST_DATA_DIR", "TRIMAST_NAME"],
 } as const;
 const ENTRIES: ReadonlySet<string> = new Set(Object.values(CLUSTER_VARIABLES).flat());
 

@@ -11,6 +11,8 @@ function normalizeEndpoint(endpoint: string, hasTls: boolean): string | undefine
     return path === "" ? undefined : `${unix[1] || hasTls ? "unixs" : "unix"}://${path}`;
   }
   const [prefix = "", scheme] = SCHEME.exec(endpoint) ?? [];
+  // A misspelt "https" must not become plain text.
+  if (scheme !== undefined && !/^https?$/i.test(scheme)) return undefined;
   const address = endpoint
     .slice(prefix.length)
     // Go dials this machine if the host is empty, and allows brackets around any host.

@@ -3,6 +3,7 @@ import { findExposedUrls } from "../../cluster/processes/index.js";
 import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.js";
 import { omitUndefined } from "../../lib/base/index.js";
 import type { TlsFiles } from "../../lib/host/index.js";
+import { readAllowedUsers } from "../../lib/host/node/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { optional, readName, readSignal } from "../kv/index.js";
 
@@ -136,6 +137,7 @@ function buildSingleMember(options: Options): MasterSpec {
     // A single member does not listen for peers, so it only advertises a placeholder, which is etcd's default peer URL.
     peerUrls: [],
     advertisePeerUrls: ["http://localhost:2380"],
+    serving: { allowedUsers: readAllowedUsers() },
     ...toTlsSettings(options),
   };
 }
@@ -153,6 +155,7 @@ function buildReplicatedMembers(options: Options, peers: ReadonlyMap<string, str
     if (name !== localName) return { ...common, clientUrls: [], advertiseClientUrls: [] };
     // Always advertise a client URL. Peers take it as proof that this member has run before, and can then reject it if
     // it comes back with an empty directory.
-    return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
+    const advertiseClientUrls = clientUrls.length > 0 ? clientUrls : peerUrls;
+    return { ...common, clientUrls, advertiseClientUrls, serving: { allowedUsers: readAllowedUsers() } };
   });
 }

@@ -7,7 +7,7 @@ import type { Injector } from "../../faults/injector/index.js";
 import { withClientFaults } from "../../faults/store/index.js";
 import { ANONYMOUS_USER, type Side } from "../../faults/table/index.js";
 import { assertDefined } from "../../lib/base/index.js";
-import { createLocalUserFilter, createNodeLog } from "../../lib/host/node/index.js";
+import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../lib/host/node/index.js";
 import { openLoopbackPort } from "../../master/process/index.js";
 import type { CallContext } from "../../store/etcd/api/index.js";
 import type { AwaitedPods } from "./awaited-pods.js";
@@ -61,7 +61,7 @@ const ALL_USERS = "";
 const NO_RELAYS = 0;
 const toEndpointsKey = (side: Side, user: string, relayCount: number): string => `${side} ${relayCount} ${user}`;
 /** The store requires no credentials, so its relays accept only connections from this process's OS user. */
-const createRelayFilter = () => createLocalUserFilter(undefined, createNodeLog({ level: "warn" }));
+const createRelayFilter = () => createLocalUserFilter(readAllowedUsers(), createNodeLog({ level: "warn" }));
 
 /** Holds a cluster's listening ports and the kubeconfig files that point to them. Each is created on first use. */
 export class Ports {

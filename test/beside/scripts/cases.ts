@@ -203,6 +203,11 @@ export const ETCDCTL_CASES: readonly ScriptCase[] = [
     prints: "1 named 1 1 1 1",
   },
   {
+    name: "sends nothing to an endpoint whose scheme is misspelt",
+    script: "etcdctl --endpoints htps://127.0.0.1:$PORT $SOON get ready >out 2>err || echo failed",
+    prints: "failed",
+  },
+  {
     name: "gets an endpoint with a path but no scheme",
     script: "etcdctl --endpoints 127.0.0.1:$PORT/ --command-timeout 2s get ready >out; echo $?",
     prints: "0",

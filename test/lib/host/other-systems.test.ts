@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SILENT } from "../../../src/lib/host/index.js";
-import { createLocalUserFilter, testOwnConnection } from "../../../src/lib/host/node/index.js";
+import { createLocalUserFilter, readAllowedUsers, testOwnConnection } from "../../../src/lib/host/node/index.js";
 import { createProgramOwners } from "../../../src/lib/host/node/socket-owner.js";
 import { listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "../../../src/lib/host/node/socket-programs.js";
 import { selectWindowsTree } from "../../../src/lib/host/process/index.js";
@@ -63,13 +63,13 @@ test.each(["darwin", "win32"])("on %s, every port has a filter by default", (pla
   expect(createLocalUserFilter(undefined, SILENT)).toBeTypeOf("function");
 });
 
-test("TRIMAST_ALLOWED_USERS opens a port that has no setting of its own", () => {
+test("TRIMAST_ALLOWED_USERS is a list of users, and opens no port that does not ask for it", () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv("TRIMAST_ALLOWED_USERS", "997, *");
-  expect(createLocalUserFilter(undefined, SILENT)).toBeUndefined();
-  expect(createLocalUserFilter([997], SILENT)).toBeTypeOf("function");
+  expect(readAllowedUsers()).toEqual([997, "*"]);
+  expect(createLocalUserFilter(undefined, SILENT)).toBeDefined();
   vi.stubEnv("TRIMAST_ALLOWED_USERS", "ann");
-  expect(() => createLocalUserFilter(undefined, SILENT)).toThrow('TRIMAST_ALLOWED_USERS has "ann"');
+  expect(readAllowedUsers).toThrow('TRIMAST_ALLOWED_USERS has "ann"');
 });
 
 test("connections that arrive while the program runs share its next run", async () => {

@@ -115,7 +115,6 @@ export class CrdTracker {
     for (const name of [...this.#known.keys()]) if (!there.has(name)) this.#gone(name);
   }
 
-  /** Decode here and drop the result: a decoded definition in the cache would take ten times its bytes. */
   /** A client of the store may have written any value. It must not keep the master from starting, or nothing could delete it. */
   #tryDecode(key: string, decode: () => KubeObject): KubeObject | undefined {
     try {
@@ -125,6 +124,7 @@ export class CrdTracker {
       return undefined;
     }
   }
+  /** Decode here and drop the result: a decoded definition in the cache would take ten times its bytes. */
   #changed(object: CachedObject): void {
     const decode = (): KubeObject => getStorageCodec(this.#row).decode(object.value);
     const crd = this.#tryDecode(object.key, decode);

@@ -1,3 +1,4 @@
+import { Bug } from "../../../lib/base/index.js";
 import type { CacheChange } from "./history.js";
 import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
 
@@ -99,6 +100,7 @@ export class Subscribers {
       try {
         subscriber.change(change);
       } catch (error) {
+        if (error instanceof Bug) throw error;
         this.#onFailure(change, error);
       }
     }

@@ -11,7 +11,7 @@ export { grpcNet } from "./net-lazily.js";
 export { testOwnConnection } from "./own-connection.js";
 export { createNodeRandom } from "./random.js";
 export { compareAddresses } from "./same-address.js";
-export { type AdmitSocket, type AllowedUsers, createLocalUserFilter } from "./socket-owner.js";
+export { type AdmitSocket, type AllowedUsers, createLocalUserFilter, readAllowedUsers } from "./socket-owner.js";
 export { canAddIpv6, IPV4_WILDCARD } from "./wildcard.js";
 export {
   callPeerPort,

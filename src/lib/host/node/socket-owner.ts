@@ -12,11 +12,11 @@ export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;
 /** Users that may connect over loopback, besides root and the user that runs this process; "*" for all. */
 export type AllowedUsers = readonly (number | "*")[];
 
-/** The command line reads this variable as `--allowed-users`. Libraries have no flags, so the filter reads it for them. */
+/** The libraries and `try` have no flag for the list. The masters of a cluster ignore this variable, or any shell could open them unnoticed. */
 const ALLOWED_USERS_VARIABLE = "TRIMAST_ALLOWED_USERS";
-const OPEN_TO_ALL = `use certificates (spec.tls), or admit every local user with --allowed-users '*' or ${ALLOWED_USERS_VARIABLE}='*'`;
+const OPEN_TO_ALL = `use certificates (spec.tls), or admit every local user with --allowed-users '*' (for try and the libraries, ${ALLOWED_USERS_VARIABLE}='*')`;
 
-function readAllowedUsers(): AllowedUsers {
+export function readAllowedUsers(): AllowedUsers {
   const names = (process.env[ALLOWED_USERS_VARIABLE] ?? "").split(",").map((name) => name.trim());
   const wrong = names.find((name) => !/^(\*|\d{0,10})$/.test(name));
   if (wrong !== undefined) throw new TypeError(`${ALLOWED_USERS_VARIABLE} has ${JSON.stringify(wrong)}: write users' numbers, or "*"`);
@@ -33,7 +33,7 @@ export function createLocalUserFilter(
   owners: Owners = process.platform === "linux" ? new SocketOwners() : createProgramOwners(),
   onRefusedUser?: (reason: string) => void,
 ): AdmitSocket | undefined {
-  const allowed = configured ?? readAllowedUsers();
+  const allowed = configured ?? [];
   if (allowed.includes("*")) return undefined;
   const me = process.platform === "win32" ? OWN_WINDOWS_USER : process.getuid?.();
   const refuseUnknown = createUnknownUserRefusal(log);

@@ -14,13 +14,17 @@ const FULL_PIPE_POLL_MS = 5;
 
 const outputs = new Map<OutputDescriptor, Writable>();
 
-/** Replaces the standard streams that are pipes or sockets. Call it before anything touches them. */
-export function keepPipeModes(): void {
+/**
+ * Replaces the standard streams that are pipes or sockets. Call it before anything touches them. The mode of some streams can be kept
+ * only by waiting for their reader. Without `mayWait` those stay as Node.js has them.
+ */
+export function keepPipeModes({ mayWait }: { readonly mayWait: boolean }): void {
   if (process.platform === "win32") return;
   for (const fd of [1, 2] as const) {
     const stats = fstatSync(fd);
     if (isReplaced(OUTPUT_NAMES[fd]) || !(stats.isFIFO() || stats.isSocket())) continue;
     const ownFd = stats.isFIFO() ? reopen(fd, constants.O_WRONLY) : undefined;
+    if (ownFd === undefined && !mayWait) continue;
     const stream = ownFd === undefined ? createBlockingOutput(fd) : new Socket({ fd: ownFd, readable: false });
     outputs.set(fd, stream);
     Object.defineProperty(process, OUTPUT_NAMES[fd], { value: Object.assign(stream, { fd }) });

@@ -1,6 +1,6 @@
 import { DEFAULT_STORE } from "../../../cluster/settings/index.js";
 import { assertDefined } from "../../../lib/base/index.js";
-import { createLocalUserFilter, createNodeLog } from "../../../lib/host/node/index.js";
+import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../../lib/host/node/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES } from "../../../store/etcd/rpc/index.js";
@@ -26,7 +26,7 @@ export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): P
   const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
   const noTls = {};
   // The filter always admits the current user. Its first argument lists additional users.
-  const admit = createLocalUserFilter(undefined, createNodeLog({ level: "warn" }));
+  const admit = createLocalUserFilter(readAllowedUsers(), createNodeLog({ level: "warn" }));
   const [port] = await openClientPorts(spec, noTls, { admit, serving: grpcOptions, handle });
   return assertDefined(port, "expected a listener for the client URL");
 }

@@ -127,7 +127,7 @@ export class Applier {
     }
   }
 
-  /** An alarm that an operator or the quota raised is never cleared automatically, even if a disk is also full. */
+  /** An alarm that an operator or the quota raised does not end when a disk has room again, even if that disk was also full. */
   #applyAlarm(command: AlarmCommand): Applied {
     const { mvcc, members } = this.#state;
     const { alarm, memberId, isForDiskRoom = false } = command;

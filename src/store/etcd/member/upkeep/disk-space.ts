@@ -69,7 +69,7 @@ export class DiskSpaceMonitor {
     if (majorityMayHaveSpace) return;
     // The hard state file is overwritten in place, so the update works on a full disk.
     await this.#hardStateFile.update({ raisedNoSpace: true });
-    // An exceeded quota also raises NOSPACE. The proposal records the cause, because only alarms for low disk space clear automatically.
+    // An exceeded quota also raises NOSPACE. The proposal records the cause, because free disk space ends only the alarms for low disk space.
     await member.propose(
       { kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true },
       NO_CALL_CONTEXT,
