@@ -93,6 +93,13 @@ describe.skipIf(lacks(missingLinux()))("run --chaos with services", () => {
     expect(report.faults.map(({ name }) => name)).toEqual([`own-pause@${paused}`, "own-cut@dispatcher-1", "own-cut@dispatcher-1+disk"]);
   });
 
+  test.for([[[]], [["--jobs", "2"]]])("fails with its test although --until-covered repeats one that passes (%j)", async ([jobs = []]) => {
+    const flags = ["--faults", "pause@holder,cut@worker", "--until-covered", ...jobs];
+    const marker = `"${at.directory}/passed-${jobs.length}-$TRIMAST_JOB"`;
+    const { code, stderr } = await run([...SYSTEM, ...flags], `[ ! -e ${marker} ] || exit 7; touch ${marker}`);
+    expect(code, stderr).toBe(7);
+  });
+
   test("starts nothing and gives no verdict if the setup fails, which may inject no fault", async () => {
     const { code, stderr } = await run(["--setup", `${TRIMAST} kill m1 || exit 4`, "--service", "a=echo started"], "echo started");
     expect([code, stderr.includes("started\n"), stderr]).toEqual([

@@ -289,8 +289,10 @@ export class Application {
     for (;;) {
       await Promise.race([process.waitForExit(), this.ended]);
       const [fault, wasTakenDown] = [this.#faults.at(-1), process.released !== undefined];
-      const shouldRestart = (this.endsWhenCovered || service !== undefined || wasTakenDown) && !signal.aborted;
+      const mayRestart = (this.endsWhenCovered || service !== undefined || wasTakenDown) && !signal.aborted;
       const code = await process.stop();
+      // The command beside services is their test, so a restart would hide its failure.
+      const shouldRestart = mayRestart && (isJudged || code === 0);
       if (!signal.aborted && isJudged) this.onExit?.(instance);
       // The other replicas may be servers, which would hide this failure by never ending.
       if (!shouldRestart && code !== 0) this.end({ kind: "exited", code });
