@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 const { open } = await import(new URL("../../dist/lib/kv.js", import.meta.url).href);
@@ -22,9 +23,17 @@ async function ask(options, uid) {
   return (await promisify(execFile)(node, ["-e", script], { uid, gid: uid, cwd: "/" })).stdout.trim();
 }
 
+/** The library serves other addresses than loopback only with TLS. */
+async function openToAll(dataDir) {
+  const program = fileURLToPath(new URL("../../dist/trimast.js", import.meta.url));
+  const run = (...args) => promisify(execFile)(process.execPath, [program, ...args, "--data-dir", dataDir]);
+  await run("up", "--detach", "--masters", "1", "--roles", "store", "--open-store", "::");
+  return { close: () => run("down") };
+}
+
 for (const { listen, ...from } of CASES) {
   const dataDir = mkdtempSync(join(tmpdir(), "trimast-sources-"));
-  const store = await open({ dataDir, listen: `${listen}:2379` });
+  const store = listen === "[::]" ? await openToAll(dataDir) : await open({ dataDir, listen: `${listen}:2379` });
   const options = { ...from, port: 2379 };
   console.log(`${from.localAddress} to ${listen}: owner ${await ask(options, 0)}, stranger ${await ask(options, Number(stranger))}`);
   await store.close();

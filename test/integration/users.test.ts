@@ -79,8 +79,7 @@ describe.skipIf(lacks(missingRoot()))("somebody else on this machine", () => {
 
   test("is refused whichever address of the machine the connection comes from", async () => {
     const addresses = "ip link set lo up; ip addr add 192.0.2.10/32 dev lo; ip addr add 2001:db8::10/128 dev lo nodad 2>/dev/null";
-    // The warning about the case that listens on all addresses would be mixed into the output.
-    const program = ["--no-warnings", resolve(import.meta.dirname, "source-addresses.mjs"), join(directory, "node"), String(STRANGER)];
+    const program = [resolve(import.meta.dirname, "source-addresses.mjs"), join(directory, "node"), String(STRANGER)];
     const output = await run("unshare", ["--net", "sh", "-c", `${addresses}; exec "$@"`, "sh", process.execPath, ...program], 0);
     const lines = output.trim().split("\n");
     expect(lines.length, output).toBeGreaterThanOrEqual(2);

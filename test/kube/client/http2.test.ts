@@ -199,6 +199,6 @@ describe("an apiserver's client over HTTP/2", () => {
     await open(() => {});
     const address = server?.address() as AddressInfo;
     const stranger = httpsTransport({ server: `https://127.0.0.1:${address.port}` });
-    expect(await stranger.request(get("/")).catch(codeOf)).toMatch(/SELF_SIGNED|UNABLE_TO_VERIFY/);
+    expect(await stranger.request(get("/")).catch(codeOf)).toBe("UNABLE_TO_GET_ISSUER_CERT_LOCALLY");
   });
 });

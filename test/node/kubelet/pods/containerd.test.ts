@@ -1,3 +1,5 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES, type Secret } from "../../../../src/kube/api/index.js";
 import { utf8Text } from "../../../../src/lib/base/index.js";
@@ -50,5 +52,7 @@ describe.skipIf(lacks(missing))("a node on containerd", () => {
     await node.pods().delete("c", {});
     await node.untilForgotten("c");
     await until("nothing of it is left", async () => (await cri.listPodSandboxes()).length === 0);
+    // Otherwise the kubelet could still be unmounting the Secret while the test's own cleanup does.
+    await until("its folder is gone", () => readdirSync(join(node.root, "pods")).length === 0);
   });
 });
