@@ -41,7 +41,7 @@ export interface DeleteOptions {
   readonly removeContext: () => Promise<void>;
 }
 
-/** What a reset deletes that users may not expect in the directory. */
+/** Describes the contents of the directory that users may not expect a reset to delete. */
 export interface ResetLosses {
   readonly volumes: readonly LocalVolume[];
   /** The number of automatic backups in the default folder. */

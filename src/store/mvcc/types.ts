@@ -103,7 +103,7 @@ export interface Mvcc {
   leaseCount(): number;
   /** The records in this member's backend, including those that its sweep has not removed yet. */
   recordCount(): number;
-  /** What the key's current value adds to `sizeInUseBytes`, or 0 if the key does not exist. */
+  /** Returns the share of the key's current value in `sizeInUseBytes`, or 0 if the key does not exist. */
   keyBytes(key: Bytes): number;
   /** A range for the master's own polling, which `totals` does not count. */
   peek(request: RangeRequest): RangeResult;

@@ -70,7 +70,7 @@ export const HISTORY_ROOM_SHARE = 3 / 4;
 export const HISTORY_QUOTA_SHARE_MIN = 1 / 64;
 /** In memory, the history is no larger than the live data, or than this. */
 export const MEMORY_HISTORY_BYTES_MIN = 32 * 1024 * 1024;
-/** What the objects of a record take in a backend in memory: its name, its buffer and the entries of the maps. */
+/** A backend in memory needs this many bytes for each record's name, buffer and map entries. */
 export const MEMORY_RECORD_BYTES = 384;
 
 /** Between a member's learning that it was removed and its stop. etcd: 1 s. */

@@ -7,15 +7,15 @@ export interface QuotaUsagePort extends StatePort {
   readonly parts: { readonly config: Pick<MemberConfig, "quotaBytes" | "isInMemory"> };
 }
 
-/** What a store holds, in the bytes that its quota counts. */
+/** Holds the size of a store, in the bytes that its quota counts. */
 export interface QuotaUsage {
   /** The current values and leases. */
   readonly liveBytes: number;
-  /** What a compaction at the current revision would free. */
+  /** A compaction at the current revision would free this much. */
   readonly historyBytes: number;
 }
 
-/** What each record and lease costs beyond the replicated size, which knows nothing of a backend's objects. */
+/** Returns the cost of each record and lease beyond the replicated size, which leaves out a backend's objects. */
 export const extraRecordBytes = ({ parts }: QuotaUsagePort): number => (parts.config.isInMemory ? MEMORY_RECORD_BYTES : 0);
 
 export function measureUsage(member: QuotaUsagePort): QuotaUsage {
