@@ -1,16 +1,16 @@
-import "./test/kit/home.js";
+import "./test/kit/home.ts";
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { parseCLI } from "vitest/node";
-import { setExtraCertificatesAside } from "./test/kit/extra-certificates.js";
-import { RUN_SEED } from "./test/kit/seeds.js";
-import { createRunCgroup } from "./test/runner/cpu-meter.js";
-import { countReporter } from "./test/runner/reporter.js";
-import { LongestFirst } from "./test/runner/sequencer.js";
-import { parseShard } from "./test/runner/shards.js";
-import { sourceBundle } from "./test/runner/source-bundle.js";
-import { testFiles } from "./test/runner/tiers.js";
+import { setExtraCertificatesAside } from "./test/kit/extra-certificates.ts";
+import { RUN_SEED } from "./test/kit/seeds.ts";
+import { createRunCgroup } from "./test/runner/cpu-meter.ts";
+import { countReporter } from "./test/runner/reporter.ts";
+import { LongestFirst } from "./test/runner/sequencer.ts";
+import { parseShard } from "./test/runner/shards.ts";
+import { sourceBundle } from "./test/runner/source-bundle.ts";
+import { testFiles } from "./test/runner/tiers.ts";
 
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
 const WORKERS = Math.min(availableParallelism() + 1, 8);

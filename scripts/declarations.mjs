@@ -14,7 +14,8 @@ function readReachable(folder, entries) {
   const files = {};
   const names = new Set(entries);
   for (const name of names) {
-    files[name] = readFileSync(join(folder, `${name}.d.ts`), "utf8");
+    // The package has no `.ts` files, and compilers before TypeScript 5 would look for them.
+    files[name] = readFileSync(join(folder, `${name}.d.ts`), "utf8").replace(IMPORTED, (found) => found.replace(/\.ts"$/, '.js"'));
     for (const [, path] of files[name].matchAll(IMPORTED)) names.add(importedFile(name, path));
   }
   return files;

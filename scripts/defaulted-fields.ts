@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../src/kube/meta/index.js";
-import { applyDefaults, type FieldSchema, type KindSchema, type ObjectSchema, type Schema } from "../src/kube/schema/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../src/kube/meta/index.ts";
+import { applyDefaults, type FieldSchema, type KindSchema, type ObjectSchema, type Schema } from "../src/kube/schema/index.ts";
 
 /** Where a type stands in a kind: fields from the root on. */
 type Path = readonly FieldSchema[];

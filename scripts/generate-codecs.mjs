@@ -117,14 +117,14 @@ function generate(file) {
   for (const s of services.filter(mine)) out.push(serviceCode(s, use));
   const head = [
     `// Made by scripts/generate-codecs.mjs from proto/${file}. Do not edit.`,
-    `import type { Bytes } from "../../base/index.js";`,
-    `import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readSigned, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.js";`,
-    ...[...imports].sort().map(([from, names]) => `import { ${[...names].sort().join(", ")} } from "./${from}.js";`),
+    `import type { Bytes } from "../../base/index.ts";`,
+    `import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readSigned, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.ts";`,
+    ...[...imports].sort().map(([from, names]) => `import { ${[...names].sort().join(", ")} } from "./${from}.ts";`),
     "",
   ];
   const body = out.join("\n");
   const usedHead = head
-    .map((line) => (line.includes("../protobuf.js") ? pruned(line, body) : line))
+    .map((line) => (line.includes("../protobuf.ts") ? pruned(line, body) : line))
     .filter((line) => !(line.includes("type { Bytes }") && !/\bBytes\b/.test(body)));
   return { name, text: `${usedHead.join("\n")}\n${body}` };
 }
@@ -133,7 +133,7 @@ function pruned(line, body) {
     .match(/\{ (.*) \}/)[1]
     .split(", ")
     .filter((n) => new RegExp(`\\b${n}\\b`).test(body));
-  return `import { ${names.join(", ")} } from "../protobuf.js";`;
+  return `import { ${names.join(", ")} } from "../protobuf.ts";`;
 }
 
 function messageCode(type, use) {

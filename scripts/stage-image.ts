@@ -2,7 +2,7 @@
 // Usage: node scripts/run-ts.mjs scripts/stage-image.ts FOLDER
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MASTER_ENVIRONMENT, selectEngineFlags } from "../src/cluster/processes/engine-settings.js";
+import { MASTER_ENVIRONMENT, selectEngineFlags } from "../src/cluster/processes/engine-settings.ts";
 
 const PACKAGE = "/opt/trimast";
 const BIN = "/usr/local/bin";

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline/promises";
-import { CliError } from "./errors.js";
-import type { Out } from "./out.js";
-import { warn } from "./style.js";
+import { CliError } from "./errors.ts";
+import type { Out } from "./out.ts";
+import { warn } from "./style.ts";
 
 /** Prompts for a yes or no on the terminal. The caller must have checked that there is a terminal. */
 export async function promptForConfirmation(question: string): Promise<boolean> {

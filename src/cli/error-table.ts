@@ -1,4 +1,4 @@
-import { advise, type Fix, fixFor } from "../cluster/settings/index.js";
+import { advise, type Fix, fixFor } from "../cluster/settings/index.ts";
 
 // Lists every error code of the CLI with its exit code, title, explanation and suggested fix. A master is one instance of the control
 // plane, with a member of the etcd-compatible store.

@@ -1,5 +1,5 @@
-import type { MasterFailure, StartRefusal } from "../cluster/control/index.js";
-import { ControlUnreachable, isInImage } from "../cluster/control/index.js";
+import type { MasterFailure, StartRefusal } from "../cluster/control/index.ts";
+import { ControlUnreachable, isInImage } from "../cluster/control/index.ts";
 import {
   ClusterFileBroken,
   ClusterFileTooNew,
@@ -12,19 +12,19 @@ import {
   MastersEnded,
   NotReadyInTime,
   StartRefused,
-} from "../cluster/directory/index.js";
-import { RunsInOtherContainer } from "../cluster/lock/index.js";
-import { FaultRefused } from "../cluster/members/index.js";
-import { KeyDamaged } from "../cluster/pki/index.js";
-import type { Fix } from "../cluster/settings/index.js";
-import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.js";
-import { classifyWriteFailure, errnoName } from "../lib/host/folders/index.js";
-import { BackupUnreadable } from "../master/backups/index.js";
-import { OperationError, type Reason } from "../operations/base/index.js";
-import { EtcdError } from "../store/etcd/api/index.js";
-import { ERRORS, type ErrorCode, type ExitCode } from "./error-table.js";
+} from "../cluster/directory/index.ts";
+import { RunsInOtherContainer } from "../cluster/lock/index.ts";
+import { FaultRefused } from "../cluster/members/index.ts";
+import { KeyDamaged } from "../cluster/pki/index.ts";
+import type { Fix } from "../cluster/settings/index.ts";
+import { advise, ConfigError, resolveFix, SettingsRefused } from "../cluster/settings/index.ts";
+import { classifyWriteFailure, errnoName } from "../lib/host/folders/index.ts";
+import { BackupUnreadable } from "../master/backups/index.ts";
+import { OperationError, type Reason } from "../operations/base/index.ts";
+import { EtcdError } from "../store/etcd/api/index.ts";
+import { ERRORS, type ErrorCode, type ExitCode } from "./error-table.ts";
 
-export { ERRORS, type ErrorCode, EXIT, type ExitCode } from "./error-table.js";
+export { ERRORS, type ErrorCode, EXIT, type ExitCode } from "./error-table.ts";
 
 const NOT_WRITABLE_IN_IMAGE =
   "the image does not run as root: pass the owner of that path as --user, or put the data below /var/lib/etcd, /var/etcd or /etcd-data, with a volume there";

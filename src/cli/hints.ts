@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { clustersFolder, detectClusterKind, getClusterNameOfDirectory } from "../cluster/directory/index.js";
-import { type ClusterKind, nameClusterInHint, readFlagOrEnv, rewriteOwnWords, shellQuote } from "../cluster/settings/index.js";
-import { dataDirOf } from "./resolve.js";
-import { hasOtherName } from "./which-cluster.js";
+import { clustersFolder, detectClusterKind, getClusterNameOfDirectory } from "../cluster/directory/index.ts";
+import { type ClusterKind, nameClusterInHint, readFlagOrEnv, rewriteOwnWords, shellQuote } from "../cluster/settings/index.ts";
+import { dataDirOf } from "./resolve.ts";
+import { hasOtherName } from "./which-cluster.ts";
 
 export { shellQuote };
 

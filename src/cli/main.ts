@@ -1,4 +1,4 @@
-import { replaceNodeLookup } from "../lib/host/lookup/index.js";
+import { replaceNodeLookup } from "../lib/host/lookup/index.ts";
 import {
   applySourceMaps,
   dieOfStopSignal,
@@ -6,15 +6,15 @@ import {
   ignoreHangupWithoutTerminal,
   ignoreSignalsAsGoDoes,
   keepPipeModes,
-} from "../lib/host/start/index.js";
-import { fullPlace } from "../operations/start/index.js";
-import { toCliError } from "./errors.js";
-import { typedDataDir } from "./hints.js";
-import { errorText, processOut } from "./out.js";
-import { watchOutput } from "./output-failure.js";
-import { runProgram } from "./program/program.js";
-import { dataDirOf } from "./resolve.js";
-import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsEtcd } from "./terminal/index.js";
+} from "../lib/host/start/index.ts";
+import { fullPlace } from "../operations/start/index.ts";
+import { toCliError } from "./errors.ts";
+import { typedDataDir } from "./hints.ts";
+import { errorText, processOut } from "./out.ts";
+import { watchOutput } from "./output-failure.ts";
+import { runProgram } from "./program/program.ts";
+import { dataDirOf } from "./resolve.ts";
+import { hideSecrets, isNamedEtcd, isNamedEtcdctl, recoverArgumentBytes, showAsEtcd } from "./terminal/index.ts";
 
 /** These commands run a master in their own process. */
 const SERVER_COMMANDS: ReadonlySet<string | undefined> = new Set(["etcd", "master", "serve"]);
@@ -32,7 +32,7 @@ async function main(): Promise<void> {
   if (REPLACING_COMMANDS.has(command) || command === "up") ignoreHangupWithoutTerminal();
   if (REPLACING_COMMANDS.has(command)) ignoreSignalsAsGoDoes();
   if (SERVER_COMMANDS.has(command)) {
-    const { restartWithEngineSettings } = await import("../cluster/processes/index.js");
+    const { restartWithEngineSettings } = await import("../cluster/processes/index.ts");
     await handlePendingSignals();
     restartWithEngineSettings();
   }

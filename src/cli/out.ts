@@ -1,8 +1,8 @@
-import { resolveFix } from "../cluster/settings/index.js";
-import type { Bytes } from "../lib/base/index.js";
-import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
-import { addDataDirToHint, addNpxIfNeeded, typedDataDir, typedKind } from "./hints.js";
-import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
+import { resolveFix } from "../cluster/settings/index.ts";
+import type { Bytes } from "../lib/base/index.ts";
+import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.ts";
+import { addDataDirToHint, addNpxIfNeeded, typedDataDir, typedKind } from "./hints.ts";
+import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.ts";
 
 /** Where a verb's words go: data and results to standard output, errors to standard error. */
 export interface Out {

@@ -1,6 +1,6 @@
-import { CliError } from "./errors.js";
+import { CliError } from "./errors.ts";
 
-export { kubeconfigExportCommand } from "../cluster/settings/index.js";
+export { kubeconfigExportCommand } from "../cluster/settings/index.ts";
 
 /** Refused before anything is written: a directory with half a node in it would keep the next start from working. */
 export function assertContainersSupported(platform: string = process.platform): void {

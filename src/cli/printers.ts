@@ -1,4 +1,4 @@
-import { detectClusterKind, findLiveSupervisor, findUnfinishedSetup } from "../cluster/directory/index.js";
+import { detectClusterKind, findLiveSupervisor, findUnfinishedSetup } from "../cluster/directory/index.ts";
 import {
   brokenNow,
   type ClusterView,
@@ -11,15 +11,15 @@ import {
   type MemberView,
   replicationLag,
   verdictOf,
-} from "../cluster/members/index.js";
-import { advise, stripHttpScheme } from "../cluster/settings/index.js";
-import { majority, omitUndefined, toOneLine } from "../lib/base/index.js";
-import { formatAge } from "../lib/base/words/index.js";
-import type { NodeVersions } from "../operations/observe/api/index.js";
-import type { Failover } from "../operations/observe/index.js";
-import { addDataDirToHint } from "./hints.js";
-import { kubeconfigExportCommand } from "./platform.js";
-import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
+} from "../cluster/members/index.ts";
+import { advise, stripHttpScheme } from "../cluster/settings/index.ts";
+import { majority, omitUndefined, toOneLine } from "../lib/base/index.ts";
+import { formatAge } from "../lib/base/words/index.ts";
+import type { NodeVersions } from "../operations/observe/api/index.ts";
+import type { Failover } from "../operations/observe/index.ts";
+import { addDataDirToHint } from "./hints.ts";
+import { kubeconfigExportCommand } from "./platform.ts";
+import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.ts";
 
 export interface StatusView extends ClusterView {
   /** This is null if the API does not respond, and undefined if the cluster is stopped or has no API. */

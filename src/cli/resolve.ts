@@ -1,8 +1,8 @@
-import { defaultDataDir, isMachineDirectory } from "../cluster/directory/index.js";
-import { readFlagOrEnv } from "../cluster/settings/index.js";
-import { resolveIfOutsideCwd } from "../lib/host/folders/index.js";
-import { CliError } from "./errors.js";
-import { directoryOf } from "./which-cluster.js";
+import { defaultDataDir, isMachineDirectory } from "../cluster/directory/index.ts";
+import { readFlagOrEnv } from "../cluster/settings/index.ts";
+import { resolveIfOutsideCwd } from "../lib/host/folders/index.ts";
+import { CliError } from "./errors.ts";
+import { directoryOf } from "./which-cluster.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 

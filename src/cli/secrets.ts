@@ -1,5 +1,5 @@
-import { CliError } from "./errors.js";
-import { readSecretOrStdin } from "./terminal/index.js";
+import { CliError } from "./errors.ts";
+import { readSecretOrStdin } from "./terminal/index.ts";
 
 /** A secret from a file, or from standard input ("-"), so that it is in no command line. */
 export function readSecret(flag: string, file: string): string {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import type { ClusterFile } from "../cluster/directory/index.js";
-import { detectClusterKind } from "../cluster/directory/index.js";
-import type { Resolved } from "../cluster/settings/index.js";
+import type { ClusterFile } from "../cluster/directory/index.ts";
+import { detectClusterKind } from "../cluster/directory/index.ts";
+import type { Resolved } from "../cluster/settings/index.ts";
 import {
   CLUSTER_WIDE_SETTINGS,
   type ClusterSpec,
@@ -21,10 +21,10 @@ import {
   type ServingSettings,
   type SettingsLayer,
   users,
-} from "../cluster/settings/index.js";
-import { CliError } from "./errors.js";
-import { assertContainersSupported } from "./platform.js";
-import { userFileExists } from "./terminal/index.js";
+} from "../cluster/settings/index.ts";
+import { CliError } from "./errors.ts";
+import { assertContainersSupported } from "./platform.ts";
+import { userFileExists } from "./terminal/index.ts";
 
 // Resolves the cluster settings for `trimast up`, which starts all masters (control-plane processes) of a cluster on this machine, and
 // for `trimast master`, which runs a single one. The complete settings are called the cluster's spec. They are resolved in three steps:

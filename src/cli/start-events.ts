@@ -1,12 +1,12 @@
-import { detectClusterKind } from "../cluster/directory/index.js";
-import { verdictOf } from "../cluster/members/index.js";
-import { advise } from "../cluster/settings/index.js";
-import type { Report } from "../operations/base/index.js";
-import type { StartEvent } from "../operations/lifecycle/index.js";
-import { addDataDirToHint } from "./hints.js";
-import type { Out } from "./out.js";
-import { quorumLines } from "./printers.js";
-import { ok, warn } from "./style.js";
+import { detectClusterKind } from "../cluster/directory/index.ts";
+import { verdictOf } from "../cluster/members/index.ts";
+import { advise } from "../cluster/settings/index.ts";
+import type { Report } from "../operations/base/index.ts";
+import type { StartEvent } from "../operations/lifecycle/index.ts";
+import { addDataDirToHint } from "./hints.ts";
+import type { Out } from "./out.ts";
+import { quorumLines } from "./printers.ts";
+import { ok, warn } from "./style.ts";
 
 /**
  * Returns a callback that prints the progress of a command that starts masters or nodes, such as `trimast start` and

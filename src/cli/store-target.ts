@@ -1,19 +1,19 @@
-import { isStopped, readClusterFile } from "../cluster/directory/index.js";
-import { type ClusterView, observeMembers, verdictOf } from "../cluster/members/index.js";
-import { advise, type Fix, fixFor, readFlagOrEnv } from "../cluster/settings/index.js";
-import { omitUndefined } from "../lib/base/index.js";
-import { isSecure } from "../lib/host/index.js";
-import { OperationError } from "../operations/base/index.js";
-import { requireClusterFile } from "../operations/observe/index.js";
-import { isQuorumLost, toStoreOperationError } from "../operations/observe/remote/index.js";
-import { clusterClientOptions, type TlsFlags, tlsFor } from "../operations/store-tls/index.js";
-import type { Credentials } from "../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.js";
-import { CliError, ERRORS, type ExitCode } from "./errors.js";
-import { KV_TIMEOUT_MS } from "./limits.js";
-import { chosenDataDir, dataDirOf } from "./resolve.js";
-import { readSecretFlag } from "./secrets.js";
-import { parseDurationFlag } from "./verbs/faults.js";
+import { isStopped, readClusterFile } from "../cluster/directory/index.ts";
+import { type ClusterView, observeMembers, verdictOf } from "../cluster/members/index.ts";
+import { advise, type Fix, fixFor, readFlagOrEnv } from "../cluster/settings/index.ts";
+import { omitUndefined } from "../lib/base/index.ts";
+import { isSecure } from "../lib/host/index.ts";
+import { OperationError } from "../operations/base/index.ts";
+import { requireClusterFile } from "../operations/observe/index.ts";
+import { isQuorumLost, toStoreOperationError } from "../operations/observe/remote/index.ts";
+import { clusterClientOptions, type TlsFlags, tlsFor } from "../operations/store-tls/index.ts";
+import type { Credentials } from "../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.ts";
+import { CliError, ERRORS, type ExitCode } from "./errors.ts";
+import { KV_TIMEOUT_MS } from "./limits.ts";
+import { chosenDataDir, dataDirOf } from "./resolve.ts";
+import { readSecretFlag } from "./secrets.ts";
+import { parseDurationFlag } from "./verbs/faults.ts";
 
 // Decides which store a command talks to, and with which credentials.
 

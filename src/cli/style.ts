@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
 import { sep } from "node:path";
-import { escapeControls, toOneLine } from "../lib/base/index.js";
+import { escapeControls, toOneLine } from "../lib/base/index.ts";
 
 /** How text may look where it goes. */
 export interface Style {

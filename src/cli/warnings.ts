@@ -1,5 +1,5 @@
-import type { Out } from "./out.js";
-import { warn } from "./style.js";
+import type { Out } from "./out.ts";
+import { warn } from "./style.ts";
 
 /** Prints a command's warnings to standard error, skipping undefined entries. */
 export function printWarnings(warnings: readonly (string | undefined)[], out: Out): void {

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { directoryOfName } from "../cluster/directory/index.js";
-import { CliError } from "./errors.js";
+import { directoryOfName } from "../cluster/directory/index.ts";
+import { CliError } from "./errors.ts";
 
 /** Names are folders in the home directory and parts of a context's name. */
 const NAME = /^[A-Za-z0-9][\w.-]{0,62}$/;

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { resolve } from "node:path";
-import type { Row, Summary } from "./table.js";
+import type { Row, Summary } from "./table.ts";
 
 const INSIDE = "TRIMAST_BENCH_ALONE";
 /** Of the machine that the namespace is. */

@@ -4,10 +4,10 @@ import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TestApi } from "../kit/api.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { POLL_MS, startEtcd } from "./systems.js";
+import { TestApi } from "../kit/api.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { POLL_MS, startEtcd } from "./systems.ts";
 
 /** An apiserver and a token of an administrator. */
 export interface ApiSystem {

@@ -1,7 +1,7 @@
-import { encodeHeaders } from "../../src/lib/wire/http2/index.js";
-import { until } from "../kit/until.js";
-import { FLAG, frame, INPUT, RawConnection, TYPE } from "./raw-connection.js";
-import { type Percentiles, percentiles } from "./table.js";
+import { encodeHeaders } from "../../src/lib/wire/http2/index.ts";
+import { until } from "../kit/until.ts";
+import { FLAG, frame, INPUT, RawConnection, TYPE } from "./raw-connection.ts";
+import { type Percentiles, percentiles } from "./table.ts";
 
 /** Watchers of one collection. The load client is one for both sides, and only counts the ends of lines. */
 export interface Watchers {

@@ -1,9 +1,9 @@
-import { type ApiSystem, type Called, call, made, startOurs, startPeer, within } from "./api-systems.js";
-import { type Heard, openWatchers } from "./api-watchers.js";
-import { loadHttp, type Shape } from "./h2load.js";
-import { listsBench } from "./lists.js";
-import { alternate, type BenchOptions, warmUp } from "./options.js";
-import { median, type Percentiles, percentiles, type Row } from "./table.js";
+import { type ApiSystem, type Called, call, made, startOurs, startPeer, within } from "./api-systems.ts";
+import { type Heard, openWatchers } from "./api-watchers.ts";
+import { loadHttp, type Shape } from "./h2load.ts";
+import { listsBench } from "./lists.ts";
+import { alternate, type BenchOptions, warmUp } from "./options.ts";
+import { median, type Percentiles, percentiles, type Row } from "./table.ts";
 
 const SHAPE: Shape = { connections: 10, streams: 10 };
 const MAPS = "/api/v1/namespaces/default/configmaps";

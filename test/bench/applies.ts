@@ -1,7 +1,7 @@
 // Times what `kubectl apply` and operators wait for: the OpenAPI index, server-side applies and large Secrets.
-import { type ApiSystem, call, made, startOurs, startPeer, within } from "./api-systems.js";
-import { alternate, type BenchOptions } from "./options.js";
-import { type Row, type Times, toTimeRows } from "./table.js";
+import { type ApiSystem, call, made, startOurs, startPeer, within } from "./api-systems.ts";
+import { alternate, type BenchOptions } from "./options.ts";
+import { type Row, type Times, toTimeRows } from "./table.ts";
 
 const KEYS = 8_000;
 /** Of a Secret's value in base64. */

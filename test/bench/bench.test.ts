@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { assertRunning } from "./api-systems.js";
-import { frameOf, parse } from "./h2load.js";
-import { whereIs } from "./systems.js";
-import { median, summarise, tableText } from "./table.js";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { assertRunning } from "./api-systems.ts";
+import { frameOf, parse } from "./h2load.ts";
+import { whereIs } from "./systems.ts";
+import { median, summarise, tableText } from "./table.ts";
 
 /** Two calls a connection where there are most: only the way counts here. */
 const BRIEF = ["--requests", "200"] as const;

@@ -1,8 +1,8 @@
-import { prefixEnd, putRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestApi } from "../kit/api.js";
-import type { BenchOptions } from "./options.js";
-import type { Row } from "./table.js";
+import { prefixEnd, putRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import type { BenchOptions } from "./options.ts";
+import type { Row } from "./table.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps?dryRun=All";
 /** Small values: nothing takes longer to read for its size. */

@@ -2,14 +2,14 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
-import { httpsTransport, type ResourceClient, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { missingForContainers, testImage } from "../node/containers/machine.js";
-import { alternate, type BenchOptions } from "./options.js";
-import type { Row } from "./table.js";
+import { type Pod, RESOURCES } from "../../src/kube/api/index.ts";
+import { httpsTransport, type ResourceClient, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { missingForContainers, testImage } from "../node/containers/machine.ts";
+import { alternate, type BenchOptions } from "./options.ts";
+import type { Row } from "./table.ts";
 
 /** A cluster with one node that runs containers. */
 interface NodeSystem {

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
-import { readClusterFile } from "../../src/cluster/directory/index.js";
-import { dashboardLink } from "../../src/cluster/processes/index.js";
-import { TestApi } from "../kit/api.js";
-import { hasBrowser, openBrowser } from "../kit/page.js";
-import type { BenchOptions } from "./options.js";
-import type { Row } from "./table.js";
+import { readClusterFile } from "../../src/cluster/directory/index.ts";
+import { dashboardLink } from "../../src/cluster/processes/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { hasBrowser, openBrowser } from "../kit/page.ts";
+import type { BenchOptions } from "./options.ts";
+import type { Row } from "./table.ts";
 
 const CHANGES_A_SECOND = 50;
 const TICKS_A_SECOND = 100;

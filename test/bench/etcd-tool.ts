@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { alternate, type BenchOptions } from "./options.js";
-import { certificates, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd } from "./systems.js";
-import { type Row, summarise, tableText } from "./table.js";
+import { alternate, type BenchOptions } from "./options.ts";
+import { certificates, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd } from "./systems.ts";
+import { type Row, summarise, tableText } from "./table.ts";
 
 interface Workload {
   readonly name: string;

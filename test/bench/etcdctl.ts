@@ -5,10 +5,10 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { alternate, type BenchOptions } from "./options.js";
-import { fillKeys } from "./processes.js";
-import { leaderOf, startEtcd, whereIs } from "./systems.js";
-import type { Row } from "./table.js";
+import { alternate, type BenchOptions } from "./options.ts";
+import { fillKeys } from "./processes.ts";
+import { leaderOf, startEtcd, whereIs } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const VALUE_BYTES = 100;
 const COMMAND_MS_MAX = 120_000;

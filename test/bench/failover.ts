@@ -1,8 +1,8 @@
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { putOf } from "../chaos/requests.js";
-import { alternate, type BenchOptions, type Field } from "./options.js";
-import { inTime, leaderOf, type Member, others, ready, type System } from "./systems.js";
-import type { Row } from "./table.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { putOf } from "../chaos/requests.ts";
+import { alternate, type BenchOptions, type Field } from "./options.ts";
+import { inTime, leaderOf, type Member, others, ready, type System } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const EVERY_MS = 10;
 const DEADLINE_MS = 50;

@@ -2,16 +2,16 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type EndpointSlice, type Ingress, RESOURCES, type Service } from "../../src/kube/api/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { aloneInNetwork, ended, startNode } from "./alone.js";
-import { loadHttp } from "./h2load.js";
-import { alternate, type BenchOptions } from "./options.js";
-import { whereIs } from "./systems.js";
-import type { Row } from "./table.js";
+import { type EndpointSlice, type Ingress, RESOURCES, type Service } from "../../src/kube/api/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { aloneInNetwork, ended, startNode } from "./alone.ts";
+import { loadHttp } from "./h2load.ts";
+import { alternate, type BenchOptions } from "./options.ts";
+import { whereIs } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 /** Of the program behind both. */
 const BACKEND = "198.51.100.1";

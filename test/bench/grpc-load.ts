@@ -1,9 +1,9 @@
 import { connect } from "node:net";
 import tls from "node:tls";
-import type { Bytes } from "../../src/lib/base/index.js";
-import { messageHead } from "../../src/lib/wire/grpc/index.js";
-import { Http2Connection, repeatedBlock, writeOutput } from "../../src/lib/wire/http2/index.js";
-import type { Shape } from "./h2load.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
+import { messageHead } from "../../src/lib/wire/grpc/index.ts";
+import { Http2Connection, repeatedBlock, writeOutput } from "../../src/lib/wire/http2/index.ts";
+import type { Shape } from "./h2load.ts";
 
 export interface GrpcLoad {
   readonly endpoint: string;

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Bytes } from "../../src/lib/base/index.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
 
 export interface Shape {
   readonly connections: number;

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import type { ApiObject, Lease, RestClient } from "../../src/kube/client/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { clientOf, isShort, mastersOf } from "./loops.js";
-import type { BenchOptions } from "./options.js";
-import { POLL_MS } from "./systems.js";
-import { percentiles, type Row } from "./table.js";
-import { clusterPids, cpuSeconds, memoryMib } from "./usage.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import type { ApiObject, Lease, RestClient } from "../../src/kube/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { clientOf, isShort, mastersOf } from "./loops.ts";
+import type { BenchOptions } from "./options.ts";
+import { POLL_MS } from "./systems.ts";
+import { percentiles, type Row } from "./table.ts";
+import { clusterPids, cpuSeconds, memoryMib } from "./usage.ts";
 
 interface Size {
   readonly nodes: number;

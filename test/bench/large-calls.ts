@@ -3,13 +3,13 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { bundledScriptPath } from "../../src/cluster/processes/index.js";
-import { leaseId, revision, utf8 } from "../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import type { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { alternate, type BenchOptions } from "./options.js";
-import { inTime, type Member, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd, withApi } from "./systems.js";
-import { type Row, summarise, tableText } from "./table.js";
+import { bundledScriptPath } from "../../src/cluster/processes/index.ts";
+import { leaseId, revision, utf8 } from "../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import type { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { alternate, type BenchOptions } from "./options.ts";
+import { inTime, type Member, processorSeconds, residentBytes, type System, startEtcd, startTrimastEtcd, withApi } from "./systems.ts";
+import { type Row, summarise, tableText } from "./table.ts";
 
 // Times each call whose cost grows with the data. The clients are etcd's own programs wherever they can make the call.
 

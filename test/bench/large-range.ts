@@ -1,12 +1,12 @@
 import { request } from "node:http";
 import { connect } from "node:http2";
-import { utf8 } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { type EtcdApi, putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { frameOf } from "./h2load.js";
-import type { BenchOptions } from "./options.js";
-import { inTime, leaderOf, type Member, startTrimast, withApi } from "./systems.js";
-import type { Row } from "./table.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { type EtcdApi, putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { frameOf } from "./h2load.ts";
+import type { BenchOptions } from "./options.ts";
+import { inTime, leaderOf, type Member, startTrimast, withApi } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const VALUE = Buffer.alloc(256, "v");
 const PUTS_A_TXN = 125;

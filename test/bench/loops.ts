@@ -1,12 +1,12 @@
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { type ApiObject, httpsTransport, type ResourceClient, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { startCluster } from "../../src/testing/cluster/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import type { BenchOptions } from "./options.js";
-import { Pace, type Paced, pacedRow } from "./pace.js";
-import type { Row } from "./table.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { type ApiObject, httpsTransport, type ResourceClient, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { startCluster } from "../../src/testing/cluster/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import type { BenchOptions } from "./options.ts";
+import { Pace, type Paced, pacedRow } from "./pace.ts";
+import type { Row } from "./table.ts";
 
 /** Nodes, pods before and pods that are measured, as the original's scheduler benchmark has them (5000Nodes_10000Pods); and of a run that
  *  only shows that it works. */

@@ -1,11 +1,11 @@
-import "../kit/home.js";
+import "../kit/home.ts";
 
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { BENCHES, runBench } from "./run.js";
-import { versionOf, whereIs } from "./systems.js";
-import { summarise, tableText } from "./table.js";
+import { BENCHES, runBench } from "./run.ts";
+import { versionOf, whereIs } from "./systems.ts";
+import { summarise, tableText } from "./table.ts";
 
 const HELP = `npm run bench -- NAME [NAME...] [--pairs 5] [--seconds 4 | --requests N] [--kills 20] [--settle 60] [--idle 20] [--keys 1000000] [--watchers 10000]
                      [--changes 2000] [--nodes 1000] [--heartbeat-factor 1] [--peers FOLDER] [--members 3] [--only PATTERN] [--size 50000x1024] [--scale 1]

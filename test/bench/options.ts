@@ -1,5 +1,5 @@
-import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
-import type { System } from "./systems.js";
+import type { GrpcAdapter } from "../../src/cluster/settings/index.ts";
+import type { System } from "./systems.ts";
 
 export interface BenchOptions {
   readonly pairs: number;

@@ -1,8 +1,8 @@
-import { SHAPES } from "./h2load.js";
-import type { BenchOptions } from "./options.js";
-import { type System, startEtcd } from "./systems.js";
-import { median, type Row } from "./table.js";
-import { putsASecond } from "./throughput.js";
+import { SHAPES } from "./h2load.ts";
+import type { BenchOptions } from "./options.ts";
+import { type System, startEtcd } from "./systems.ts";
+import { median, type Row } from "./table.ts";
+import { putsASecond } from "./throughput.ts";
 
 /** One run, and what the peer put a second just before and after it. */
 export interface Paced {

@@ -2,10 +2,10 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../kit/until.js";
-import { ended } from "./alone.js";
-import { loadHttp } from "./h2load.js";
-import { whereIs } from "./systems.js";
+import { until } from "../kit/until.ts";
+import { ended } from "./alone.ts";
+import { loadHttp } from "./h2load.ts";
+import { whereIs } from "./systems.ts";
 
 /** Where the pod listens: connections that stay, and those that end with each answer. */
 export const POD_PORTS = { kept: 8_080, single: 8_081 } as const;

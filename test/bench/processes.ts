@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { putOf, rangeOf } from "../chaos/requests.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { alternate, type BenchOptions, type Field } from "./options.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { putOf, rangeOf } from "../chaos/requests.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { alternate, type BenchOptions, type Field } from "./options.ts";
 import {
   inTime,
   leaderOf,
@@ -20,8 +20,8 @@ import {
   startEtcd,
   startTrimast,
   withApi,
-} from "./systems.js";
-import type { Row } from "./table.js";
+} from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const PROGRAM = resolve(process.cwd(), "dist/trimast.js");
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import tls from "node:tls";
-import type { Bytes } from "../../src/lib/base/index.js";
-import { PREFACE } from "../../src/lib/wire/http2/index.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
+import { PREFACE } from "../../src/lib/wire/http2/index.ts";
 
 export const TYPE = { data: 0, headers: 1, rstStream: 3, settings: 4, ping: 6, goaway: 7, windowUpdate: 8 } as const;
 export const FLAG = { endStream: 1, ack: 1, endHeaders: 4 } as const;

@@ -1,7 +1,7 @@
-import type { Bytes } from "../../src/lib/base/index.js";
-import { encodeHeaders } from "../../src/lib/wire/http2/index.js";
-import { frameOf } from "./h2load.js";
-import { FLAG, frame, INPUT, RawConnection, TYPE } from "./raw-connection.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
+import { encodeHeaders } from "../../src/lib/wire/http2/index.ts";
+import { frameOf } from "./h2load.ts";
+import { FLAG, frame, INPUT, RawConnection, TYPE } from "./raw-connection.ts";
 
 const MESSAGE_HEAD_BYTES = 5;
 const STREAM_ID = 1;

@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { utf8, utf8Text } from "../../src/lib/base/index.js";
-import { prefixEnd, putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { clientOf, isShort } from "./loops.js";
-import type { BenchOptions } from "./options.js";
-import { percentiles, type Row } from "./table.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { utf8, utf8Text } from "../../src/lib/base/index.ts";
+import { prefixEnd, putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { clientOf, isShort } from "./loops.ts";
+import type { BenchOptions } from "./options.ts";
+import { percentiles, type Row } from "./table.ts";
 
 const PODS = "/registry/pods/";
 const PODS_A_NODE = 30;

@@ -1,13 +1,13 @@
 import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { utf8, utf8Text } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { MessageReader } from "../../src/lib/wire/grpc/messages.js";
-import { type EtcdApi, putRequest } from "../../src/store/etcd/api/index.js";
-import { frameOf } from "./h2load.js";
-import { alternate, type BenchOptions, type Field } from "./options.js";
-import { inTime, leaderOf, type Member, others, processorSeconds, ready, type System, withApi } from "./systems.js";
-import type { Row } from "./table.js";
+import { utf8, utf8Text } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { MessageReader } from "../../src/lib/wire/grpc/messages.ts";
+import { type EtcdApi, putRequest } from "../../src/store/etcd/api/index.ts";
+import { frameOf } from "./h2load.ts";
+import { alternate, type BenchOptions, type Field } from "./options.ts";
+import { inTime, leaderOf, type Member, others, processorSeconds, ready, type System, withApi } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const CHANGES_PER_WATCHER = 20;
 const PUTS_PER_TXN = 100;

@@ -1,27 +1,27 @@
-import { apiBench } from "./api.js";
-import { appliesBench } from "./applies.js";
-import { containersBench } from "./containers.js";
-import { etcdToolBench } from "./etcd-tool.js";
-import { etcdctlBench } from "./etcdctl.js";
-import { failover } from "./failover.js";
-import { ingressBench } from "./front.js";
-import { heldBench, idleNodesBench } from "./held.js";
-import { largeCallsBench } from "./large-calls.js";
-import { largeRangeBench } from "./large-range.js";
-import { listsBench } from "./lists.js";
-import { hollowBench, schedulerBench } from "./loops.js";
-import { namesBench } from "./names.js";
-import type { BenchOptions, Field } from "./options.js";
-import { idle, memory, million, startup } from "./processes.js";
-import { reloadBench } from "./reload.js";
-import { returningWatchers } from "./returning-watchers.js";
-import { rolloutBench } from "./rollout.js";
-import { servicesBench } from "./services.js";
-import { slowReaders } from "./slow-readers.js";
-import { lease, watch } from "./streams.js";
-import { startEtcd, startTrimast } from "./systems.js";
-import type { Row } from "./table.js";
-import { latencyWorks, putWorks, rangeWorks, throughput } from "./throughput.js";
+import { apiBench } from "./api.ts";
+import { appliesBench } from "./applies.ts";
+import { containersBench } from "./containers.ts";
+import { etcdToolBench } from "./etcd-tool.ts";
+import { etcdctlBench } from "./etcdctl.ts";
+import { failover } from "./failover.ts";
+import { ingressBench } from "./front.ts";
+import { heldBench, idleNodesBench } from "./held.ts";
+import { largeCallsBench } from "./large-calls.ts";
+import { largeRangeBench } from "./large-range.ts";
+import { listsBench } from "./lists.ts";
+import { hollowBench, schedulerBench } from "./loops.ts";
+import { namesBench } from "./names.ts";
+import type { BenchOptions, Field } from "./options.ts";
+import { idle, memory, million, startup } from "./processes.ts";
+import { reloadBench } from "./reload.ts";
+import { returningWatchers } from "./returning-watchers.ts";
+import { rolloutBench } from "./rollout.ts";
+import { servicesBench } from "./services.ts";
+import { slowReaders } from "./slow-readers.ts";
+import { lease, watch } from "./streams.ts";
+import { startEtcd, startTrimast } from "./systems.ts";
+import type { Row } from "./table.ts";
+import { latencyWorks, putWorks, rangeWorks, throughput } from "./throughput.ts";
 
 type Bench = { readonly what: string; readonly needsH2load: boolean } & (
   | { run(field: Field, options: BenchOptions): Promise<Row[]> }
@@ -61,7 +61,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   "busy-api": {
     what: "puts and their events while the API reads large objects",
     needsH2load: false,
-    own: async (o) => (await import("./busy-api.js")).busyApiBench(o),
+    own: async (o) => (await import("./busy-api.ts")).busyApiBench(o),
   },
   startup: { what: "from start to the first put", needsH2load: false, own: startup },
   scheduler: { what: "pods bound a second, on many nodes", needsH2load: false, own: schedulerBench },
@@ -69,7 +69,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   dashboard: {
     what: "an open page: what it costs the masters, and its first paint",
     needsH2load: false,
-    own: async (o) => (await import("./dashboard.js")).dashboardBench(o),
+    own: async (o) => (await import("./dashboard.ts")).dashboardBench(o),
   },
   containers: { what: "pods on a node that runs containers", needsH2load: false, own: containersBench },
   ingress: { what: "requests through an Ingress", needsH2load: true, own: ingressBench },

@@ -1,13 +1,13 @@
 import { connect } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { pacedCall } from "../kit/paced-call.js";
-import { until } from "../kit/until.js";
-import { alternate, type BenchOptions, type Field } from "./options.js";
-import { putAll } from "./returning-watchers.js";
-import { leaderOf, type System, withApi } from "./systems.js";
-import { median, type Row } from "./table.js";
+import { NO_BYTES, utf8 } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { pacedCall } from "../kit/paced-call.ts";
+import { until } from "../kit/until.ts";
+import { alternate, type BenchOptions, type Field } from "./options.ts";
+import { putAll } from "./returning-watchers.ts";
+import { leaderOf, type System, withApi } from "./systems.ts";
+import { median, type Row } from "./table.ts";
 
 const READERS = 5;
 const READER_BYTES_PER_MS = 500;

@@ -1,12 +1,12 @@
-import { asBuffer, type Bytes, latin1 } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { Reader } from "../../src/lib/wire/protobuf.js";
-import { putOf } from "../chaos/requests.js";
-import { until } from "../kit/until.js";
-import { alternate, type BenchOptions, type Field, warmUp } from "./options.js";
-import { prepared, RawStream } from "./raw-stream.js";
-import { inTime, leaderOf, type Member, processorSeconds, type System, withApi } from "./systems.js";
-import type { Row } from "./table.js";
+import { asBuffer, type Bytes, latin1 } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { Reader } from "../../src/lib/wire/protobuf.ts";
+import { putOf } from "../chaos/requests.ts";
+import { until } from "../kit/until.ts";
+import { alternate, type BenchOptions, type Field, warmUp } from "./options.ts";
+import { prepared, RawStream } from "./raw-stream.ts";
+import { inTime, leaderOf, type Member, processorSeconds, type System, withApi } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 const CONNECTIONS = 100;
 const LEASES = 100;

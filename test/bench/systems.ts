@@ -2,16 +2,16 @@ import { type ChildProcess, execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundledScriptPath } from "../../src/cluster/processes/index.js";
-import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
-import { isSecure } from "../../src/lib/host/index.js";
-import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCa } from "../kit/certificates.js";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { type ClusterTls, TestCluster } from "../kit/masters.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { cpuSeconds } from "./usage.js";
+import { bundledScriptPath } from "../../src/cluster/processes/index.ts";
+import type { GrpcAdapter } from "../../src/cluster/settings/index.ts";
+import { isSecure } from "../../src/lib/host/index.ts";
+import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCa } from "../kit/certificates.ts";
+import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { type ClusterTls, TestCluster } from "../kit/masters.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { cpuSeconds } from "./usage.ts";
 
 /** History is kept by both while they are measured: neither may run into its quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;

@@ -1,12 +1,12 @@
-import { NO_BYTES } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { rangeOf } from "../chaos/requests.js";
-import { underOneLeader } from "../kit/leaders.js";
-import { loadGrpc } from "./grpc-load.js";
-import { nameOf, SHAPES, type Shape } from "./h2load.js";
-import { alternate, type BenchOptions, type Field, warmUp } from "./options.js";
-import { inTime, leaderOf, type Member, others, type System, withApi } from "./systems.js";
-import type { Row } from "./table.js";
+import { NO_BYTES } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { rangeOf } from "../chaos/requests.ts";
+import { underOneLeader } from "../kit/leaders.ts";
+import { loadGrpc } from "./grpc-load.ts";
+import { nameOf, SHAPES, type Shape } from "./h2load.ts";
+import { alternate, type BenchOptions, type Field, warmUp } from "./options.ts";
+import { inTime, leaderOf, type Member, others, type System, withApi } from "./systems.ts";
+import type { Row } from "./table.ts";
 
 /** Keys have 16 bytes, and values 256. */
 const KEYS = 10_000;

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { compareLooks } from "./compare.js";
-import type { Look } from "./facts.js";
-import { startTrimast } from "./plane.js";
-import { type Plays, playAll } from "./play.js";
-import { FACTS, parseScenarios } from "./scenario.js";
+import { compareLooks } from "./compare.ts";
+import type { Look } from "./facts.ts";
+import { startTrimast } from "./plane.ts";
+import { type Plays, playAll } from "./play.ts";
+import { FACTS, parseScenarios } from "./scenario.ts";
 
 const FOLDER = join(import.meta.dirname, "scenarios");
 const read = (file: string): string => readFileSync(join(FOLDER, file), "utf8");

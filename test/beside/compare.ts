@@ -1,5 +1,5 @@
-import { isObject, type Json } from "../../src/kube/meta/index.js";
-import type { Look } from "./facts.js";
+import { isObject, type Json } from "../../src/kube/meta/index.ts";
+import type { Look } from "./facts.ts";
 
 const TIME = /@(\d+)\+(\d+)s/g;
 /** A second more or less is the accident of a busy machine. */

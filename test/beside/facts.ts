@@ -1,7 +1,7 @@
-import type { ApiObject } from "../../src/kube/client/index.js";
-import { isObject, type Json, type JsonObject } from "../../src/kube/meta/index.js";
-import type { Event, Observer } from "./observer.js";
-import type { Scenario } from "./scenario.js";
+import type { ApiObject } from "../../src/kube/client/index.ts";
+import { isObject, type Json, type JsonObject } from "../../src/kube/meta/index.ts";
+import type { Event, Observer } from "./observer.ts";
+import type { Scenario } from "./scenario.ts";
 
 /** What a look shows that the former one did not: objects as "Kind/name", "gone" where they went, and under "events" what was said. */
 export type Look = Readonly<Record<string, Json>>;

@@ -1,11 +1,11 @@
 import { parseArgs } from "node:util";
-import { judge } from "../guarantees/checker/judge.js";
-import { historiesOf, midwayHistoriesOf, type Recording, racesOf, storyOf } from "../guarantees/play/play.js";
-import { playOnProcesses } from "../guarantees/play/real.js";
-import { compareHistories, differencesOf, faultsOf, loadRecording, partOf, saveRecording, timelineOf } from "../guarantees/recordings.js";
-import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
-import { simulateHistories } from "../sim/loops/guarantees.js";
-import { startKubernetes } from "./kubernetes.js";
+import { judge } from "../guarantees/checker/judge.ts";
+import { historiesOf, midwayHistoriesOf, type Recording, racesOf, storyOf } from "../guarantees/play/play.ts";
+import { playOnProcesses } from "../guarantees/play/real.ts";
+import { compareHistories, differencesOf, faultsOf, loadRecording, partOf, saveRecording, timelineOf } from "../guarantees/recordings.ts";
+import { RUN_SEED, seedsFrom } from "../kit/seeds.ts";
+import { simulateHistories } from "../sim/loops/guarantees.ts";
+import { startKubernetes } from "./kubernetes.ts";
 
 const USAGE = `usage: npm run beside -- histories [--peers DIR] [--seed S] [--seeds N] [--races N] [--only STORY]... [--save FILE]
        npm run beside -- judge FILE [NAMESPACE]... [--save FILE] [--seed S]

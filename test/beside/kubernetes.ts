@@ -3,17 +3,17 @@ import { createPublicKey } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { temporaryPki } from "../../src/cluster/pki/index.js";
-import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../src/kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
-import type { Log } from "../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index.js";
-import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.js";
-import { clusterFlag, launchCommand, memberFlags } from "../kit/etcd-member.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { type Relay, relayWithLateWatches } from "./late-watches.js";
-import { NODES, type Plane, STAGES } from "./plane.js";
+import { temporaryPki } from "../../src/cluster/pki/index.ts";
+import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../src/kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../src/kube/meta/index.ts";
+import type { Log } from "../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../src/lib/host/node/index.ts";
+import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.ts";
+import { clusterFlag, launchCommand, memberFlags } from "../kit/etcd-member.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { type Relay, relayWithLateWatches } from "./late-watches.ts";
+import { NODES, type Plane, STAGES } from "./plane.ts";
 
 const LOOPBACK = "127.0.0.1";
 /** An address of documentation (RFC 5737): the API is never asked there. */

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Random } from "../../src/lib/base/index.js";
-import { holding } from "../sim/loops/streams.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { holding } from "../sim/loops/streams.ts";
 
 /** The bytes are encrypted, so a connection counts as a watch once its client has been silent for this long. */
 const WATCH_AFTER_MS = 3_000;

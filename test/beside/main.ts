@@ -1,19 +1,19 @@
-import "../kit/home.js";
+import "../kit/home.ts";
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
-import { compareLooks } from "./compare.js";
-import { etcdctlCommand } from "./etcdctl/compare.js";
-import type { Look } from "./facts.js";
-import { historiesCommand, judgeCommand } from "./histories.js";
-import { startKubernetes } from "./kubernetes.js";
-import { startTrimast } from "./plane.js";
-import { type Plays, playAll } from "./play.js";
-import { FACTS, parseScenarios, type Scenario } from "./scenario.js";
-import { recordStaleWritesCommand } from "./stale-facts.js";
-import { recordTenantPathsCommand } from "./tenant-facts.js";
+import { compareLooks } from "./compare.ts";
+import { etcdctlCommand } from "./etcdctl/compare.ts";
+import type { Look } from "./facts.ts";
+import { historiesCommand, judgeCommand } from "./histories.ts";
+import { startKubernetes } from "./kubernetes.ts";
+import { startTrimast } from "./plane.ts";
+import { type Plays, playAll } from "./play.ts";
+import { FACTS, parseScenarios, type Scenario } from "./scenario.ts";
+import { recordStaleWritesCommand } from "./stale-facts.ts";
+import { recordTenantPathsCommand } from "./tenant-facts.ts";
 
 const USAGE = `usage: npm run beside -- FILE... [--peers DIR] [--record] [--only TEXT]...
 Plays scenarios against Trimast and against Kubernetes' own programs in DIR (or $PEERS), and prints where they differ. Without programs,

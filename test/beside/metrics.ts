@@ -1,5 +1,5 @@
-import { isNotFound, type Resource, type RestClient, resource } from "../../src/testing/cluster/index.js";
-import { timeOf, until } from "../kit/until.js";
+import { isNotFound, type Resource, type RestClient, resource } from "../../src/testing/cluster/index.ts";
+import { timeOf, until } from "../kit/until.ts";
 
 /** Kinds of metrics servers, by the group's version. The external metric is called "queue". */
 export const METRICS: readonly Resource[] = [

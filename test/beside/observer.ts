@@ -1,8 +1,8 @@
-import { type ApiObject, InformerFactory } from "../../src/kube/client/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { RESOURCES } from "../../src/testing/cluster/index.js";
-import type { Plane } from "./plane.js";
-import { resourceOf } from "./scenario.js";
+import { type ApiObject, InformerFactory } from "../../src/kube/client/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { RESOURCES } from "../../src/testing/cluster/index.ts";
+import type { Plane } from "./plane.ts";
+import { resourceOf } from "./scenario.ts";
 
 export interface Event extends ApiObject {
   readonly type: string;

@@ -1,5 +1,5 @@
-import type { RestClient } from "../../src/kube/client/index.js";
-import { type Stage, startCluster } from "../../src/testing/cluster/index.js";
+import type { RestClient } from "../../src/kube/client/index.ts";
+import { type Stage, startCluster } from "../../src/testing/cluster/index.ts";
 
 /** A control plane that scenarios are played against, with hollow nodes. */
 export interface Plane {

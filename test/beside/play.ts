@@ -1,11 +1,11 @@
-import { type ApiObject, isNotFound, type ResourceClient, timeText } from "../../src/kube/client/index.js";
-import { StatusError } from "../../src/kube/meta/index.js";
-import { RESOURCES } from "../../src/testing/cluster/index.js";
-import { type Look, Looker } from "./facts.js";
-import { storeMetrics } from "./metrics.js";
-import { Observer } from "./observer.js";
-import type { Plane } from "./plane.js";
-import { resourceOf, type Scenario, type Step, type Target } from "./scenario.js";
+import { type ApiObject, isNotFound, type ResourceClient, timeText } from "../../src/kube/client/index.ts";
+import { StatusError } from "../../src/kube/meta/index.ts";
+import { RESOURCES } from "../../src/testing/cluster/index.ts";
+import { type Look, Looker } from "./facts.ts";
+import { storeMetrics } from "./metrics.ts";
+import { Observer } from "./observer.ts";
+import type { Plane } from "./plane.ts";
+import { resourceOf, type Scenario, type Step, type Target } from "./scenario.ts";
 
 const MINUTE_MS = 60_000;
 /** A timer may end a little before its time: what follows would carry the second before. */

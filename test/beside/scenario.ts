@@ -1,8 +1,8 @@
 import { parse } from "yaml";
-import { parseDuration } from "../../src/cluster/settings/index.js";
-import type { ObjectToSend, Resource } from "../../src/kube/client/index.js";
-import { RESOURCES } from "../../src/testing/cluster/index.js";
-import { METRICS } from "./metrics.js";
+import { parseDuration } from "../../src/cluster/settings/index.ts";
+import type { ObjectToSend, Resource } from "../../src/kube/client/index.ts";
+import { RESOURCES } from "../../src/testing/cluster/index.ts";
+import { METRICS } from "./metrics.ts";
 
 /** An object by its kind and name; a name that ends with "*" stands for all that begin so, and in a scenario "$ns" for the scenario's namespace. */
 export interface Target {

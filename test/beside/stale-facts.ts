@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
-import { withKubeApiserver } from "./kubernetes.js";
-import { KINDS, nameOfKind, prepareStaleWrites } from "./stale-writes.js";
+import { withKubeApiserver } from "./kubernetes.ts";
+import { KINDS, nameOfKind, prepareStaleWrites } from "./stale-writes.ts";
 
 const FILE = "test/beside/stale-writes.facts.yaml";
 const USAGE = `usage: npm run beside -- stale-writes [--peers DIR]

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { loopbackTransport, loopbackUser } from "../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../kit/secure-api.js";
-import { loadStaleFacts } from "./stale-facts.js";
-import { KINDS, nameOfKind, prepareStaleWrites } from "./stale-writes.js";
+import { loopbackTransport, loopbackUser } from "../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../kit/secure-api.ts";
+import { loadStaleFacts } from "./stale-facts.ts";
+import { KINDS, nameOfKind, prepareStaleWrites } from "./stale-writes.ts";
 
 const factsOf = loadStaleFacts();
 /** The recorded release, 1.34, does not serve these kinds. Each is compared with a kind that has the same strategy and subresources. */

@@ -1,10 +1,10 @@
 // Every kind of write meets an object that was deleted, or deleted and created again, with and without the old UID and version.
-import { type ApiObject, RESOURCES, type Resource, resource } from "../../src/kube/api/index.js";
-import type { Transport } from "../../src/kube/client/index.js";
-import { apiVersionOf } from "../../src/kube/meta/index.js";
-import { utf8, utf8Text } from "../../src/lib/base/index.js";
-import { MINIMAL_OBJECTS, minimalName } from "../kit/minimal-objects.js";
-import { until } from "../kit/until.js";
+import { type ApiObject, RESOURCES, type Resource, resource } from "../../src/kube/api/index.ts";
+import type { Transport } from "../../src/kube/client/index.ts";
+import { apiVersionOf } from "../../src/kube/meta/index.ts";
+import { utf8, utf8Text } from "../../src/lib/base/index.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../kit/minimal-objects.ts";
+import { until } from "../kit/until.ts";
 
 const NAMESPACE = "default";
 export const CUSTOM = resource("stale.example.com", "v1", "widgets", "Widget");

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
-import { withKubeApiserver } from "./kubernetes.js";
-import { KINDS, nameOfKind } from "./stale-writes.js";
-import { prepareTenant } from "./tenant-paths.js";
+import { withKubeApiserver } from "./kubernetes.ts";
+import { KINDS, nameOfKind } from "./stale-writes.ts";
+import { prepareTenant } from "./tenant-paths.ts";
 
 const FILE = "test/beside/tenant-paths.facts.yaml";
 const USAGE = `usage: npm run beside -- tenant-paths [--peers DIR]

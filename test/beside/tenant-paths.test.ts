@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { loopbackTransport, loopbackUser } from "../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../kit/secure-api.js";
-import { violation } from "../kit/violation.js";
-import { KINDS, nameOfKind } from "./stale-writes.js";
-import { loadTenantFacts } from "./tenant-facts.js";
-import { prepareTenant } from "./tenant-paths.js";
+import { loopbackTransport, loopbackUser } from "../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../kit/secure-api.ts";
+import { violation } from "../kit/violation.ts";
+import { KINDS, nameOfKind } from "./stale-writes.ts";
+import { loadTenantFacts } from "./tenant-facts.ts";
+import { prepareTenant } from "./tenant-paths.ts";
 
 const succeededOn = loadTenantFacts();
 /** A POST to the path of an object is not ordinary, although kube-apiserver accepts it for custom kinds. */

@@ -1,11 +1,11 @@
 // A user who has all rights in one namespace, and no others, sends every verb to every shape of path.
-import type { Resource } from "../../src/kube/api/index.js";
-import type { Transport } from "../../src/kube/client/index.js";
-import { apiVersionOf } from "../../src/kube/meta/index.js";
-import { utf8, utf8Text } from "../../src/lib/base/index.js";
-import { MINIMAL_OBJECTS, minimalName } from "../kit/minimal-objects.js";
-import { until } from "../kit/until.js";
-import { BODIES, CUSTOM, DEFINITION, nameOfKind, rootOf } from "./stale-writes.js";
+import type { Resource } from "../../src/kube/api/index.ts";
+import type { Transport } from "../../src/kube/client/index.ts";
+import { apiVersionOf } from "../../src/kube/meta/index.ts";
+import { utf8, utf8Text } from "../../src/lib/base/index.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../kit/minimal-objects.ts";
+import { until } from "../kit/until.ts";
+import { BODIES, CUSTOM, DEFINITION, nameOfKind, rootOf } from "./stale-writes.ts";
 
 const PLAIN_SCOPES = ["", "/namespaces/team"];
 const ODD_SCOPES = [

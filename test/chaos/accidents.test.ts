@@ -1,13 +1,13 @@
 import { existsSync, renameSync } from "node:fs";
 import { test, vi } from "vitest";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
-import { ACCIDENTS } from "./accidents/cases.js";
-import { faultsOf, playAccident, TRIMAST } from "./accidents/run.js";
-import { Site } from "./accidents/site.js";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
+import { ACCIDENTS } from "./accidents/cases.ts";
+import { faultsOf, playAccident, TRIMAST } from "./accidents/run.ts";
+import { Site } from "./accidents/site.ts";
 
 const probe = mountSmallDisk(1);
 probe?.remove();

@@ -1,9 +1,9 @@
-import type { Random } from "../../src/lib/base/index.js";
-import type { Clock } from "../../src/lib/host/index.js";
-import { pause } from "../../src/lib/host/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import type { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import type { Clock } from "../../src/lib/host/index.ts";
+import { pause } from "../../src/lib/host/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import type { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
 
 /** What is done to masters that serve the API, by the verbs that a user has. */
 export const API_FAULTS = ["kill leader", "kill one", "kill leader", "kill two", "pause one", "restart"] as const;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { RUN_SEED } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { runCachesChaos } from "./caches/run.js";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { runCachesChaos } from "./caches/run.ts";
 
 test("real masters that restart under writes list what the store has", async () => {
   const { wrong, restarts } = await runCachesChaos({ seed: RUN_SEED, restarts: 2, progress: () => {} });

@@ -1,9 +1,9 @@
 // Tier change: it is costly, but checks what many changes can break.
 import { expect, test } from "vitest";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { reportText } from "./report.js";
-import { isGood, isSafe, runChaos } from "./run.js";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { reportText } from "./report.ts";
+import { isGood, isSafe, runChaos } from "./run.ts";
 
 test.each(seedsOf("store"))(
   "seed %i: three masters are killed, paused, cut off, slowed, filled and restarted under load, and nothing acknowledged is lost",

@@ -1,9 +1,9 @@
 // Tier change: it is cheap for its folder.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Change } from "../../src/faults/chaos/index.js";
-import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
-import { CommittedLog } from "./committed-log.js";
+import type { Change } from "../../src/faults/chaos/index.ts";
+import { checkHistory, checkMembersAgree, type Finding } from "./checker.ts";
+import { CommittedLog } from "./committed-log.ts";
 import {
   emptyHistory,
   type History,
@@ -13,8 +13,8 @@ import {
   type WatchRecord,
   type Write,
   type WriteOutcome,
-} from "./history.js";
-import { checkRegister, type RegisterOperation, registerOf } from "./registers.js";
+} from "./history.ts";
+import { checkRegister, type RegisterOperation, registerOf } from "./registers.ts";
 
 const LOG: readonly Change[] = [
   { revision: 2, key: "a", value: "1" },

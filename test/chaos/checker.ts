@@ -1,6 +1,6 @@
-import type { Change } from "../../src/faults/chaos/index.js";
-import type { CommittedLog } from "./committed-log.js";
-import { type History, LEASED_KEY_PREFIX, type Operation, type Read, type WatchRecord, type Write } from "./history.js";
+import type { Change } from "../../src/faults/chaos/index.ts";
+import type { CommittedLog } from "./committed-log.ts";
+import { type History, LEASED_KEY_PREFIX, type Operation, type Read, type WatchRecord, type Write } from "./history.ts";
 
 // Checks the consistency of the store after a chaos test, in the style of Jepsen. The history holds what the test's
 // clients sent and received, and the log holds what the store committed. Every written value is unique, so each put can

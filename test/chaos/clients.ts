@@ -1,8 +1,8 @@
-import { type Random, seededRandom } from "../../src/lib/base/index.js";
-import { type CallContext, type EtcdApi, EtcdError } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { type History, LEASED_KEY_PREFIX, type LeaseRecord, type Write, type WriteOutcome } from "./history.js";
-import { deleteOf, holds, prefixEnd, putOf, rangeOf, text } from "./requests.js";
+import { type Random, seededRandom } from "../../src/lib/base/index.ts";
+import { type CallContext, type EtcdApi, EtcdError } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { type History, LEASED_KEY_PREFIX, type LeaseRecord, type Write, type WriteOutcome } from "./history.ts";
+import { deleteOf, holds, prefixEnd, putOf, rangeOf, text } from "./requests.ts";
 
 /** A call that is not answered by then has an unknown outcome; the client goes on elsewhere. */
 const CALL_MS_MAX = 1_000;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { RUN_SEED } from "../kit/seeds.js";
-import { OWN_PROGRAM, playRound, randomSteps } from "./commands/run.js";
-import { REPAIR, signalled, typed } from "./commands/steps.js";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { OWN_PROGRAM, playRound, randomSteps } from "./commands/run.ts";
+import { REPAIR, signalled, typed } from "./commands/steps.ts";
 
 const DETACHED = { program: process.env["TRIMAST_CLI"] ?? OWN_PROGRAM, masters: 3, isAttached: false, imitatesMacOs: true };
 const ONLY_A_PAUSED_MASTER_SURVIVES = [typed("pause m3"), typed("kill m1 m2"), typed("start --all")];

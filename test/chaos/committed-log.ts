@@ -1,4 +1,4 @@
-import { type Change, ChangeIndex } from "../../src/faults/chaos/index.js";
+import { type Change, ChangeIndex } from "../../src/faults/chaos/index.ts";
 
 /** Indexes the final log, on which all masters agree, to look up each key's value at any revision. */
 export class CommittedLog extends ChangeIndex {

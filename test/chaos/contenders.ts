@@ -4,9 +4,9 @@ import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Random, seededRandom } from "../../src/lib/base/index.js";
-import { Container } from "../kit/container.js";
-import { until } from "../kit/until.js";
+import { type Random, seededRandom } from "../../src/lib/base/index.ts";
+import { Container } from "../kit/container.ts";
+import { until } from "../kit/until.ts";
 
 const EXIT_LOCKED = 5;
 const CALL_MS_MAX = 10_000;

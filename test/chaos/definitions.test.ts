@@ -1,7 +1,7 @@
 // Tier long: it is a short form of `npm run chaos -- definitions`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
-import { seedsOf } from "../kit/seeds.js";
-import { soakDefinitions } from "./definitions.js";
+import { seedsOf } from "../kit/seeds.ts";
+import { soakDefinitions } from "./definitions.ts";
 
 test.each(seedsOf("definitions"))(
   "seed %i: definitions come and go under writes, watches and kills, and nothing is left or stuck",

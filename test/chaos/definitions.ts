@@ -1,4 +1,4 @@
-import { RESOURCES } from "../../src/kube/api/index.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
 import {
   type ApiObject,
   httpsTransport,
@@ -9,14 +9,14 @@ import {
   readKubeconfig,
   resource,
   TransportError,
-} from "../../src/kube/client/index.js";
-import { StatusError } from "../../src/kube/meta/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { violation, withFindings } from "../kit/violation.js";
-import { insistOn } from "./attack.js";
+} from "../../src/kube/client/index.ts";
+import { StatusError } from "../../src/kube/meta/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { violation, withFindings } from "../kit/violation.ts";
+import { insistOn } from "./attack.ts";
 
 /** What was done, and what was found wrong: nothing, if all is well. */
 export interface DefinitionsReport {

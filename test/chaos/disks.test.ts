@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { seedsOf } from "../kit/seeds.js";
-import { disksReportText, isGoodDisks, runDisksChaos, type ScenarioName } from "./disks/run.js";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { disksReportText, isGoodDisks, runDisksChaos, type ScenarioName } from "./disks/run.ts";
 
 /** The first run of a scenario only discovers its steps, so each scenario that kills at a step runs twice. */
 const SCRIPT: readonly ScenarioName[] = [

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { RUN_SEED } from "../kit/seeds.js";
-import { runInSmallHeap, runQuotaRounds } from "./embedded/run.js";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { runInSmallHeap, runQuotaRounds } from "./embedded/run.ts";
 
 const MB = 1024 * 1024;
 const SLOW = { timeout: 300_000 };

@@ -1,13 +1,13 @@
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { closeSync, cpSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/cluster/control/index.js";
-import type { Masters } from "../../src/faults/chaos/index.js";
-import { assertDefined, NO_MEMBER } from "../../src/lib/base/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster, type TestMaster } from "../kit/masters.js";
-import { until } from "../kit/until.js";
-import { wait } from "./clients.js";
+import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/cluster/control/index.ts";
+import type { Masters } from "../../src/faults/chaos/index.ts";
+import { assertDefined, NO_MEMBER } from "../../src/lib/base/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster, type TestMaster } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
+import { wait } from "./clients.ts";
 
 const ASK_MS_MAX = 500;
 /** From the moment when all masters run and are connected. */

@@ -1,6 +1,6 @@
-import { type Attack, killAttack, MINORITY_ATTACKS, shuffle } from "../../src/faults/chaos/index.js";
-import type { TestMaster } from "../kit/masters.js";
-import { type Field, wait } from "./field.js";
+import { type Attack, killAttack, MINORITY_ATTACKS, shuffle } from "../../src/faults/chaos/index.ts";
+import type { TestMaster } from "../kit/masters.ts";
+import { type Field, wait } from "./field.ts";
 
 /** Pinned seeds rely on this order. */
 export const FAULTS = [

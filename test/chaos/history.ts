@@ -1,4 +1,4 @@
-import type { Change } from "../../src/faults/chaos/index.js";
+import type { Change } from "../../src/faults/chaos/index.ts";
 
 // Defines the history that the clients of a chaos test record: their reads, writes, watch events and leases.
 // `checker.ts` compares it with the log that the store committed.

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { connect } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
-import * as pb from "../../src/lib/wire/gen/etcd-rpc.js";
-import { putRequest, type RequestOp, rangeRequest, type TxnRequest } from "../../src/store/etcd/api/index.js";
-import { encodeRequest } from "../../src/store/etcd/codec/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster } from "../kit/masters.js";
-import { pacedCall } from "../kit/paced-call.js";
+import { NO_BYTES, utf8 } from "../../src/lib/base/index.ts";
+import * as pb from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { putRequest, type RequestOp, rangeRequest, type TxnRequest } from "../../src/store/etcd/api/index.ts";
+import { encodeRequest } from "../../src/store/etcd/codec/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { pacedCall } from "../kit/paced-call.ts";
 
 // Slow and cancelling clients take large responses while the keys are overwritten and compacted, and masters are paused and killed.
 // Write number n gets revision n + 2, and all its keys and values follow from n. So a response's revision decides every byte of it.

@@ -2,15 +2,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { ApiObject } from "../../src/kube/client/index.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { broken, type Event, type Snapshot, stuckIn, unsettled } from "./loops/checks.js";
-import { IDLE_MS, isGoodLoops, loopsReportText, violationsOf } from "./loops/report.js";
-import { keep, runLoopsChaos } from "./loops/run.js";
-import type { Pod, Seen, Witness } from "./loops/witness.js";
-import type { Wanted } from "./loops/workload.js";
+import type { ApiObject } from "../../src/kube/client/index.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { broken, type Event, type Snapshot, stuckIn, unsettled } from "./loops/checks.ts";
+import { IDLE_MS, isGoodLoops, loopsReportText, violationsOf } from "./loops/report.ts";
+import { keep, runLoopsChaos } from "./loops/run.ts";
+import type { Pod, Seen, Witness } from "./loops/witness.ts";
+import type { Wanted } from "./loops/workload.ts";
 
 const wantedOf = (given: Partial<Wanted> = {}): Wanted => ({
   kind: "Deployment",

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster } from "../kit/node-cluster.js";
-import { seedsOf } from "../kit/seeds.js";
-import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster } from "../kit/node-cluster.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.ts";
 
 const missing = missingForNodeCluster();
 

@@ -8,9 +8,9 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
 import { parse } from "yaml";
-import { KVService } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { installClient } from "../libraries/install.js";
-import { GO, JAVA, PYTHON } from "../libraries/subjects.js";
+import { KVService } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { installClient } from "../libraries/install.ts";
+import { GO, JAVA, PYTHON } from "../libraries/subjects.ts";
 
 const PAUSE_MS = 20;
 const CALL_MS_MAX = 30_000;

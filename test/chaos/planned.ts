@@ -2,14 +2,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { LOAD_BALANCER_DELAY_MS } from "../../src/cluster/limits/index.js";
-import type { MasterSpec } from "../../src/cluster/settings/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { Fleet } from "../kit/fleet.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { type Client, type ClientReport, listOtherClients, programClient } from "./planned-clients.js";
+import { LOAD_BALANCER_DELAY_MS } from "../../src/cluster/limits/index.ts";
+import type { MasterSpec } from "../../src/cluster/settings/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { Fleet } from "../kit/fleet.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { type Client, type ClientReport, listOtherClients, programClient } from "./planned-clients.ts";
 
 /** gRPC retries a refused address after a second. Without this pause, the client would seldom be connected to the next master that stops. */
 const RECONNECT_MS = 1_500;

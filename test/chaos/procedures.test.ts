@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { missingProgram } from "../kit/missing.js";
-import { needing } from "../kit/needs.js";
-import { findTools, playSetup } from "./procedures/run.js";
+import { missingProgram } from "../kit/missing.ts";
+import { needing } from "../kit/needs.ts";
+import { findTools, playSetup } from "./procedures/run.ts";
 
 const { test } = needing(missingProgram("etcd", "etcdctl"));
 

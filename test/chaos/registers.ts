@@ -1,4 +1,4 @@
-import type { Operation } from "./history.js";
+import type { Operation } from "./history.ts";
 
 /** A key seen as a register with write, compare-and-swap and read, without any trust in revisions: is there an order of the operations,
  *  compatible with real time, in which every answer is right? Search of Wing and Gong with Lowe's memory of configurations. */

@@ -1,6 +1,6 @@
-import { type FaultRecord, faultsDuring, type Gap } from "../../src/faults/chaos/index.js";
-import { FAULTS } from "./harsh-attacks.js";
-import { type ChaosReport, isGood } from "./run.js";
+import { type FaultRecord, faultsDuring, type Gap } from "../../src/faults/chaos/index.ts";
+import { FAULTS } from "./harsh-attacks.ts";
+import { type ChaosReport, isGood } from "./run.ts";
 
 /** How many findings are told in full. */
 const FINDINGS_TOLD = 20;

@@ -1,4 +1,4 @@
-import { type Bytes, fromLatin1, latin1, NO_BYTES } from "../../src/lib/base/index.js";
+import { type Bytes, fromLatin1, latin1, NO_BYTES } from "../../src/lib/base/index.ts";
 import {
   type Compare,
   type DeleteRangeRequest,
@@ -7,7 +7,7 @@ import {
   type RangeRequest,
   rangeRequest,
   type WatchCreateRequest,
-} from "../../src/store/etcd/api/index.js";
+} from "../../src/store/etcd/api/index.ts";
 
 /** Whole requests out of what a caller cares for. */
 export const putOf = (key: string, value: string | Bytes, more: Partial<PutRequest> = {}): PutRequest =>

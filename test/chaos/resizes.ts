@@ -1,9 +1,9 @@
 // Resizes a real cluster again and again, and kills masters at a random moment of each resize. Starting the masters and repeating the
 // command must always reach the new size without force, and keep every acknowledged write.
 import { setTimeout as sleep } from "node:timers/promises";
-import { listLiveMasters, signal } from "../../src/cluster/directory/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { Workshop } from "../kit/command-line.js";
+import { listLiveMasters, signal } from "../../src/cluster/directory/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { Workshop } from "../kit/command-line.ts";
 
 /** Shrinking to one master is the hard case, so it comes most often. */
 const SIZES = [1, 3, 1, 3, 1, 3, 1, 3, 5, 3];

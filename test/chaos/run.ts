@@ -1,18 +1,18 @@
-import { type Change, type FaultRecord, type Gap, Nemesis, readChanges } from "../../src/faults/chaos/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import type { TestMaster } from "../kit/masters.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
-import { checkHistory, checkMembersAgree, type Finding } from "./checker.js";
-import { Leaseholder, Worker } from "./clients.js";
-import { CommittedLog } from "./committed-log.js";
-import { Field, wait } from "./field.js";
-import { attacksOn } from "./harsh-attacks.js";
-import { emptyHistory, type History, LEASED_KEY_PREFIX } from "./history.js";
-import { checkRegister, registerOf } from "./registers.js";
-import { prefixEnd, rangeOf, text } from "./requests.js";
-import { Watcher } from "./watchers.js";
+import { type Change, type FaultRecord, type Gap, Nemesis, readChanges } from "../../src/faults/chaos/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import type { TestMaster } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
+import { checkHistory, checkMembersAgree, type Finding } from "./checker.ts";
+import { Leaseholder, Worker } from "./clients.ts";
+import { CommittedLog } from "./committed-log.ts";
+import { Field, wait } from "./field.ts";
+import { attacksOn } from "./harsh-attacks.ts";
+import { emptyHistory, type History, LEASED_KEY_PREFIX } from "./history.ts";
+import { checkRegister, registerOf } from "./registers.ts";
+import { prefixEnd, rangeOf, text } from "./requests.ts";
+import { Watcher } from "./watchers.ts";
 
 export interface ChaosOptions {
   readonly masters: number;

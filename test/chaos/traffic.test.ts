@@ -1,9 +1,9 @@
 // Tier long: it is a short form of `npm run chaos -- traffic`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster } from "../kit/node-cluster.js";
-import { seedsOf } from "../kit/seeds.js";
-import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run.js";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster } from "../kit/node-cluster.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run.ts";
 
 const missing = missingForNodeCluster();
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { runVolumesChaos } from "./volumes/run.js";
-import { broken, shared } from "./volumes/witness.js";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { runVolumesChaos } from "./volumes/run.ts";
+import { broken, shared } from "./volumes/witness.ts";
 
 test("what must never be is found", () => {
   const facts = {

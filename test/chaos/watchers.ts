@@ -1,8 +1,8 @@
-import type { Change } from "../../src/faults/chaos/index.js";
-import type { WatchResponse, WatchStream } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import type { WatchRecord } from "./history.js";
-import { text, watchOf } from "./requests.js";
+import type { Change } from "../../src/faults/chaos/index.ts";
+import type { WatchResponse, WatchStream } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import type { WatchRecord } from "./history.ts";
+import { text, watchOf } from "./requests.ts";
 
 /** A watcher that hears nothing for so long asks another master: the one it listens to may be paused. */
 const SILENCE_MS_MAX = 2_000;

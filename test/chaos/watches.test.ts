@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.js";
-import { Listener, nameOf, type Scope, storyOf } from "./watches/story.js";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.ts";
+import { Listener, nameOf, type Scope, storyOf } from "./watches/story.ts";
 
 const DURATION_MS = Number(process.env["TRIMAST_WATCH_SOAK_SECONDS"] ?? 0) * 1_000;
 

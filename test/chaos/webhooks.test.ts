@@ -1,8 +1,8 @@
 // Tier long: it is a short form of `npm run chaos -- webhooks`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { runWebhooksChaos } from "./webhooks/run.js";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { runWebhooksChaos } from "./webhooks/run.ts";
 
 test.each(seedsOf("webhooks"))(
   "seed %i: no write passes that a webhook refuses, and none is lost that it allows, while masters die and a webhook is added",

@@ -1,9 +1,9 @@
 // Tier long: it is a short form of `npm run chaos -- writes`, and repeats on real masters what test/sim/writes checks.
 import { expect, test } from "vitest";
-import { seedsOf } from "../kit/seeds.js";
-import { violation } from "../kit/violation.js";
-import { EXERCISED } from "../sim/writes/exercised.js";
-import { runWritesChaos, writesReportText } from "./writes/run.js";
+import { seedsOf } from "../kit/seeds.ts";
+import { violation } from "../kit/violation.ts";
+import { EXERCISED } from "../sim/writes/exercised.ts";
+import { runWritesChaos, writesReportText } from "./writes/run.ts";
 
 test.each(seedsOf("real writes"))(
   "seed %i: a call stores at most once, as its answer says, and not after its end, while the quorum is lost and the leader is cut off",

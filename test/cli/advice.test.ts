@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from "vitest";
-import { ERRORS } from "../../src/cli/errors.js";
-import { typedKind } from "../../src/cli/hints.js";
-import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS, resolveFix } from "../../src/cluster/settings/advice.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import { Workshop } from "../kit/command-line.js";
+import { ERRORS } from "../../src/cli/errors.ts";
+import { typedKind } from "../../src/cli/hints.ts";
+import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS, resolveFix } from "../../src/cluster/settings/advice.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { Workshop } from "../kit/command-line.ts";
 
 /** In any other kind of cluster, these commands would be refused or would create a second cluster. */
 const ONLY_FOR: readonly (readonly [RegExp, readonly ClusterKind[]])[] = [

@@ -1,15 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import type { Out } from "../../src/cli/out.js";
-import { resolveMasterSettings } from "../../src/cli/settings.js";
-import { PLAIN } from "../../src/cli/style.js";
-import { dashboard } from "../../src/cli/verbs/dashboard.js";
-import { type ClusterView, observeMembers } from "../../src/cluster/members/index.js";
-import { prepareCertificates } from "../../src/cluster/pki/index.js";
-import { folderFor } from "../kit/folder.js";
+import type { Out } from "../../src/cli/out.ts";
+import { resolveMasterSettings } from "../../src/cli/settings.ts";
+import { PLAIN } from "../../src/cli/style.ts";
+import { dashboard } from "../../src/cli/verbs/dashboard.ts";
+import { type ClusterView, observeMembers } from "../../src/cluster/members/index.ts";
+import { prepareCertificates } from "../../src/cluster/pki/index.ts";
+import { folderFor } from "../kit/folder.ts";
 
-vi.mock("../../src/cluster/members/observe.js");
+vi.mock("../../src/cluster/members/observe.ts");
 
 test.each([
   { up: 3, leader: "m1", warnings: [] },

@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { type CliError, toCliError } from "../../src/cli/errors.js";
-import { etcdVersion } from "../../src/cli/verbs/etcd.js";
-import { parseGoDuration } from "../../src/cluster/settings/index.js";
-import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
-import { describeIgnoredGates } from "../../src/compat/etcd/feature-gates.js";
-import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
-import { buildMemberConfig } from "../../src/compat/etcd/member-config.js";
-import { SILENT } from "../../src/lib/host/index.js";
-import { OperationError } from "../../src/operations/base/index.js";
-import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
-import { ETCD_FLAGS, EXPERIMENTAL_FLAGS } from "./etcd-flag-names.js";
+import { type CliError, toCliError } from "../../src/cli/errors.ts";
+import { etcdVersion } from "../../src/cli/verbs/etcd.ts";
+import { parseGoDuration } from "../../src/cluster/settings/index.ts";
+import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.ts";
+import { describeIgnoredGates } from "../../src/compat/etcd/feature-gates.ts";
+import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.ts";
+import { buildMemberConfig } from "../../src/compat/etcd/member-config.ts";
+import { SILENT } from "../../src/lib/host/index.ts";
+import { OperationError } from "../../src/operations/base/index.ts";
+import { ETCD_VERSION } from "../../src/store/etcd/member/index.ts";
+import { ETCD_FLAGS, EXPERIMENTAL_FLAGS } from "./etcd-flag-names.ts";
 
 const master = (args: readonly string[], env: Record<string, string> = {}) =>
   buildMemberConfig(etcdSettings(args, env).settings, { hasData: false, log: SILENT });

@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import type { Command } from "commander";
 import { expect, test } from "vitest";
-import type { Out } from "../../src/cli/out.js";
-import { FIRST_STEPS, HELP } from "../../src/cli/program/help.js";
-import { buildProgram, runProgram } from "../../src/cli/program/program.js";
-import { PLAIN } from "../../src/cli/style.js";
-import { defaultClusterSpec, effectiveKeys } from "../../src/cluster/settings/index.js";
+import type { Out } from "../../src/cli/out.ts";
+import { FIRST_STEPS, HELP } from "../../src/cli/program/help.ts";
+import { buildProgram, runProgram } from "../../src/cli/program/program.ts";
+import { PLAIN } from "../../src/cli/style.ts";
+import { defaultClusterSpec, effectiveKeys } from "../../src/cluster/settings/index.ts";
 
 const outTo = (print: (text: string) => void): Out => ({
   style: PLAIN,

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ERRORS } from "../../src/cli/errors.js";
-import { addDataDirToHint, addNpxIfNeeded, shellQuote, typedDataDir } from "../../src/cli/hints.js";
-import { clustersFolder } from "../../src/cluster/directory/index.js";
-import { resolveFix } from "../../src/cluster/settings/advice.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { IS_WINDOWS } from "../kit/systems.js";
+import { ERRORS } from "../../src/cli/errors.ts";
+import { addDataDirToHint, addNpxIfNeeded, shellQuote, typedDataDir } from "../../src/cli/hints.ts";
+import { clustersFolder } from "../../src/cluster/directory/index.ts";
+import { resolveFix } from "../../src/cluster/settings/advice.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { IS_WINDOWS } from "../kit/systems.ts";
 
 /** Where `--name blue` leads. */
 const BLUE = join(clustersFolder(), "blue");

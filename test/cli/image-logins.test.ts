@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { imagePull, imagePush } from "../../src/cli/nodes/image.js";
-import { PLAIN } from "../../src/cli/style.js";
-import { imageSocket } from "../../src/node/containers/index.js";
-import { type RegistryCode, type RegistryCredentials, RegistryError } from "../../src/node/images/index.js";
-import { type ImageService, type NodeImages, serveImages } from "../../src/node/images/service/index.js";
+import { imagePull, imagePush } from "../../src/cli/nodes/image.ts";
+import { PLAIN } from "../../src/cli/style.ts";
+import { imageSocket } from "../../src/node/containers/index.ts";
+import { type RegistryCode, type RegistryCredentials, RegistryError } from "../../src/node/images/index.ts";
+import { type ImageService, type NodeImages, serveImages } from "../../src/node/images/service/index.ts";
 
 interface Row {
   readonly name: string;

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { PROGRAM } from "../kit/api.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 test.skipIf(lacks(missingProgram("mkfifo")))("run does not open a FIFO that looks like an abandoned keeper's file", () => {
   const temporary = mkdtempSync(join(tmpdir(), "fifo-"));

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { parseTxnFlags, parseTxnInput } from "../../src/cli/kv/arguments.js";
-import { keysJson, kvJson } from "../../src/cli/kv/json.js";
-import { fromLatin1, leaseId, utf8 } from "../../src/lib/base/index.js";
-import { prefixEnd } from "../../src/store/etcd/api/index.js";
-import { runInProcess } from "../kit/in-process.js";
+import { parseTxnFlags, parseTxnInput } from "../../src/cli/kv/arguments.ts";
+import { keysJson, kvJson } from "../../src/cli/kv/json.ts";
+import { fromLatin1, leaseId, utf8 } from "../../src/lib/base/index.ts";
+import { prefixEnd } from "../../src/store/etcd/api/index.ts";
+import { runInProcess } from "../kit/in-process.ts";
 
 const compareOf = (text: string) => parseTxnFlags({ if: [text] }).compare[0];
 const operationOf = (text: string) => parseTxnFlags({ else: [text] }).failure[0];

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { resolveMasterSettings, withStartedBy } from "../../src/cli/settings.js";
-import { argumentsPath, clusterFilePath } from "../../src/cluster/directory/index.js";
-import { defaultClusterSpec, resolveSpec } from "../../src/cluster/settings/index.js";
+import { resolveMasterSettings, withStartedBy } from "../../src/cli/settings.ts";
+import { argumentsPath, clusterFilePath } from "../../src/cluster/directory/index.ts";
+import { defaultClusterSpec, resolveSpec } from "../../src/cluster/settings/index.ts";
 
 const PROTECTIONS = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };
 

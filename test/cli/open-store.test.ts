@@ -1,6 +1,6 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { withOpenStore } from "../../src/operations/up/listen.js";
+import { withOpenStore } from "../../src/operations/up/listen.ts";
 
 const open = (...clientUrls: readonly string[]) =>
   withOpenStore({ masters: [{ name: "m1", clientUrls }] } as never, { listen: undefined, openStore: "0.0.0.0" });

@@ -1,11 +1,11 @@
 // Control characters in untrusted strings must be escaped before they reach a terminal.
 
 import { expect, test } from "vitest";
-import { processOut } from "../../src/cli/out.js";
-import { formatExplanation } from "../../src/cli/status/why.js";
-import { PLAIN, paint, table } from "../../src/cli/style.js";
-import { createNodeLog } from "../../src/lib/host/node/index.js";
-import { AcceptedFindings, toAcceptFileLines } from "../../src/testing/try/ci/symptoms.js";
+import { processOut } from "../../src/cli/out.ts";
+import { formatExplanation } from "../../src/cli/status/why.ts";
+import { PLAIN, paint, table } from "../../src/cli/style.ts";
+import { createNodeLog } from "../../src/lib/host/node/index.ts";
+import { AcceptedFindings, toAcceptFileLines } from "../../src/testing/try/ci/symptoms.ts";
 
 const HOSTILE = "a\u001b]0;title\u0007b\u009b2J\u001b[8m\rc\u007f\u202e\u2066\u2028";
 const ESCAPED = "a\\u001b]0;title\\u0007b\\u009b2J\\u001b[8m\\u000dc\\u007f\\u202e\\u2066\\u2028";

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { assertContainersSupported, kubeconfigExportCommand } from "../../src/cli/platform.js";
-import { replaceFile, withPatience } from "../../src/cluster/directory/durable-file.js";
-import { isDetached } from "../../src/cluster/processes/spawn.js";
+import { assertContainersSupported, kubeconfigExportCommand } from "../../src/cli/platform.ts";
+import { replaceFile, withPatience } from "../../src/cluster/directory/durable-file.ts";
+import { isDetached } from "../../src/cluster/processes/spawn.ts";
 
 test.each([
   ["linux", "/data/a b", "export KUBECONFIG='/data/a b'"],

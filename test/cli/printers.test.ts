@@ -2,18 +2,18 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { CliError, ERRORS, EXIT, toCliError } from "../../src/cli/errors.js";
-import { errorText } from "../../src/cli/out.js";
-import { killText, readyBlock, statusJson, statusText, statusWide } from "../../src/cli/printers.js";
-import { stateOf } from "../../src/cli/status/ls.js";
-import { holds, unknownNote } from "../../src/cli/status/wait.js";
-import { memberColour, PLAIN, styleFor, table, textWidth } from "../../src/cli/style.js";
-import { logLine } from "../../src/cli/up/report.js";
-import { explain } from "../../src/cli/verbs/explain.js";
-import type { LinkState, MasterStatus } from "../../src/cluster/control/index.js";
-import { addRemoteStatuses, type ClusterView, computeQuorum, type MemberView } from "../../src/cluster/members/index.js";
-import { ConfigError, defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import { EtcdError } from "../../src/store/etcd/api/index.js";
+import { CliError, ERRORS, EXIT, toCliError } from "../../src/cli/errors.ts";
+import { errorText } from "../../src/cli/out.ts";
+import { killText, readyBlock, statusJson, statusText, statusWide } from "../../src/cli/printers.ts";
+import { stateOf } from "../../src/cli/status/ls.ts";
+import { holds, unknownNote } from "../../src/cli/status/wait.ts";
+import { memberColour, PLAIN, styleFor, table, textWidth } from "../../src/cli/style.ts";
+import { logLine } from "../../src/cli/up/report.ts";
+import { explain } from "../../src/cli/verbs/explain.ts";
+import type { LinkState, MasterStatus } from "../../src/cluster/control/index.ts";
+import { addRemoteStatuses, type ClusterView, computeQuorum, type MemberView } from "../../src/cluster/members/index.ts";
+import { ConfigError, defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { EtcdError } from "../../src/store/etcd/api/index.ts";
 
 const STATUS: MasterStatus = {
   name: "m1",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeKeptWrites, describeLosses } from "../../src/cli/machines/recover.js";
+import { describeKeptWrites, describeLosses } from "../../src/cli/machines/recover.ts";
 
 test.each([
   [90, /^all writes after revision 90 are lost; /, /^with all writes up to revision 90; /],

@@ -3,12 +3,12 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { readSecretFlag } from "../../src/cli/secrets.js";
-import { hideSecrets, rerunInNamespaces } from "../../src/cli/terminal/index.js";
-import { ARGUMENTS_VARIABLE } from "../../src/cli/terminal/process-title.js";
-import { withoutSecrets } from "../../src/kube/secrets/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { IS_WINDOWS } from "../kit/systems.js";
+import { readSecretFlag } from "../../src/cli/secrets.ts";
+import { hideSecrets, rerunInNamespaces } from "../../src/cli/terminal/index.ts";
+import { ARGUMENTS_VARIABLE } from "../../src/cli/terminal/process-title.ts";
+import { withoutSecrets } from "../../src/kube/secrets/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_WINDOWS } from "../kit/systems.ts";
 
 let at: Workshop | undefined;
 afterEach(() => at?.close());

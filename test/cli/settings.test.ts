@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { readSettingFlags, resolveUpSettings } from "../../src/cli/settings.js";
-import { readUpSettings } from "../../src/cli/up/flags.js";
-import { findPendingSettings } from "../../src/operations/up/plan.js";
+import { readSettingFlags, resolveUpSettings } from "../../src/cli/settings.ts";
+import { readUpSettings } from "../../src/cli/up/flags.ts";
+import { findPendingSettings } from "../../src/operations/up/plan.ts";
 
 test("a flag overrides its variable, and paths begin in the working directory", () => {
   const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };

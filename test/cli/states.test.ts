@@ -1,30 +1,30 @@
 // Each state of a cluster meets what the commands print about it. `test/integration/outages.test.ts` has the cells that need processes.
 import { describe, expect, test, vi } from "vitest";
-import type { Out } from "../../src/cli/out.js";
-import { killText, statusText } from "../../src/cli/printers.js";
-import { dataDirOf } from "../../src/cli/resolve.js";
-import { status as statusCommand } from "../../src/cli/status/status.js";
-import { holds } from "../../src/cli/status/wait.js";
-import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/store-target.js";
-import { PLAIN } from "../../src/cli/style.js";
-import { alreadyRunningText } from "../../src/cli/up/running.js";
-import { heal } from "../../src/cli/verbs/faults.js";
-import { chooseAll } from "../../src/cli/verbs/kill.js";
-import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.js";
-import { chaosSocketPath, signal } from "../../src/cluster/directory/index.js";
-import { type ClusterView, computeQuorum, createDeadlockCheck, type MemberView } from "../../src/cluster/members/index.js";
-import { DEADLOCK_CONFIRM_MS } from "../../src/cluster/members/limits.js";
-import { defaultClusterSpec, resolveFix } from "../../src/cluster/settings/index.js";
-import { summarizeQuorum } from "../../src/dashboard/ui/parts/masters.js";
-import { frameOf } from "../../src/master/dashboard/quorum.js";
-import { judgeCluster } from "../../src/operations/doctor/probes.js";
-import { measureFailover, observeLocalCluster, observeWholeCluster } from "../../src/operations/observe/index.js";
-import { isOutage } from "../../src/operations/up/running.js";
-import { folderFor } from "../kit/folder.js";
+import type { Out } from "../../src/cli/out.ts";
+import { killText, statusText } from "../../src/cli/printers.ts";
+import { dataDirOf } from "../../src/cli/resolve.ts";
+import { status as statusCommand } from "../../src/cli/status/status.ts";
+import { holds } from "../../src/cli/status/wait.ts";
+import { adviseOnLostQuorum, provesLostQuorum } from "../../src/cli/store-target.ts";
+import { PLAIN } from "../../src/cli/style.ts";
+import { alreadyRunningText } from "../../src/cli/up/running.ts";
+import { heal } from "../../src/cli/verbs/faults.ts";
+import { chooseAll } from "../../src/cli/verbs/kill.ts";
+import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.ts";
+import { chaosSocketPath, signal } from "../../src/cluster/directory/index.ts";
+import { type ClusterView, computeQuorum, createDeadlockCheck, type MemberView } from "../../src/cluster/members/index.ts";
+import { DEADLOCK_CONFIRM_MS } from "../../src/cluster/members/limits.ts";
+import { defaultClusterSpec, resolveFix } from "../../src/cluster/settings/index.ts";
+import { summarizeQuorum } from "../../src/dashboard/ui/parts/masters.ts";
+import { frameOf } from "../../src/master/dashboard/quorum.ts";
+import { judgeCluster } from "../../src/operations/doctor/probes.ts";
+import { measureFailover, observeLocalCluster, observeWholeCluster } from "../../src/operations/observe/index.ts";
+import { isOutage } from "../../src/operations/up/running.ts";
+import { folderFor } from "../kit/folder.ts";
 
-vi.mock("../../src/cluster/control/control-client.js");
-vi.mock("../../src/cluster/directory/process-state.js");
-vi.mock("../../src/operations/observe/view.js", async (original) => ({
+vi.mock("../../src/cluster/control/control-client.ts");
+vi.mock("../../src/cluster/directory/process-state.ts");
+vi.mock("../../src/operations/observe/view.ts", async (original) => ({
   ...(await original<object>()),
   observeLocalCluster: vi.fn(),
   observeWholeCluster: vi.fn(),

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { estimateMs } from "../../src/cli/try/estimate.js";
-import { junitErrorText } from "../../src/cli/try/junit.js";
-import type { TryReport } from "../../src/cli/try/report.js";
-import { reportJson } from "../../src/cli/try/report-json.js";
-import { junitText } from "../../src/cli/try/report-junit.js";
+import { estimateMs } from "../../src/cli/try/estimate.ts";
+import { junitErrorText } from "../../src/cli/try/junit.ts";
+import type { TryReport } from "../../src/cli/try/report.ts";
+import { reportJson } from "../../src/cli/try/report-json.ts";
+import { junitText } from "../../src/cli/try/report-junit.ts";
 
 test("a JUnit report has only characters that XML allows", () => {
   const text = junitErrorText([], "a\uFFFF\uFFFE\u0001<\u{1F600}");

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { serveControl } from "../../src/cluster/control/index.js";
-import { statusOf } from "../../src/cluster/members/index.js";
+import { serveControl } from "../../src/cluster/control/index.ts";
+import { statusOf } from "../../src/cluster/members/index.ts";
 
 test("a master on a busy machine, which takes a second to answer, is not taken for one that is lost", async () => {
   const directory = mkdtempSync(join(tmpdir(), "trimast-view-"));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { holds } from "../../src/cli/status/wait.js";
-import type { ClusterView } from "../../src/cluster/members/index.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
+import { holds } from "../../src/cli/status/wait.ts";
+import type { ClusterView } from "../../src/cluster/members/index.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
 
 test.each([
   ["ready", [], true],

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import { addClusterSelectionFlags, choosesClusterByFlag, directoryOf } from "../../src/cli/which-cluster.js";
+import { addClusterSelectionFlags, choosesClusterByFlag, directoryOf } from "../../src/cli/which-cluster.ts";
 
 function chosen(...args: readonly string[]): unknown {
   const command = choosesClusterByFlag(addClusterSelectionFlags(new Command())).option("--root-dir <dir>");

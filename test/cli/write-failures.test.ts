@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { toCliError } from "../../src/cli/errors.js";
-import { CLUSTER_KINDS, resolveFix } from "../../src/cluster/settings/advice.js";
-import { translateLevelError } from "../../src/store/backend/failures.js";
+import { toCliError } from "../../src/cli/errors.ts";
+import { CLUSTER_KINDS, resolveFix } from "../../src/cluster/settings/advice.ts";
+import { translateLevelError } from "../../src/store/backend/failures.ts";
 
 const systemError = (code: string, syscall: string, path?: string): Error =>
   Object.assign(new Error(`${code}: refused, ${syscall}`), { code, syscall, ...(path === undefined ? {} : { path }) });

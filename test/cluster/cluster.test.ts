@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
-import { ControlRefused, ControlUnreachable, controlGet, controlPost, serveControl } from "../../src/cluster/control/index.js";
+import { ControlRefused, ControlUnreachable, controlGet, controlPost, serveControl } from "../../src/cluster/control/index.ts";
 import {
   type ClusterFile,
   ClusterFileBroken,
@@ -18,7 +18,7 @@ import {
   signal,
   updateClusterFile,
   withMaster,
-} from "../../src/cluster/directory/index.js";
+} from "../../src/cluster/directory/index.ts";
 import {
   describePortOwner,
   findExposedUrls,
@@ -27,11 +27,11 @@ import {
   isPortOfOthers,
   ownerOfPort,
   withFreePorts,
-} from "../../src/cluster/processes/index.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import type { TlsSide } from "../../src/lib/host/index.js";
-import { getProcessRef } from "../../src/lib/host/process/index.js";
-import { IS_WINDOWS } from "../kit/systems.js";
+} from "../../src/cluster/processes/index.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import type { TlsSide } from "../../src/lib/host/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
+import { IS_WINDOWS } from "../kit/systems.ts";
 
 const directories: string[] = [];
 function directory(): string {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { CommandLockTimeout, lockCommands } from "../../src/cluster/directory/index.js";
+import { CommandLockTimeout, lockCommands } from "../../src/cluster/directory/index.ts";
 
 test.each([process.platform, "darwin"])(
   "one command at a time holds the lock, also while it creates the directory (%s)",

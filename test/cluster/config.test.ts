@@ -14,10 +14,10 @@ import {
   ROLES,
   readClusterConfig,
   resolveSpec,
-} from "../../src/cluster/settings/index.js";
-import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
-import { COST } from "../../src/master/process/auth/passwords.js";
-import { MEMBER_LIMITS } from "../../src/store/etcd/member/index.js";
+} from "../../src/cluster/settings/index.ts";
+import { parseClusterConfig } from "../../src/cluster/settings/parse.ts";
+import { COST } from "../../src/master/process/auth/passwords.ts";
+import { MEMBER_LIMITS } from "../../src/store/etcd/member/index.ts";
 
 const HEAD = "apiVersion: trimast.dev/v1alpha1\nkind: Cluster\n";
 const ONE = "  masters:\n    - name: m1\n      client: 127.0.0.1:2379\n      peer: 127.0.0.1:2380\n";

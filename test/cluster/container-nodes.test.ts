@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { containerNodes, firstName } from "../../src/cluster/processes/container-nodes.js";
+import { containerNodes, firstName } from "../../src/cluster/processes/container-nodes.ts";
 
 let dataDir: string;
 beforeEach(() => {

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { addContext, removeContext } from "../../src/cluster/context/context.js";
-import { ensurePki } from "../../src/cluster/pki/index.js";
-import { type ClusterSpec, defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import { HAS_MODES } from "../kit/systems.js";
+import { addContext, removeContext } from "../../src/cluster/context/context.ts";
+import { ensurePki } from "../../src/cluster/pki/index.ts";
+import { type ClusterSpec, defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { HAS_MODES } from "../kit/systems.ts";
 
 let root = "";
 beforeEach(() => {

@@ -1,9 +1,9 @@
 import { cpSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readClusterFile, updateClusterFile } from "../../src/cluster/directory/index.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import { folderFor } from "../kit/folder.js";
+import { readClusterFile, updateClusterFile } from "../../src/cluster/directory/index.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { folderFor } from "../kit/folder.ts";
 
 const MASTER = { name: "m1", pid: 1, startedAt: "1", socket: "m1.sock" };
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { ensurePki, type FrontProxy, readPki } from "../../src/cluster/pki/index.js";
-import { HAS_MODES } from "../kit/systems.js";
+import { ensurePki, type FrontProxy, readPki } from "../../src/cluster/pki/index.ts";
+import { HAS_MODES } from "../kit/systems.ts";
 
 let directory: string;
 beforeEach(() => {

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse } from "yaml";
-import { ensurePki, kubeconfigPath } from "../../src/cluster/pki/index.js";
-import { contextName } from "../../src/cluster/pki/kubeconfig.js";
+import { ensurePki, kubeconfigPath } from "../../src/cluster/pki/index.ts";
+import { contextName } from "../../src/cluster/pki/kubeconfig.ts";
 
 const root = mkdtempSync(join(tmpdir(), "trimast-kubeconfig-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

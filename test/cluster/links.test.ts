@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { connectedMajority } from "../../src/cluster/processes/index.js";
+import { connectedMajority } from "../../src/cluster/processes/index.ts";
 
 test.each([
   [[], ["m0"]],

@@ -4,14 +4,14 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { controlGet, serveControl } from "../../src/cluster/control/index.js";
-import { DirectoryLocked } from "../../src/cluster/directory/index.js";
-import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.js";
-import { lockFile } from "../../src/lib/host/node/lock-file.js";
-import { folderFor } from "../kit/folder.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
+import { controlGet, serveControl } from "../../src/cluster/control/index.ts";
+import { DirectoryLocked } from "../../src/cluster/directory/index.ts";
+import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.ts";
+import { lockFile } from "../../src/lib/host/node/lock-file.ts";
+import { folderFor } from "../kit/folder.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
 
 const needsFlock = test.skipIf(lacks(missingProgram("flock")));
 

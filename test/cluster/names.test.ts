@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { claimName, clustersFolder, listNamedClusters, unregisterClusterName } from "../../src/cluster/directory/index.js";
-import { IS_WINDOWS } from "../kit/systems.js";
+import { claimName, clustersFolder, listNamedClusters, unregisterClusterName } from "../../src/cluster/directory/index.ts";
+import { IS_WINDOWS } from "../kit/systems.ts";
 
 let root = "";
 const VARIABLE = IS_WINDOWS ? "LOCALAPPDATA" : "XDG_DATA_HOME";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { formatNodeRange, lowestFree, nextFirst } from "../../src/cluster/directory/node-groups.js";
+import { formatNodeRange, lowestFree, nextFirst } from "../../src/cluster/directory/node-groups.ts";
 
 const ranges = (text: string) =>
   text === "" ? [] : text.split(" ").map((part) => ({ first: Number(part.split("+")[0]), count: Number(part.split("+")[1]) }));

@@ -1,5 +1,5 @@
-import { keepOwnLogShort } from "../../src/cluster/processes/index.js";
-import { createNodeLog } from "../../src/lib/host/node/index.js";
+import { keepOwnLogShort } from "../../src/cluster/processes/index.ts";
+import { createNodeLog } from "../../src/lib/host/node/index.ts";
 
 /** Logs numbered lines, many at a time, and looks after its log like a master. */
 const [argumentsFile = "", lines = "0"] = process.argv.slice(2);

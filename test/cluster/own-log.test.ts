@@ -5,7 +5,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { openLog } from "../../src/cluster/processes/spawn.js";
+import { openLog } from "../../src/cluster/processes/spawn.ts";
 
 let dataDir = "";
 let file = "";

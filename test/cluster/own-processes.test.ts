@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { processPlans } from "../../src/cluster/processes/index.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
+import { processPlans } from "../../src/cluster/processes/index.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
 
 const spec = { ...defaultClusterSpec(3), nodes: 2 };
 const added = { first: 1, count: 1, stages: [] };

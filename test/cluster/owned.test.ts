@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import * as directory from "../../src/cluster/directory/index.js";
-import { OWN_PROCESSES, processName } from "../../src/cluster/settings/index.js";
+import * as directory from "../../src/cluster/directory/index.ts";
+import { OWN_PROCESSES, processName } from "../../src/cluster/settings/index.ts";
 
 const { clusterFolder, listUnrelatedFiles, ownedPath, removeTrimastFiles } = directory;
 const HEX = "0a".repeat(32);

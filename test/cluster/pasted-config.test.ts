@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
+import { parseClusterConfig } from "../../src/cluster/settings/parse.ts";
 
 const TEXT = readFileSync(new URL("../../cluster-configs/three-masters.yaml", import.meta.url), "utf8");
 const parse = (text: string) => parseClusterConfig(text, "c.yaml");

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { ensurePki, KeyDamaged, type Pki } from "../../src/cluster/pki/index.js";
-import { HAS_MODES } from "../kit/systems.js";
+import { ensurePki, KeyDamaged, type Pki } from "../../src/cluster/pki/index.ts";
+import { HAS_MODES } from "../kit/systems.ts";
 
 const DAY_MS = 86_400_000;
 const SERVER = "https://127.0.0.1:6443";

@@ -1,10 +1,10 @@
 import { Socket } from "node:dgram";
 import { afterEach, beforeEach, expect, type MockInstance, test, vi } from "vitest";
-import { PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../../src/cluster/limits/index.js";
+import { PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../../src/cluster/limits/index.ts";
 
 let copies = 0;
 /** Each copy of the module behaves as another process with the same pid, as in two containers on the host's network. */
-async function newChooser(): Promise<typeof import("../../src/cluster/processes/port-blocks.js").reservePortBlock> {
+async function newChooser(): Promise<typeof import("../../src/cluster/processes/port-blocks.ts").reservePortBlock> {
   const path = `../../src/cluster/processes/port-blocks.js?copy=${++copies}`;
   return (await import(path)).reservePortBlock;
 }

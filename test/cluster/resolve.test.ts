@@ -13,8 +13,8 @@ import {
   SERVING,
   type SpecSources,
   throwIfTlsRestrictionsDiffer,
-} from "../../src/cluster/settings/index.js";
-import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
+} from "../../src/cluster/settings/index.ts";
+import { parseClusterConfig } from "../../src/cluster/settings/parse.ts";
 
 const master = (n: number) => ({ name: `m${n}`, client: `127.0.0.1:70${n}1`, peer: `127.0.0.1:70${n}2`, apiserver: `127.0.0.1:70${n}3` });
 const file = (keys: object) =>

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Level } from "level";
 import { expect, onTestFinished, test } from "vitest";
-import { closeStrayDescriptors } from "../../src/cluster/processes/child-start.js";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { closeStrayDescriptors } from "../../src/cluster/processes/child-start.ts";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 test.skipIf(lacks(missingLinux()))("a child closes a store's files, but not others that native code has open", async () => {
   const folder = mkdtempSync(join(tmpdir(), "trimast-stray-"));

@@ -6,14 +6,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readUpSettings } from "../../src/cli/up/flags.js";
-import { isAlive } from "../../src/cluster/directory/index.js";
-import { prepareCertificates } from "../../src/cluster/pki/index.js";
-import { Supervisor } from "../../src/cluster/processes/index.js";
-import { getProcessRef } from "../../src/lib/host/process/index.js";
-import { planUp } from "../../src/operations/up/plan.js";
-import { IS_WINDOWS } from "../kit/systems.js";
-import { until } from "../kit/until.js";
+import { readUpSettings } from "../../src/cli/up/flags.ts";
+import { isAlive } from "../../src/cluster/directory/index.ts";
+import { prepareCertificates } from "../../src/cluster/pki/index.ts";
+import { Supervisor } from "../../src/cluster/processes/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
+import { planUp } from "../../src/operations/up/plan.ts";
+import { IS_WINDOWS } from "../kit/systems.ts";
+import { until } from "../kit/until.ts";
 
 let dataDir = "";
 beforeEach(() => {

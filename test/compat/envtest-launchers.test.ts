@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeLaunchers } from "../../src/compat/envtest/index.js";
+import { writeLaunchers } from "../../src/compat/envtest/index.ts";
 
 test("a launcher starts a program whose path has a quote and a line break", () => {
   const folder = mkdtempSync(join(tmpdir(), "launchers-it's\n"));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { index, term, utf8, utf8Text } from "../../src/lib/base/index.js";
-import type { Backend, CheckpointMeta } from "../../src/store/backend/index.js";
+import { index, term, utf8, utf8Text } from "../../src/lib/base/index.ts";
+import type { Backend, CheckpointMeta } from "../../src/store/backend/index.ts";
 
 export interface BackendBed {
   /** A backend in the same place as before, which must be closed. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type Bytes, utf8, utf8Text } from "../../src/lib/base/index.js";
-import { type Disk, DiskError } from "../../src/lib/host/index.js";
+import { type Bytes, utf8, utf8Text } from "../../src/lib/base/index.ts";
+import { type Disk, DiskError } from "../../src/lib/host/index.ts";
 
 async function codeOf(work: Promise<unknown>): Promise<string> {
   try {

@@ -1,4 +1,4 @@
-import { clusterId, fromLatin1, index, latin1, leaseId, memberId, revision, term } from "../../src/lib/base/index.js";
+import { clusterId, fromLatin1, index, latin1, leaseId, memberId, revision, term } from "../../src/lib/base/index.ts";
 import {
   type CallContext,
   type EtcdApi,
@@ -12,10 +12,10 @@ import {
   type WatchSink,
   type WatchStream,
   type WithHeader,
-} from "../../src/store/etcd/api/index.js";
-import type { MvccCommand } from "../../src/store/mvcc/index.js";
-import { Model } from "./model.js";
-import { ModelAuth } from "./model-auth.js";
+} from "../../src/store/etcd/api/index.ts";
+import type { MvccCommand } from "../../src/store/mvcc/index.ts";
+import { Model } from "./model.ts";
+import { ModelAuth } from "./model-auth.ts";
 
 const LEASE_TTL_MIN_SECONDS = 2;
 const TXN_OPS_MAX = 128;

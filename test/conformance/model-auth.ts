@@ -1,5 +1,5 @@
 import { compareSync } from "bcryptjs";
-import { latin1 } from "../../src/lib/base/index.js";
+import { latin1 } from "../../src/lib/base/index.ts";
 import {
   type AuthApi,
   type CallContext,
@@ -11,7 +11,7 @@ import {
   type RequestOp,
   type ResponseHeader,
   type TxnRequest,
-} from "../../src/store/etcd/api/index.js";
+} from "../../src/store/etcd/api/index.ts";
 
 interface ModelUser {
   password: string | undefined;

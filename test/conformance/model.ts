@@ -1,4 +1,4 @@
-import { fromLatin1, latin1, leaseId, NO_BYTES, NO_LEASE, revision } from "../../src/lib/base/index.js";
+import { fromLatin1, latin1, leaseId, NO_BYTES, NO_LEASE, revision } from "../../src/lib/base/index.ts";
 import type {
   Compare,
   DeleteRangeRequest,
@@ -14,8 +14,8 @@ import type {
   TxnRequest,
   TxnResult,
   WatchEvent,
-} from "../../src/store/etcd/api/index.js";
-import type { ApplyOutcome, MvccCommand } from "../../src/store/mvcc/index.js";
+} from "../../src/store/etcd/api/index.ts";
+import type { ApplyOutcome, MvccCommand } from "../../src/store/mvcc/index.ts";
 
 interface Kv {
   readonly key: string;

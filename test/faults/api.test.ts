@@ -3,7 +3,7 @@ import { connect } from "node:http2";
 import { request as requestHttp1 } from "node:https";
 import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { FaultKind } from "../../src/faults/table/index.js";
+import type { FaultKind } from "../../src/faults/table/index.ts";
 import {
   type FaultOptions,
   fromKubeconfig,
@@ -11,10 +11,10 @@ import {
   startCluster,
   type TestCluster,
   type VirtualCluster,
-} from "../../src/testing/cluster/index.js";
-import { until } from "../kit/until.js";
-import { isOpen, webSocket } from "../kit/upgrades.js";
-import { kindsOf, outcomeOf, virtualCluster } from "./kit.js";
+} from "../../src/testing/cluster/index.ts";
+import { until } from "../kit/until.ts";
+import { isOpen, webSocket } from "../kit/upgrades.ts";
+import { kindsOf, outcomeOf, virtualCluster } from "./kit.ts";
 
 const user = "app";
 const appOf = (cluster: TestCluster) => cluster.as(user, ["system:masters"]);

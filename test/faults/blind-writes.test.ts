@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { RESOURCES, startCluster } from "../../src/testing/cluster/index.js";
-import { virtualCluster } from "./kit.js";
+import { RESOURCES, startCluster } from "../../src/testing/cluster/index.ts";
+import { virtualCluster } from "./kit.ts";
 
 const object = (data: string, metadata = {}) => ({ metadata: { name: "a", ...metadata }, data: { value: data } });
 

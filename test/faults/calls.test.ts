@@ -3,9 +3,9 @@ import * as http from "node:http";
 import * as http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { type Call, ConnectionFollower } from "../../src/faults/calls/index.js";
-import { classifyRequest } from "../../src/faults/calls/methods.js";
-import { until } from "../kit/until.js";
+import { type Call, ConnectionFollower } from "../../src/faults/calls/index.ts";
+import { classifyRequest } from "../../src/faults/calls/methods.ts";
+import { until } from "../kit/until.ts";
 
 async function listen(server: Server): Promise<number> {
   await once(server.listen(0, "127.0.0.1"), "listening");

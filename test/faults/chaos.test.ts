@@ -6,10 +6,10 @@ import {
   MINORITY_ATTACKS,
   Nemesis,
   WriteAudit,
-} from "../../src/faults/chaos/index.js";
-import { formatRange } from "../../src/faults/store/subjects.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { CommittedLog } from "../chaos/committed-log.js";
+} from "../../src/faults/chaos/index.ts";
+import { formatRange } from "../../src/faults/store/subjects.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { CommittedLog } from "../chaos/committed-log.ts";
 
 async function play(seed: number, count: number, leader: string | undefined) {
   const harmed = new Set<string>();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { MisconductDetector, RETRIES_MAX, summarizeClients } from "../../src/faults/conduct/index.js";
-import { type ClientEvent, type ClientsReport, LEASES } from "../../src/faults/table/index.js";
+import { MisconductDetector, RETRIES_MAX, summarizeClients } from "../../src/faults/conduct/index.ts";
+import { type ClientEvent, type ClientsReport, LEASES } from "../../src/faults/table/index.ts";
 
 const event = (fields: object): ClientEvent =>
   ({ side: "api", user: "a", verb: "", resource: "pods", subresource: "", name: "", atMs: 0, ...fields }) as ClientEvent;

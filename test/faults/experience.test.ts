@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Call } from "../../src/faults/calls/index.js";
-import { Experience, lengthOf, type Outage, Outages } from "../../src/faults/experience/index.js";
+import type { Call } from "../../src/faults/calls/index.ts";
+import { Experience, lengthOf, type Outage, Outages } from "../../src/faults/experience/index.ts";
 
 const FAULT = { startMs: 10_000, healedMs: 20_000 };
 const PARTY = { side: "store", instance: "", agent: "a" } as const;

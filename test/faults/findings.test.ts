@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import type { Call } from "../../src/faults/calls/index.js";
-import { createAttacks, type Masters, Nemesis, ServiceCheck, type Stage } from "../../src/faults/chaos/index.js";
-import type { Entry } from "../../src/faults/findings/entries.js";
-import { ClientObserver, toFaultId } from "../../src/faults/findings/index.js";
-import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
+import type { Call } from "../../src/faults/calls/index.ts";
+import { createAttacks, type Masters, Nemesis, ServiceCheck, type Stage } from "../../src/faults/chaos/index.ts";
+import type { Entry } from "../../src/faults/findings/entries.ts";
+import { ClientObserver, toFaultId } from "../../src/faults/findings/index.ts";
+import { type FaultKind, LEASES, validateFault } from "../../src/faults/table/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import { RelayedCalls } from "../../src/testing/chaos/relayed.ts";
 
 const CLIENT = { side: "store", user: "app", agent: "a" } as const;
 const at = (second: number, master: string, details: object) =>

@@ -1,10 +1,10 @@
 // Tier quick: it is pure.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "../../src/faults/calls/keys.js";
-import { classifyRequest, isProbe } from "../../src/faults/calls/methods.js";
-import { AuthService, KVService, WatchService } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { RUN_SEED } from "../kit/seeds.js";
+import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "../../src/faults/calls/keys.ts";
+import { classifyRequest, isProbe } from "../../src/faults/calls/methods.ts";
+import { AuthService, KVService, WatchService } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { RUN_SEED } from "../kit/seeds.ts";
 
 const key = Buffer.from("jobs/1");
 const value = Buffer.alloc(2_000);

@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
-import { FAULT_KINDS, type FaultKind, getFaultDefinition, type Side } from "../../src/faults/table/index.js";
-import { type ClusterOptions, startCluster, type VirtualCluster } from "../../src/testing/cluster/index.js";
+import { FAULT_KINDS, type FaultKind, getFaultDefinition, type Side } from "../../src/faults/table/index.ts";
+import { type ClusterOptions, startCluster, type VirtualCluster } from "../../src/testing/cluster/index.ts";
 
 export async function virtualCluster(options: ClusterOptions = {}): Promise<VirtualCluster> {
   const cluster = await startCluster({ time: "virtual", ...options });

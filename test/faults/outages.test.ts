@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { FaultKind } from "../../src/faults/table/index.js";
-import { startCluster } from "../../src/testing/cluster/index.js";
-import { outcomeOf } from "./kit.js";
+import type { FaultKind } from "../../src/faults/table/index.ts";
+import { startCluster } from "../../src/testing/cluster/index.ts";
+import { outcomeOf } from "./kit.ts";
 
 const user = "app";
 

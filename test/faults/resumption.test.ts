@@ -6,9 +6,9 @@ import {
   type EventsQuery,
   type FaultSpan,
   WatchResumptionTracker,
-} from "../../src/faults/resumption/index.js";
-import { type ClientEvent, LEASES, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
-import { utf8 } from "../../src/lib/base/index.js";
+} from "../../src/faults/resumption/index.ts";
+import { type ClientEvent, LEASES, type Scope, singleKeyScope } from "../../src/faults/table/index.ts";
+import { utf8 } from "../../src/lib/base/index.ts";
 
 const SCOPE: Scope = { start: "k/", end: "k0" };
 const SUBJECT = { side: "store", user: "app", verb: "watch", resource: "k/*", subresource: "", name: "" };

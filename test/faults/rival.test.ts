@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type Change, checkLostUpdate } from "../../src/faults/search/index.js";
-import { type ClientEvent, COMPETING_WRITER } from "../../src/faults/table/index.js";
+import { type Change, checkLostUpdate } from "../../src/faults/search/index.ts";
+import { type ClientEvent, COMPETING_WRITER } from "../../src/faults/table/index.ts";
 
 function version(revision: number, isMarked: boolean, name = "a"): Change {
   const metadata = { uid: name, annotations: isMarked ? { [COMPETING_WRITER.annotation]: "a" } : {} };

@@ -18,8 +18,8 @@ import {
   isExtraLeasedKey,
   PLAN_KINDS,
   type StepRecord,
-} from "../../src/faults/search/index.js";
-import { type ClientEvent, FAULT_KINDS, getFaultDefinition, LEASES, validateFault } from "../../src/faults/table/index.js";
+} from "../../src/faults/search/index.ts";
+import { type ClientEvent, FAULT_KINDS, getFaultDefinition, LEASES, validateFault } from "../../src/faults/table/index.ts";
 
 const uid = (n: number): string => `00000000-0000-0000-0000-${String(n).padStart(12, "0")}`;
 const object = (resource: string, name: string, body = {}, metadata = {}): Item => ({

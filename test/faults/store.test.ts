@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, onTestFinished, test } from "vitest";
-import type { FaultKind } from "../../src/faults/table/index.js";
-import { leaseId, NO_BYTES, utf8, utf8Text } from "../../src/lib/base/index.js";
+import type { FaultKind } from "../../src/faults/table/index.ts";
+import { leaseId, NO_BYTES, utf8, utf8Text } from "../../src/lib/base/index.ts";
 import {
   type CallContext,
   type EtcdApi,
@@ -9,11 +9,11 @@ import {
   putRequest,
   rangeRequest,
   type WatchCreateRequest,
-} from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
-import { type FaultOptions, startCluster } from "../../src/testing/cluster/index.js";
-import { until } from "../kit/until.js";
-import { kindsOf, outcomeOf } from "./kit.js";
+} from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.ts";
+import { type FaultOptions, startCluster } from "../../src/testing/cluster/index.ts";
+import { until } from "../kit/until.ts";
+import { kindsOf, outcomeOf } from "./kit.ts";
 
 /** Store faults are injected only at a port, so these tests use gRPC and run in real time. */
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { createAttacks, toFlagName } from "../../src/faults/chaos/index.js";
-import { Injector } from "../../src/faults/injector/index.js";
-import { BUFFERED_BYTES_MAX, FAULTS_MAX, JOURNAL_EVENTS_MAX, OBSERVE_MS } from "../../src/faults/injector/limits.js";
+import { createAttacks, toFlagName } from "../../src/faults/chaos/index.ts";
+import { Injector } from "../../src/faults/injector/index.ts";
+import { BUFFERED_BYTES_MAX, FAULTS_MAX, JOURNAL_EVENTS_MAX, OBSERVE_MS } from "../../src/faults/injector/limits.ts";
 import {
   CHAOS_FAULTS,
   type ClientFault,
@@ -12,8 +12,8 @@ import {
   matchesRequest,
   type RequestAttributes,
   validateFault,
-} from "../../src/faults/table/index.js";
-import { Schedule, SimClock } from "../../src/lib/host/sim/index.js";
+} from "../../src/faults/table/index.ts";
+import { Schedule, SimClock } from "../../src/lib/host/sim/index.ts";
 
 const FAULT: ClientFault = { kind: "write-error", side: "api", user: "app" };
 const WRITE: RequestAttributes = { side: "api", user: "app", verb: "update", resource: "pods", subresource: "", name: "default/a" };

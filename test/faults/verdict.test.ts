@@ -1,10 +1,10 @@
 // Tier quick: it is pure.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { adviceFor, FINDING_KINDS, type Finding } from "../../src/faults/findings/index.js";
-import { decide, type Evidence, type FaultEvidence, type Policy, SOURCES } from "../../src/faults/verdict/index.js";
-import { mergeEvidence } from "../../src/testing/chaos/merge.js";
-import { RUN_SEED } from "../kit/seeds.js";
+import { adviceFor, FINDING_KINDS, type Finding } from "../../src/faults/findings/index.ts";
+import { decide, type Evidence, type FaultEvidence, type Policy, SOURCES } from "../../src/faults/verdict/index.ts";
+import { mergeEvidence } from "../../src/testing/chaos/merge.ts";
+import { RUN_SEED } from "../kit/seeds.ts";
 
 const WORKING = { records: 1, problems: [] };
 const KILL: FaultEvidence = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { WaitCheck } from "../../src/faults/findings/waits.js";
+import { WaitCheck } from "../../src/faults/findings/waits.ts";
 
 const call = (master: string, fromSecond: number, toSecond: number, outcome = "answered") => ({
   ...{ method: "Put", key: "k", master, outcome, expects: "response", startMs: fromSecond * 1_000, endMs: toSecond * 1_000 },

@@ -1,11 +1,11 @@
 // Calibrates the checker with histories that Kubernetes' own controller manager and scheduler have played.
 import { expect, test } from "vitest";
-import { EXCEPTIONS, ONLY_OF_KUBERNETES } from "./checker/exceptions.js";
-import { inOrder, judge, RULE_NAMES } from "./checker/judge.js";
-import { FORGERIES } from "./forgeries.js";
-import { midwayHistoriesOf } from "./play/play.js";
-import { compareSnapshots } from "./play/snapshots.js";
-import { differencesOf, loadKubernetesRecordings } from "./recordings.js";
+import { EXCEPTIONS, ONLY_OF_KUBERNETES } from "./checker/exceptions.ts";
+import { inOrder, judge, RULE_NAMES } from "./checker/judge.ts";
+import { FORGERIES } from "./forgeries.ts";
+import { midwayHistoriesOf } from "./play/play.ts";
+import { compareSnapshots } from "./play/snapshots.ts";
+import { differencesOf, loadKubernetesRecordings } from "./recordings.ts";
 
 const recordings = loadKubernetesRecordings();
 const judgments = recordings.map(judge);

@@ -1,6 +1,6 @@
-import type { Change, Kind } from "./checker/history.js";
-import type { RuleName } from "./checker/judge.js";
-import { HOST } from "./play/machines.js";
+import type { Change, Kind } from "./checker/history.ts";
+import type { RuleName } from "./checker/judge.ts";
+import { HOST } from "./play/machines.ts";
 
 type Forgery = (change: Change) => readonly Change[];
 

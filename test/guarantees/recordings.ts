@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import { type Change, type History, isKind, revisionOf, scopeOf } from "./checker/history.js";
-import { inOrder, judge } from "./checker/judge.js";
-import { disruptionOf, imageOf, isDeleting, isReady, isWorkload } from "./checker/objects.js";
-import { isMidway, type Recording, scopeOfSeed, storyOf } from "./play/play.js";
-import { compareSnapshots } from "./play/snapshots.js";
+import { type Change, type History, isKind, revisionOf, scopeOf } from "./checker/history.ts";
+import { inOrder, judge } from "./checker/judge.ts";
+import { disruptionOf, imageOf, isDeleting, isReady, isWorkload } from "./checker/objects.ts";
+import { isMidway, type Recording, scopeOfSeed, storyOf } from "./play/play.ts";
+import { compareSnapshots } from "./play/snapshots.ts";
 
 const OF_KUBERNETES = "test/guarantees/kubernetes";
 /** The highest quality takes a minute for a hundred histories. */

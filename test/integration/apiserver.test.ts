@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { TestApi } from "../kit/api.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** The Kubernetes API of real masters: raw requests, and kubectl where it is installed. */
 

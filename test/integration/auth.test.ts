@@ -2,18 +2,18 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from "vitest";
-import type { StoreSettings } from "../../src/cluster/settings/index.js";
-import { fromLatin1, NO_BYTES, NO_LEASE } from "../../src/lib/base/index.js";
-import { type CallContext, type Credentials, EtcdError, type PutRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestApi } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { addMember, TestCluster, type TestMaster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import type { StoreSettings } from "../../src/cluster/settings/index.ts";
+import { fromLatin1, NO_BYTES, NO_LEASE } from "../../src/lib/base/index.ts";
+import { type CallContext, type Credentials, EtcdError, type PutRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { addMember, TestCluster, type TestMaster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** Auth on whole clusters: what every member knows, what survives, and what clients do about it. */
 

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { VERSION } from "../../src/cluster/settings/index.js";
-import { listBackups } from "../../src/master/backups/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import { VERSION } from "../../src/cluster/settings/index.ts";
+import { listBackups } from "../../src/master/backups/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../dist/trimast.js");
 const D = ["--data-dir", "d"] as const;

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
+import { Workshop } from "../kit/command-line.ts";
 
 let at: Workshop;
 beforeAll(() => {

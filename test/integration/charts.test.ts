@@ -2,12 +2,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { Helm, helmProgram } from "../kit/helm.js";
-import { longCases } from "../kit/long.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { TestApi } from "../kit/api.ts";
+import { Helm, helmProgram } from "../kit/helm.ts";
+import { longCases } from "../kit/long.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 /** Charts as people write them (test/charts) through their whole lives, by helm 3, which merges, and helm 4, which applies. */
 const MAJORS = [...longCases([3] as const), 4] as const;

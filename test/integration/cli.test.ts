@@ -3,15 +3,15 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmdirSync
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type ClusterFile, isAlive, signal } from "../../src/cluster/directory/index.js";
-import { getProcessRef } from "../../src/lib/host/process/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { type Ended, runCommand } from "../kit/commands.js";
-import { doneInProcess, runInProcess } from "../kit/in-process.js";
-import { addMember, removeMember } from "../kit/masters.js";
-import { freePorts } from "../kit/ports.js";
-import { awakeMs, until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { type ClusterFile, isAlive, signal } from "../../src/cluster/directory/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { type Ended, runCommand } from "../kit/commands.ts";
+import { doneInProcess, runInProcess } from "../kit/in-process.ts";
+import { addMember, removeMember } from "../kit/masters.ts";
+import { freePorts } from "../kit/ports.ts";
+import { awakeMs, until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
 

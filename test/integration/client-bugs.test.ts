@@ -1,11 +1,11 @@
 // The short form of `npm run chaos -- bugs`. It plays only faults whose verdicts do not depend on the speed of the machine.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { RUN_SEED } from "../kit/seeds.js";
-import { type Played, playUntilAllMet } from "../libraries/bugs/play.js";
-import { ROWS } from "../libraries/bugs/table.js";
-import { formatResults, isNamed, listProblems } from "../libraries/bugs/verdicts.js";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { type Played, playUntilAllMet } from "../libraries/bugs/play.ts";
+import { ROWS } from "../libraries/bugs/table.ts";
+import { formatResults, isNamed, listProblems } from "../libraries/bugs/verdicts.ts";
 
 const FAULTS = ["watch-drop", "compaction", "lease-loss", "lost-response"];
 const RUN_MS_MAX = 400_000;

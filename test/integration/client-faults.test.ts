@@ -2,15 +2,15 @@ import { execFile, spawn } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import type { ClientsView } from "../../src/faults/conduct/index.js";
-import { FAULT_KINDS, type FaultView, getFaultDefinition } from "../../src/faults/table/index.js";
-import { PROGRAM } from "../kit/api.js";
-import { clientProgram } from "../kit/clients.js";
-import { Workshop } from "../kit/command-line.js";
-import { doneInProcess, runInProcess } from "../kit/in-process.js";
-import { missingProgram, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import type { ClientsView } from "../../src/faults/conduct/index.ts";
+import { FAULT_KINDS, type FaultView, getFaultDefinition } from "../../src/faults/table/index.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { clientProgram } from "../kit/clients.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { doneInProcess, runInProcess } from "../kit/in-process.ts";
+import { missingProgram, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 /** `trimast fault` and `trimast clients` on real masters, with real clients. */
 

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { type ClientVersion, clientProgram, runClient } from "../kit/clients.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { TestApi } from "../kit/api.ts";
+import { type ClientVersion, clientProgram, runClient } from "../kit/clients.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 /** The oldest and the newest real clients, against three masters. */
 const VERSIONS: readonly ClientVersion[] = ["1.27", "1.35"];

@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { connect } from "../kit/etcd.js";
-import { until } from "../kit/until.js";
+import { Workshop } from "../kit/command-line.ts";
+import { connect } from "../kit/etcd.ts";
+import { until } from "../kit/until.ts";
 
 const at = new Workshop();
 beforeAll(async () => {

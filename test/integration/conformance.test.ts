@@ -1,10 +1,10 @@
 import { describe, test } from "vitest";
-import { COST } from "../../src/master/process/index.js";
-import { etcdConformance } from "../conformance/etcd/suite.js";
-import { connect, has, startRealEtcd } from "../kit/etcd.js";
-import { TestCluster } from "../kit/masters.js";
-import { notInstalled } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { COST } from "../../src/master/process/index.ts";
+import { etcdConformance } from "../conformance/etcd/suite.ts";
+import { connect, has, startRealEtcd } from "../kit/etcd.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { notInstalled } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 /** The same sentences over sockets: our processes, and etcd itself, which is right where the two differ. */
 

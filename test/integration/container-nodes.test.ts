@@ -4,14 +4,14 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findProgram } from "../../src/lib/host/programs/index.js";
-import { TestApi } from "../kit/api.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { lacks } from "../kit/needs.js";
-import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
-import { missingForContainers, testImage } from "../node/containers/machine.js";
-import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.js";
+import { findProgram } from "../../src/lib/host/programs/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { lacks } from "../kit/needs.ts";
+import { NO_ORDINARY_USER } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
+import { missingForContainers, testImage } from "../node/containers/machine.ts";
+import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.ts";
 
 const missing = missingForContainers();
 if (missing !== undefined) console.warn(`skipped: ${missing}`);

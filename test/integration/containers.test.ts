@@ -4,15 +4,15 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync,
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { cgroups } from "../../src/lib/host/cgroups/index.js";
-import { TestApi } from "../kit/api.js";
-import { folderFor } from "../kit/folder.js";
-import { lacks } from "../kit/needs.js";
-import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
-import { missingForContainers, testImage } from "../node/containers/machine.js";
-import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.js";
-import { crashNodes, cutPower, outcomesOf } from "./node-faults.js";
+import { cgroups } from "../../src/lib/host/cgroups/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { folderFor } from "../kit/folder.ts";
+import { lacks } from "../kit/needs.ts";
+import { NO_ORDINARY_USER } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
+import { missingForContainers, testImage } from "../node/containers/machine.ts";
+import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.ts";
+import { crashNodes, cutPower, outcomesOf } from "./node-faults.ts";
 
 const missing = missingForContainers();
 if (missing !== undefined) console.warn(`skipped: ${missing}`);

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { clientProgram } from "../kit/clients.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { TestApi } from "../kit/api.ts";
+import { clientProgram } from "../kit/clients.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 /** Custom kinds as people use them: a real kubectl, three masters, one of which dies in between. */
 const kubectl = clientProgram("kubectl", "1.35") ?? clientProgram("kubectl", "1.27");

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { ensurePki } from "../../src/cluster/pki/index.js";
-import { TestApi } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { doneInProcess } from "../kit/in-process.js";
-import { freePorts } from "../kit/ports.js";
-import { violation } from "../kit/violation.js";
+import { ensurePki } from "../../src/cluster/pki/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { doneInProcess } from "../kit/in-process.ts";
+import { freePorts } from "../kit/ports.ts";
+import { violation } from "../kit/violation.ts";
 
 let at: Workshop;
 beforeEach(() => {

@@ -2,10 +2,10 @@
 // moves when the cluster does what it measures. What they ask of other programs (node-exporter, kube-state-metrics) is not here.
 import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NodeCluster, pod, WEB } from "../kit/node-cluster.js";
-import { type Selection, sumOf } from "../kit/samples.js";
-import { until } from "../kit/until.js";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster, NodeCluster, pod, WEB } from "../kit/node-cluster.ts";
+import { type Selection, sumOf } from "../kit/samples.ts";
+import { until } from "../kit/until.ts";
 
 const ETCD_PORTS = [2_379, 22_379, 32_379];
 const API_PORTS = [16_443, 26_443, 36_443];

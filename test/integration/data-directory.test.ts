@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { clusterFolder, listUnrelatedFiles } from "../../src/cluster/directory/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { freePorts } from "../kit/ports.js";
+import { clusterFolder, listUnrelatedFiles } from "../../src/cluster/directory/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { freePorts } from "../kit/ports.ts";
 
 let at: Workshop;
 beforeEach(() => {

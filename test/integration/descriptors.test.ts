@@ -2,16 +2,16 @@
 import { readdirSync } from "node:fs";
 import { connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { DESCRIPTORS_RESERVED } from "../../src/lib/wire/socket/limits.js";
-import { PROGRAM } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { STARTED_MS_MAX } from "../kit/etcd.js";
-import { launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { Raw } from "../lib/wire/raw.js";
+import { DESCRIPTORS_RESERVED } from "../../src/lib/wire/socket/limits.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { STARTED_MS_MAX } from "../kit/etcd.ts";
+import { launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { Raw } from "../lib/wire/raw.ts";
 
 const FILES_MAX = 400;
 

@@ -1,7 +1,7 @@
 // Pods and services with addresses of both families, on nodes that have both.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { lacks } from "../kit/needs.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { lacks } from "../kit/needs.ts";
 import {
   IDLE,
   missingForNodeCluster,
@@ -12,8 +12,8 @@ import {
   pod,
   WEB,
   webService,
-} from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
+} from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
 
 const missing = missingForNodeCluster();
 const user = missing === undefined ? ordinaryUser() : undefined;

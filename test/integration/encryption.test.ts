@@ -2,15 +2,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { prefixEnd, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { TestKms } from "../control-plane/apiserver/encryption/kms.js";
-import { TestApi } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { connect } from "../kit/etcd.js";
-import { doneInProcess } from "../kit/in-process.js";
-import { freePorts } from "../kit/ports.js";
-import { sumOf } from "../kit/samples.js";
-import { until } from "../kit/until.js";
+import { prefixEnd, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { TestKms } from "../control-plane/apiserver/encryption/kms.ts";
+import { TestApi } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { connect } from "../kit/etcd.ts";
+import { doneInProcess } from "../kit/in-process.ts";
+import { freePorts } from "../kit/ports.ts";
+import { sumOf } from "../kit/samples.ts";
+import { until } from "../kit/until.ts";
 
 const SECRETS = "/api/v1/namespaces/default/secrets";
 const NEEDLE = Buffer.from("nobody may read this").toString("base64");

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { until } from "../kit/until.js";
+import { Workshop } from "../kit/command-line.ts";
+import { until } from "../kit/until.ts";
 
 const D = ["--data-dir", "d"] as const;
 const UP = ["up", "--detach", "--no-context", "--ports", "auto", ...D] as const;

@@ -1,9 +1,9 @@
 // Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster } from "../kit/masters.js";
-import { freePorts } from "../kit/ports.js";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { freePorts } from "../kit/ports.ts";
 
 /** A client whose first endpoint is away finds the next one, whatever it asks for. */
 

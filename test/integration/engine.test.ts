@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Containerd, containerdLacks, hasNetworkPlugins, IMAGE, startContainerd } from "../kit/containerd.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NODE, NodeCluster, pod, WEB, WORLD } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
+import { type Containerd, containerdLacks, hasNetworkPlugins, IMAGE, startContainerd } from "../kit/containerd.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster, NODE, NodeCluster, pod, WEB, WORLD } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
 
 /** Its containers are our own. */
 const FIRST_NODE = ["get", "nodes", "-o", "jsonpath={.items[?(@.metadata.name!='engine')].metadata.name}"];

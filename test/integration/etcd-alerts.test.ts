@@ -2,14 +2,14 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { folderFor } from "../kit/folder.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { type Selection, sumOf } from "../kit/samples.js";
-import { until } from "../kit/until.js";
+import { PROGRAM } from "../kit/api.ts";
+import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { folderFor } from "../kit/folder.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { type Selection, sumOf } from "../kit/samples.ts";
+import { until } from "../kit/until.ts";
 
 const QUOTA_BYTES = 50_000_000;
 const FLAGS = ["--metrics=extensive", `--quota-backend-bytes=${QUOTA_BYTES}`];

@@ -4,13 +4,13 @@ import { closeSync, copyFileSync, cpSync, existsSync, openSync, readdirSync, rea
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { restoreBackup } from "../../src/operations/member-data/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { has, startRealEtcd } from "../kit/etcd.js";
-import { TestCluster, type TestMaster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
+import { restoreBackup } from "../../src/operations/member-data/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { has, startRealEtcd } from "../kit/etcd.ts";
+import { TestCluster, type TestMaster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
 
 /** Files between us and a real etcd, with its own programs: the etcd and etcdctl on the path, and etcdutl where it is there (before 3.6 etcdctl
  *  does the same). */

@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../src/cluster/processes/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { until } from "../kit/until.js";
+import { freePorts } from "../../src/cluster/processes/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { until } from "../kit/until.ts";
 
 let at: Workshop;
 const children: ChildProcess[] = [];

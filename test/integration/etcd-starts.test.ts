@@ -15,16 +15,16 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { ENGINE_FLAGS } from "../../src/cluster/processes/index.js";
-import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCa } from "../kit/certificates.js";
-import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
-import { missingLinux, missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import { ENGINE_FLAGS } from "../../src/cluster/processes/index.ts";
+import { NO_BYTES, utf8 } from "../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCa } from "../kit/certificates.ts";
+import { clusterFlag, memberFlags } from "../kit/etcd-member.ts";
+import { missingLinux, missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
 
 /** `trimast etcd` as units, manifests and scripts that were made for etcd start it. */
 

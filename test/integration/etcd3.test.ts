@@ -1,8 +1,8 @@
 // Tier change: it is cheap for its folder.
 import { Etcd3, type Watcher } from "etcd3";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestCluster } from "../kit/masters.js";
-import { until } from "../kit/until.js";
+import { TestCluster } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
 
 /** Seconds: none of them ends by itself while it is used. */
 const TTL = 60;

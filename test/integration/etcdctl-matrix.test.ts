@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { has } from "../kit/etcd.js";
-import { TestCluster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { has } from "../kit/etcd.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 /** Checks etcdctl-commands.md against etcdctl's help, and runs its examples. ETCDCTL_NEW: an etcdctl of 3.6 or later. */
 

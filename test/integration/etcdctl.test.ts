@@ -2,14 +2,14 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import { askHealth } from "../../src/node/kubelet/probes/grpc.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster, type TestMaster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { askHealth } from "../../src/node/kubelet/probes/grpc.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster, type TestMaster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** Real masters and the etcdctl on the path, while masters die, fall behind, join and lose their disks. */
 

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { expect } from "vitest";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
 
 const NAMES = ["a", "b", "c"];
 

@@ -6,15 +6,15 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, 
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { Fleet, joinLines } from "../kit/fleet.js";
-import { cleanEnvironment, Lan, missingForMachines } from "../kit/machines.js";
-import { blockOf, linkPackage, NPX } from "../kit/manual.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { busyboxImage, missingForContainers } from "../node/containers/machine.js";
-import { ociArchive } from "../node/images/image.js";
-import { EXAMPLES, type Example } from "./first-examples.js";
+import { Fleet, joinLines } from "../kit/fleet.ts";
+import { cleanEnvironment, Lan, missingForMachines } from "../kit/machines.ts";
+import { blockOf, linkPackage, NPX } from "../kit/manual.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { busyboxImage, missingForContainers } from "../node/containers/machine.ts";
+import { ociArchive } from "../node/images/image.ts";
+import { EXAMPLES, type Example } from "./first-examples.ts";
 
 /** This is below the limit of a test, so that an example that hangs fails with its output. */
 const SCRIPT_MS_MAX = 280_000;

@@ -4,12 +4,12 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
-import { stopEtcd } from "../kit/etcd-member.js";
-import { folderFor } from "../kit/folder.js";
-import { missingProgram, missingRoot } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { PROGRAM } from "../kit/api.ts";
+import { stopEtcd } from "../kit/etcd-member.ts";
+import { folderFor } from "../kit/folder.ts";
+import { missingProgram, missingRoot } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 const ENDED_BY_SIGTERM = 143;
 const SEND = 'process.kill(1, "SIGTERM")';

@@ -1,12 +1,12 @@
 // A start never bootstraps a new cluster by accident, and the command that each refusal suggests works.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { open } from "../../src/library/entries/kv.js";
-import { Workshop } from "../kit/command-line.js";
-import { memberFlags } from "../kit/etcd-member.js";
-import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { open } from "../../src/library/entries/kv.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { memberFlags } from "../kit/etcd-member.ts";
+import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 let at: Workshop;
 let lan: MachineFolders;

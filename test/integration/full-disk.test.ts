@@ -2,11 +2,11 @@ import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import type { ClusterFile } from "../../src/cluster/directory/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { lacks } from "../kit/needs.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
-import { until } from "../kit/until.js";
+import type { ClusterFile } from "../../src/cluster/directory/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { lacks } from "../kit/needs.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
+import { until } from "../kit/until.ts";
 
 const disk = mountSmallDisk(300);
 const at = new Workshop();

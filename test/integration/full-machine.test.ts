@@ -4,14 +4,14 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { freeBytesAt } from "../../src/lib/host/folders/index.js";
-import { Fleet, joinLines } from "../kit/fleet.js";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, pod } from "../kit/node-cluster.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
-import { until } from "../kit/until.js";
-import { testImage } from "../node/containers/machine.js";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { freeBytesAt } from "../../src/lib/host/folders/index.ts";
+import { Fleet, joinLines } from "../kit/fleet.ts";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster, pod } from "../kit/node-cluster.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
+import { until } from "../kit/until.ts";
+import { testImage } from "../node/containers/machine.ts";
 
 const SETTINGS = "apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec: { podLogsDir: 'off', containerLogsDir: 'off' }\n";
 /** The script keeps writing, so it also uses up any space that is freed later. */

@@ -1,11 +1,11 @@
 // Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { has, startRealEtcd } from "../kit/etcd.js";
-import { TestCluster } from "../kit/masters.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { isOpen, upgrade, type WebSocketClient, webSocket } from "../kit/upgrades.js";
+import { has, startRealEtcd } from "../kit/etcd.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { isOpen, upgrade, type WebSocketClient, webSocket } from "../kit/upgrades.ts";
 
 interface Subject {
   readonly endpoint: string;

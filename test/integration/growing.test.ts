@@ -2,12 +2,12 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { clientProgram } from "../kit/clients.js";
-import { Workshop } from "../kit/command-line.js";
-import { has } from "../kit/etcd.js";
-import { missingLinux, missingProgram, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { clientProgram } from "../kit/clients.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { has } from "../kit/etcd.ts";
+import { missingLinux, missingProgram, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 /** docs/kubernetes/migration.md, command by command, with the programs of etcd and Kubernetes. Its machines are addresses of loopback here. */
 

@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { connect } from "../../src/library/entries/kv.js";
-import { Workshop } from "../kit/command-line.js";
-import { leaderFirst } from "../kit/leaders.js";
+import { connect } from "../../src/library/entries/kv.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { leaderFirst } from "../kit/leaders.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const PATIENCE = { timeout: 60_000 };

@@ -3,15 +3,15 @@ import * as grpc from "@grpc/grpc-js";
 import protobuf from "protobufjs";
 import descriptor from "protobufjs/ext/descriptor.js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { NO_BYTES } from "../../src/lib/base/index.js";
-import { LockService } from "../../src/lib/wire/gen/etcd-lock.js";
-import { KVService, LeaseService } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { HealthService } from "../../src/lib/wire/gen/grpc-health.js";
-import { type ServerReflectionRequestInit, ServerReflectionService } from "../../src/lib/wire/gen/grpc-reflection.js";
-import { Reader } from "../../src/lib/wire/protobuf.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster } from "../kit/masters.js";
-import { until } from "../kit/until.js";
+import { NO_BYTES } from "../../src/lib/base/index.ts";
+import { LockService } from "../../src/lib/wire/gen/etcd-lock.ts";
+import { KVService, LeaseService } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { HealthService } from "../../src/lib/wire/gen/grpc-health.ts";
+import { type ServerReflectionRequestInit, ServerReflectionService } from "../../src/lib/wire/gen/grpc-reflection.ts";
+import { Reader } from "../../src/lib/wire/protobuf.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
 
 /** gRPC as a stranger speaks it, bytes in hand, against both server adapters. */
 

@@ -1,10 +1,10 @@
 // Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { memberId } from "../../src/lib/base/index.js";
-import type { AlarmKind } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCluster } from "../kit/masters.js";
-import { until } from "../kit/until.js";
+import { memberId } from "../../src/lib/base/index.ts";
+import type { AlarmKind } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
 
 /** The pages beside gRPC; texts and codes are those of a real etcd 3.8, asked with curl. */
 describe("HTTP on the client port", () => {

@@ -3,11 +3,11 @@ import { spawnSync } from "node:child_process";
 import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { folderFor } from "../kit/folder.js";
-import { missingRoot, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
-import { makeImage, ociArchive } from "../node/images/image.js";
+import { folderFor } from "../kit/folder.ts";
+import { missingRoot, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { NO_ORDINARY_USER } from "../kit/node-cluster.ts";
+import { makeImage, ociArchive } from "../node/images/image.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../dist/trimast.js");
 const NOBODY = 65534;

@@ -3,12 +3,12 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { runCommand } from "../kit/commands.js";
-import { Container, missingForContainers } from "../kit/container.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { Workshop } from "../kit/command-line.ts";
+import { runCommand } from "../kit/commands.ts";
+import { Container, missingForContainers } from "../kit/container.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 const PROGRAM = resolve("dist/trimast.js");
 const WITH_HEALTH = ["env", "TRIMAST_HEALTH_SOCKET=1"];

@@ -21,9 +21,9 @@ import {
   Watch,
 } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** The JavaScript client that Kubernetes publishes, as people use it, against three masters. */
 const namespace = "default";

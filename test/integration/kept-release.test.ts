@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.js";
-import { TestDashboard } from "../kit/dashboard.js";
-import { Installation } from "../kit/installation.js";
-import { until } from "../kit/until.js";
+import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestDashboard } from "../kit/dashboard.ts";
+import { Installation } from "../kit/installation.ts";
+import { until } from "../kit/until.ts";
 
 /** Returns an installed package, and a folder in which to type its commands. */
 function install(): { readonly at: Installation; readonly typedIn: string } {

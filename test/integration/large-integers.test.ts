@@ -2,16 +2,16 @@
 
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fromBytes, readRecording } from "../../src/dashboard/recording/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { encodeJson, utf8Text } from "../../src/lib/base/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { writeAuditedCluster } from "../kit/audited-cluster.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux, missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { serveWebhook, type TestWebhook } from "../kit/webhook.js";
+import { fromBytes, readRecording } from "../../src/dashboard/recording/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { encodeJson, utf8Text } from "../../src/lib/base/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { writeAuditedCluster } from "../kit/audited-cluster.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux, missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { serveWebhook, type TestWebhook } from "../kit/webhook.ts";
 
 const MS_MAX = 240_000;
 const MAX = 2n ** 63n - 1n;

@@ -2,11 +2,11 @@
 // Tier quick: it shows the product, whatever it costs.
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { connect } from "../../src/library/entries/kv.js";
-import { TestApi } from "../kit/api.js";
-import { leaderFirst } from "../kit/leaders.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { connect } from "../../src/library/entries/kv.ts";
+import { TestApi } from "../kit/api.ts";
+import { leaderFirst } from "../kit/leaders.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 const LOST = violation("an acknowledged write is lost");

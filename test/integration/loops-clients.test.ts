@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { JANES_REQUEST } from "../kit/certificates.js";
-import { type ClientVersion, clientProgram, runClient } from "../kit/clients.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { TestApi } from "../kit/api.ts";
+import { JANES_REQUEST } from "../kit/certificates.ts";
+import { type ClientVersion, clientProgram, runClient } from "../kit/clients.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 /** What people wait for with kubectl and helm: rollouts, releases, drains, jobs. The pods are hollow nodes'. */
 const VERSIONS: readonly ClientVersion[] = ["1.27", "1.35"];

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ApiObject } from "../../src/kube/client/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
+import type { ApiObject } from "../../src/kube/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
 
 interface Deployment extends ApiObject {
   readonly spec: { readonly replicas: number };

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { MINIMAL_OBJECTS } from "../kit/minimal-objects.js";
-import { describedVerbs, discoveredVerbs, nameOf, type Operation, placeOf, publishedOperations } from "./matrix/operations.js";
-import { type Asked, Walk } from "./matrix/walk.js";
+import { TestApi } from "../kit/api.ts";
+import { MINIMAL_OBJECTS } from "../kit/minimal-objects.ts";
+import { describedVerbs, discoveredVerbs, nameOf, type Operation, placeOf, publishedOperations } from "./matrix/operations.ts";
+import { type Asked, Walk } from "./matrix/walk.ts";
 
 /** Everything that the published documents name is asked for once at least, and must be answered as it is meant to be. What of the
  *  original's document is not in ours stands in test/control-plane/apiserver/openapi/not-served.txt. */

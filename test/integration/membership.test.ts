@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { clusterFlag, launchEtcd } from "../kit/etcd-member.js";
-import { TestCluster, type TestMaster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
+import { TestCluster, type TestMaster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** Clusters that grow and shrink one member at a time, as etcdctl asks for it, while somebody writes. */
 

@@ -4,14 +4,14 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import tls from "node:tls";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readClusterFile } from "../../src/cluster/directory/index.js";
-import { encodeHeaders, PREFACE } from "../../src/lib/wire/http2/index.js";
-import { CONNECTIONS_BYTES_MAX } from "../../src/lib/wire/socket/index.js";
-import { binaryMessage, pingFrame, textMessage } from "../../src/lib/wire/websocket/index.js";
-import { connect as connectStore } from "../../src/library/entries/kv.js";
-import { TestApi } from "../kit/api.js";
-import { longCases } from "../kit/long.js";
-import { lacks } from "../kit/needs.js";
+import { readClusterFile } from "../../src/cluster/directory/index.ts";
+import { encodeHeaders, PREFACE } from "../../src/lib/wire/http2/index.ts";
+import { CONNECTIONS_BYTES_MAX } from "../../src/lib/wire/socket/index.ts";
+import { binaryMessage, pingFrame, textMessage } from "../../src/lib/wire/websocket/index.ts";
+import { connect as connectStore } from "../../src/library/entries/kv.ts";
+import { TestApi } from "../kit/api.ts";
+import { longCases } from "../kit/long.ts";
+import { lacks } from "../kit/needs.ts";
 
 const MB = 1_000_000;
 /** The cap allows for the connections' memory limit, the master's own memory, and uncollected garbage. */

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { clientProgram, runClient } from "../kit/clients.js";
-import { type Ended, Workshop } from "../kit/command-line.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { clientProgram, runClient } from "../kit/clients.ts";
+import { type Ended, Workshop } from "../kit/command-line.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const KUBECTL = clientProgram("kubectl", "1.35");
 const KUBECTL_MS_MAX = 60_000;

@@ -2,10 +2,10 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { ContainerState, Pod } from "../../src/kube/api/index.js";
-import { isAlive, type ProcessRef, reviveRef, signal } from "../../src/lib/host/process/index.js";
-import type { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
+import type { ContainerState, Pod } from "../../src/kube/api/index.ts";
+import { isAlive, type ProcessRef, reviveRef, signal } from "../../src/lib/host/process/index.ts";
+import type { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
 
 const PODS = "/api/v1/namespaces/default/pods";
 /** It exits with 0 on SIGTERM, as many programs do: that must not make an interrupted job a success. */

@@ -3,12 +3,12 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { cgroups } from "../../src/lib/host/cgroups/index.js";
-import { lacks } from "../kit/needs.js";
-import { IDLE, missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
-import { TestPlugin } from "../node/devices/plugin.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { cgroups } from "../../src/lib/host/cgroups/index.ts";
+import { lacks } from "../kit/needs.ts";
+import { IDLE, missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
+import { TestPlugin } from "../node/devices/plugin.ts";
 
 const missing = missingForNodeCluster();
 const { nodes, persistentVolumeClaims, pods } = RESOURCES;

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
+import { PROGRAM } from "../kit/api.ts";
 
 test.each([
   ["20.19.0", 1],

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NodeCluster, pod, WEB } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster, NodeCluster, pod, WEB } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
 
 const missing = missingForNodeCluster();
 

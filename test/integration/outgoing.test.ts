@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { longCases } from "../kit/long.js";
-import { Lan, missingForMachines } from "../kit/machines.js";
-import { linkPackage, NPX } from "../kit/manual.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { longCases } from "../kit/long.ts";
+import { Lan, missingForMachines } from "../kit/machines.ts";
+import { linkPackage, NPX } from "../kit/manual.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 /**
  * Whoever tries the commands of the first pages sends nothing to other machines. They run on a machine whose default route leads to a counter: whatever

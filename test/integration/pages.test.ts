@@ -5,11 +5,11 @@ import http2 from "node:http2";
 import type { AddressInfo } from "node:net";
 import { Client, credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PutRequest } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { browserProgram, openPage } from "../kit/browser.js";
-import { TestCluster } from "../kit/masters.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { PutRequest } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { browserProgram, openPage } from "../kit/browser.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 let cluster: TestCluster;
 let etcd: string;

@@ -6,12 +6,12 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp
 import { get as getHttps, Agent as HttpsAgent } from "node:https";
 import { connect as connectTcp } from "node:net";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
-import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.js";
-import { isAlive } from "../../src/cluster/directory/index.js";
-import { stopMasterProcesses } from "../../src/cluster/members/index.js";
-import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { until } from "../kit/until.js";
+import { controlGet, controlPost, type MasterStatus } from "../../src/cluster/control/index.ts";
+import { isAlive } from "../../src/cluster/directory/index.ts";
+import { stopMasterProcesses } from "../../src/cluster/members/index.ts";
+import { RemoteAdmin } from "../../src/store/etcd/rpc/client/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { until } from "../kit/until.ts";
 
 const UNAVAILABLE = "14";
 const UNFINISHED = "stopping with unfinished calls";

@@ -5,9 +5,9 @@ import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Lan, missingForMachines } from "../kit/machines.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { Lan, missingForMachines } from "../kit/machines.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 const PROGRAMS = process.env["TRIMAST_NODE_PROGRAMS"] ?? "";
 const hasPrograms = PROGRAMS !== "" && ["kubelet", "kube-proxy", "containerd"].every((p) => existsSync(join(PROGRAMS, p)));

@@ -4,16 +4,16 @@ import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fromBytes, type Recorded, RecordingWriter, readRecording } from "../../src/dashboard/recording/index.js";
-import type { HistoryPage } from "../../src/dashboard/server/history/index.js";
-import type { ConfigMap, Secret } from "../../src/kube/api/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { utf8 } from "../../src/lib/base/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { RESOURCES } from "../../src/testing/cluster/index.js";
-import { PROGRAM } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { until } from "../kit/until.js";
+import { fromBytes, type Recorded, RecordingWriter, readRecording } from "../../src/dashboard/recording/index.ts";
+import type { HistoryPage } from "../../src/dashboard/server/history/index.ts";
+import type { ConfigMap, Secret } from "../../src/kube/api/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { RESOURCES } from "../../src/testing/cluster/index.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { until } from "../kit/until.ts";
 
 const MS_MAX = 240_000;
 

@@ -1,15 +1,15 @@
 // Needs Unix: the masters share a listening socket.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { controlPost } from "../../src/cluster/control/index.js";
-import { isRemovedMaster, lockCommands } from "../../src/cluster/directory/index.js";
-import { Catalog } from "../../src/node/registry/catalog/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { MovableClock } from "../kit/movable-clock.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { controlPost } from "../../src/cluster/control/index.ts";
+import { isRemovedMaster, lockCommands } from "../../src/cluster/directory/index.ts";
+import { Catalog } from "../../src/node/registry/catalog/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { MovableClock } from "../kit/movable-clock.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 const TIMEOUT_MS = 180_000;
 const UP = ["up", "--detach", "--no-context"];

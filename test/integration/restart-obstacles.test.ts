@@ -4,14 +4,14 @@ import { once } from "node:events";
 import { renameSync, statfsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { listLiveMasters, readClusterFile } from "../../src/cluster/directory/index.js";
-import { shellQuote } from "../../src/cluster/settings/index.js";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingProgram, missingRoot } from "../kit/missing.js";
-import { needing } from "../kit/needs.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
-import { until } from "../kit/until.js";
+import { listLiveMasters, readClusterFile } from "../../src/cluster/directory/index.ts";
+import { shellQuote } from "../../src/cluster/settings/index.ts";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingProgram, missingRoot } from "../kit/missing.ts";
+import { needing } from "../kit/needs.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
+import { until } from "../kit/until.ts";
 
 const UP = ["up", "--roles", "store", "--ports", "auto"];
 

@@ -1,9 +1,9 @@
 import { copyFileSync, existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { get } from "node:https";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { TestApi } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { until } from "../kit/until.js";
+import { TestApi } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { until } from "../kit/until.ts";
 
 let at: Workshop;
 beforeEach(() => {

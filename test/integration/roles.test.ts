@@ -1,8 +1,8 @@
 // What a cluster's file says of roles, and what a flag, the environment and the directory say beside it.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { deriveRoles, ROLES } from "../../src/cluster/settings/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { freePorts } from "../kit/ports.js";
+import { deriveRoles, ROLES } from "../../src/cluster/settings/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { freePorts } from "../kit/ports.ts";
 
 let at: Workshop;
 beforeAll(() => {

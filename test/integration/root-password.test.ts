@@ -3,11 +3,11 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { folderFor } from "../kit/folder.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { folderFor } from "../kit/folder.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 const COMMAND = [process.execPath, resolve("dist/trimast.js"), "etcd"];
 const PASSWORD = "marker-of-the-root-password";

@@ -2,10 +2,10 @@
 // Tier long: it repeats both rotations of rotation.test.ts, with containers.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { lacks } from "../kit/needs.js";
-import { IDLE, missingForNodeCluster, NODE, NodeCluster, pod } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { lacks } from "../kit/needs.ts";
+import { IDLE, missingForNodeCluster, NODE, NodeCluster, pod } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 /** Each call reads the token and the CA again, and opens a new connection. */

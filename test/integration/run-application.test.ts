@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/chaos/json.js";
-import { freePorts } from "../../src/cluster/processes/index.js";
-import { getProcessRef, isAlive } from "../../src/lib/host/process/index.js";
-import { PROGRAM } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux, missingRoot } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.ts";
+import { freePorts } from "../../src/cluster/processes/index.ts";
+import { getProcessRef, isAlive } from "../../src/lib/host/process/index.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux, missingRoot } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const at = new Workshop();
 afterAll(() => at.close());

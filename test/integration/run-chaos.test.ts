@@ -1,11 +1,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
-import { clientProgram } from "../kit/clients.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { PROGRAM } from "../kit/api.ts";
+import { clientProgram } from "../kit/clients.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const at = new Workshop();
 afterAll(() => at.close());

@@ -1,12 +1,12 @@
 import { mkdtempSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/chaos/json.js";
-import { clientProgram } from "../kit/clients.js";
-import { Workshop } from "../kit/command-line.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingLinux, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.ts";
+import { clientProgram } from "../kit/clients.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingLinux, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const at = new Workshop();
 afterAll(() => at.close());

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, describe, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/chaos/json.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux, missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { playUntilAllMet } from "../libraries/bugs/play.js";
-import { prepareSetup } from "../libraries/bugs/setups.js";
-import { findRow } from "../libraries/bugs/table.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux, missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { playUntilAllMet } from "../libraries/bugs/play.ts";
+import { prepareSetup } from "../libraries/bugs/setups.ts";
+import { findRow } from "../libraries/bugs/table.ts";
 
 const at = new Workshop();
 const stopping = new AbortController();

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { ChaosJson } from "../../src/cli/chaos/json.js";
-import { PROGRAM } from "../kit/api.js";
-import { Workshop } from "../kit/command-line.js";
-import { longCases } from "../kit/long.js";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { longCases } from "../kit/long.ts";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const at = new Workshop();
 afterAll(() => at.close());

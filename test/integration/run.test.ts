@@ -3,13 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { watchForDirectoryRemoval } from "../../src/cluster/directory/index.js";
-import { PROGRAM } from "../kit/api.js";
-import { clientProgram } from "../kit/clients.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { watchForDirectoryRemoval } from "../../src/cluster/directory/index.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { clientProgram } from "../kit/clients.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 const at = new Workshop();
 const temporaries: string[] = [];

@@ -4,12 +4,12 @@
 import { chmodSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { writeAuditedCluster } from "../kit/audited-cluster.js";
-import { Workshop } from "../kit/command-line.js";
-import { findMarkers, findMarkersInFile, MARKERS } from "../kit/markers.js";
-import { missingLinux, missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
+import { writeAuditedCluster } from "../kit/audited-cluster.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { findMarkers, findMarkersInFile, MARKERS } from "../kit/markers.ts";
+import { missingLinux, missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
 
 const MS_MAX = 240_000;
 const at = new Workshop();

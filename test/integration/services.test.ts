@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { type Node, RESOURCES } from "../../src/kube/api/index.js";
-import { GATEWAY_GROUP, GATEWAYS, httpGateway, httpRoute, installGatewayApi } from "../kit/gateway-api.js";
-import { lacks } from "../kit/needs.js";
+import { type Node, RESOURCES } from "../../src/kube/api/index.ts";
+import { GATEWAY_GROUP, GATEWAYS, httpGateway, httpRoute, installGatewayApi } from "../kit/gateway-api.ts";
+import { lacks } from "../kit/needs.ts";
 import {
   IDLE,
   missingForNodeCluster,
@@ -18,8 +18,8 @@ import {
   WEB,
   WORLD,
   webService,
-} from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
+} from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
 
 /** Asks the name server that is its argument. */
 const ASK = `

@@ -6,7 +6,7 @@ import * as https from "node:https";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
 import {
   ApiServers,
   httpsTransport,
@@ -15,12 +15,12 @@ import {
   type Lease,
   RestClient,
   readKubeconfig,
-} from "../../src/kube/client/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { insist, unless } from "../chaos/loops/workload.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { serveWebhook } from "../kit/webhook.js";
+} from "../../src/kube/client/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { insist, unless } from "../chaos/loops/workload.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { serveWebhook } from "../kit/webhook.ts";
 
 const NAMES = ["m1", "m2", "m3"];
 const NAMESPACE = "/api/v1/namespaces/default";

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { leaseId, utf8, utf8Text } from "../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { doneInProcess, runInProcess } from "../kit/in-process.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { leaseId, utf8, utf8Text } from "../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { doneInProcess, runInProcess } from "../kit/in-process.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 /** Tests masters that run but cannot serve: the commands that inject such faults, the output of `status`, and client failover. */
 

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { beforeAll, describe, test } from "vitest";
-import { PROGRAM } from "../kit/api.js";
-import { has } from "../kit/etcd.js";
-import { folderFor } from "../kit/folder.js";
-import { missingProgram, missingRoot, missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { PROGRAM } from "../kit/api.ts";
+import { has } from "../kit/etcd.ts";
+import { folderFor } from "../kit/folder.ts";
+import { missingProgram, missingRoot, missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const exec = promisify(execFile);
 /** The PID namespace ends all processes of a scenario with it. */

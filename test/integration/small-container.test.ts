@@ -1,8 +1,8 @@
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { KVService } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { Workshop } from "../kit/command-line.js";
-import { nodeOptionsWith } from "../kit/node-options.js";
-import { callUnary, connect } from "../libraries/store-calls.js";
+import { KVService } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { nodeOptionsWith } from "../kit/node-options.ts";
+import { callUnary, connect } from "../libraries/store-calls.ts";
 
 const at = new Workshop();
 afterAll(() => at.close());

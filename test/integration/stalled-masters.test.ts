@@ -1,12 +1,12 @@
 // Needs Unix: a process that has not opened its control socket cannot be identified on Windows.
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { isAlive, signal } from "../../src/cluster/directory/index.js";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { getProcessRef } from "../../src/lib/host/process/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { nodeOptionsWith } from "../kit/node-options.js";
-import { until } from "../kit/until.js";
+import { isAlive, signal } from "../../src/cluster/directory/index.ts";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { nodeOptionsWith } from "../kit/node-options.ts";
+import { until } from "../kit/until.ts";
 
 /** A master stands still at a point while the file stall-POINT exists, and first writes its pid to stalled-POINT. */
 const PRELOAD = `

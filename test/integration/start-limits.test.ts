@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { RECORD_BYTES_MAX } from "../../src/store/wal/limits.js";
-import { Workshop } from "../kit/command-line.js";
-import { memberFlags } from "../kit/etcd-member.js";
-import { TestCluster } from "../kit/masters.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.ts";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { RECORD_BYTES_MAX } from "../../src/store/wal/limits.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { memberFlags } from "../kit/etcd-member.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
 
 let at: Workshop;
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { removeMember } from "../kit/masters.js";
-import { until } from "../kit/until.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { removeMember } from "../kit/masters.ts";
+import { until } from "../kit/until.ts";
 
 /** What `status` says may still be lost is true: the next loss is tried. */
 

@@ -11,14 +11,14 @@ import type { Duplex } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
-import { TestApi } from "../kit/api.js";
-import { type ClientVersion, clientProgram } from "../kit/clients.js";
-import { type FakeNode, registerFakeNode, startFakeNode } from "../kit/fake-node.js";
-import { missingUnless } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { isOpen, type Tls, upgrade, webSocket } from "../kit/upgrades.js";
+import { startCluster, type TestCluster } from "../../src/testing/cluster/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { type ClientVersion, clientProgram } from "../kit/clients.ts";
+import { type FakeNode, registerFakeNode, startFakeNode } from "../kit/fake-node.ts";
+import { missingUnless } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { isOpen, type Tls, upgrade, webSocket } from "../kit/upgrades.ts";
 
 /** kubectl's logs, exec, attach, port-forward and proxy through the apiserver to a node that plays scripts. */
 

@@ -4,9 +4,9 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { startCluster } from "../../src/testing/cluster/index.js";
-import { linkEtcdctl, TRIMAST } from "../beside/etcdctl/programs.js";
-import { Workshop } from "../kit/command-line.js";
+import { startCluster } from "../../src/testing/cluster/index.ts";
+import { linkEtcdctl, TRIMAST } from "../beside/etcdctl/programs.ts";
+import { Workshop } from "../kit/command-line.ts";
 
 const shop = new Workshop();
 const trimast = `'${process.execPath}' '${TRIMAST}'`;

@@ -5,17 +5,17 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { Etcd3 } from "etcd3";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { NO_LEASE } from "../../src/lib/base/index.js";
-import type { TlsFiles } from "../../src/lib/host/index.js";
-import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
-import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
-import { TestCa } from "../kit/certificates.js";
-import { clusterFlag, memberFlags } from "../kit/etcd-member.js";
-import { addMember, type ClusterTls, ETCDCTL_PATIENCE, TestCluster } from "../kit/masters.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import { NO_LEASE } from "../../src/lib/base/index.ts";
+import type { TlsFiles } from "../../src/lib/host/index.ts";
+import { ETCD_VERSION } from "../../src/store/etcd/member/index.ts";
+import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
+import { TestCa } from "../kit/certificates.ts";
+import { clusterFlag, memberFlags } from "../kit/etcd-member.ts";
+import { addMember, type ClusterTls, ETCDCTL_PATIENCE, TestCluster } from "../kit/masters.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
 
 /** Whole clusters within TLS, and the clients that people have. */
 

@@ -1,10 +1,10 @@
 // A short form of `npm run chaos -- planted`: each planted bug is found by its kind of fault, and the fixed program passes the same plan.
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { sampleUnlessLong } from "../kit/long.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { isPlantedName, PLANTED, plantedCommand } from "../planted/table.js";
+import { Workshop } from "../kit/command-line.ts";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { isPlantedName, PLANTED, plantedCommand } from "../planted/table.ts";
 
 const QUICK = ["--quiet", "400ms", "--patience", "1500ms"];
 /** Lists for each program the fault that exposes its bug, the expected kind of finding, and a pattern that the finding must match. */

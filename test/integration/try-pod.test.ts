@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { Workshop } from "../kit/command-line.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const PATHS = ["/trimast-test", "/etc/trimast test.conf", "/trimast-test-data"];
 const SETUP = `kubectl create --validate=false -f - <<'EOF'

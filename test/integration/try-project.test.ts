@@ -3,10 +3,10 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const SETUP = `kubectl create --validate=false -f - <<EOF
 apiVersion: v1

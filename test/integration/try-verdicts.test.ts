@@ -1,9 +1,9 @@
 // Checks `trimast try` for false positives and for missed findings.
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const QUICK = ["--no-controllers", "--nodes", "0", "--quiet", "400ms"];
 const DEADLINE = ["--patience", "2s"];

@@ -3,14 +3,14 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { isAlive } from "../../src/cluster/directory/index.js";
-import { getProcessRef } from "../../src/lib/host/process/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { PLANTED, plantedCommand } from "../planted/table.js";
+import { isAlive } from "../../src/cluster/directory/index.ts";
+import { getProcessRef } from "../../src/lib/host/process/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { PLANTED, plantedCommand } from "../planted/table.ts";
 
 const QUICK = ["--no-controllers", "--nodes", "0", "--quiet", "400ms", "--patience", "1500ms"];
 

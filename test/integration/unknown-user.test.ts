@@ -1,9 +1,9 @@
 // Tier change: it is cheap for its folder.
 import { expect, onTestFinished, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { nodeOptionsWith } from "../kit/node-options.js";
+import { Workshop } from "../kit/command-line.ts";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { nodeOptionsWith } from "../kit/node-options.ts";
 
 /** Like Yarn's Plug'n'Play, this breaks `FileHandle.readv`. While a file named "broken" exists, the socket tables cannot be opened either. */
 const PRELOAD = `const { existsSync, promises } = require("node:fs");

@@ -7,12 +7,12 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { SILENT } from "../../src/lib/host/index.js";
-import { createLocalUserFilter, SocketOwners } from "../../src/lib/host/node/socket-owner.js";
-import { readSocketTable } from "../../src/lib/host/node/socket-table.js";
-import { TestCluster } from "../kit/masters.js";
-import { missingLinux, missingProgram, missingRoot } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
+import { SILENT } from "../../src/lib/host/index.ts";
+import { createLocalUserFilter, SocketOwners } from "../../src/lib/host/node/socket-owner.ts";
+import { readSocketTable } from "../../src/lib/host/node/socket-table.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { missingLinux, missingProgram, missingRoot } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
 
 const STRANGER = 54_321;
 

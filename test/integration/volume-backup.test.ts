@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { checksumOf } from "../../src/master/backups/index.js";
-import { Workshop } from "../kit/command-line.js";
+import { checksumOf } from "../../src/master/backups/index.ts";
+import { Workshop } from "../kit/command-line.ts";
 
 const CLAIMS = "node/here/claims";
 let at: Workshop;

@@ -1,9 +1,9 @@
 // Tier change: it is cheap for its folder.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { utf8Text } from "../../src/lib/base/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { isOpen, webSocket } from "../kit/upgrades.js";
+import { utf8Text } from "../../src/lib/base/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { isOpen, webSocket } from "../kit/upgrades.ts";
 
 let api: TestApi;
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { type Calibration, calibrate, listOtherFailures, type Outcome } from "../libraries/calibrate.js";
-import { NODE_SUBJECTS } from "../libraries/subjects.js";
+import { missingLinux } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { type Calibration, calibrate, listOtherFailures, type Outcome } from "../libraries/calibrate.ts";
+import { NODE_SUBJECTS } from "../libraries/subjects.ts";
 
 /** With this seed, the first fault kills the leader and the fifth kills another master. */
 const SEED = 2;

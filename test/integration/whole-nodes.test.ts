@@ -5,14 +5,14 @@ import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmS
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { selfSigned } from "../../src/lib/pki/index.js";
-import { MachineApi } from "../kit/machine-api.js";
-import { Lan } from "../kit/machines.js";
-import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, pod, WEB } from "../kit/node-cluster.js";
-import { until } from "../kit/until.js";
-import { testImage } from "../node/containers/machine.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { selfSigned } from "../../src/lib/pki/index.ts";
+import { MachineApi } from "../kit/machine-api.ts";
+import { Lan } from "../kit/machines.ts";
+import { lacks } from "../kit/needs.ts";
+import { missingForNodeCluster, pod, WEB } from "../kit/node-cluster.ts";
+import { until } from "../kit/until.ts";
+import { testImage } from "../node/containers/machine.ts";
 
 const PROJECT = resolve(import.meta.dirname, "../..");
 const PROGRAM = join(PROJECT, "dist/trimast.js");

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { until } from "../kit/until.js";
+import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { until } from "../kit/until.ts";
 
 const MS_MAX = 120_000;
 const HEADER = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";

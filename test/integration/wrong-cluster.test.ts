@@ -4,16 +4,16 @@ import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { connect } from "../kit/etcd.js";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.js";
-import { missingProgram, missingRoot } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { connect } from "../kit/etcd.ts";
+import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { missingProgram, missingRoot } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
 
 const UP = ["up", "--detach", "--no-context", "--roles", "store"];
 /** Accepts the masters' streams, as a member would, and prints what arrives on them. */

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "vitest";
-import { until } from "../kit/until.js";
-import { Project } from "./project.js";
+import { until } from "../kit/until.ts";
+import { Project } from "./project.ts";
 
 /** A combination of quirks of users' machines. Each environment has several, so that a few end-to-end runs cover them all. */
 export interface Environment {

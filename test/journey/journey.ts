@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { selfSigned } from "../../src/lib/pki/index.js";
-import { freePorts } from "../kit/ports.js";
-import { PROGRAM, type Project } from "./project.js";
+import { selfSigned } from "../../src/lib/pki/index.ts";
+import { freePorts } from "../kit/ports.ts";
+import { PROGRAM, type Project } from "./project.ts";
 
 export interface JourneyOptions {
   /** The name or path of Node.js in the commands that `run` and `try` start. */

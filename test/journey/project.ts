@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { Ended } from "../kit/command-line.js";
+import type { Ended } from "../kit/command-line.ts";
 
 export const ROOT = resolve(import.meta.dirname, "../..");
 export const PROGRAM = "node_modules/trimast/dist/trimast.js";

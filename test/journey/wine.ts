@@ -5,8 +5,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.js";
-import { Project } from "./project.js";
+import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.ts";
+import { Project } from "./project.ts";
 
 /** Unlike the real cmd.exe, Wine's expands variables again in the value of `%*`, so arguments with `%` are left out. */
 const BATCH_ARGUMENTS = ODD_ARGUMENTS.filter((argument) => !argument.includes("%"));

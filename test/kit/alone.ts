@@ -2,17 +2,17 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DEFAULT_STORE } from "../../src/cluster/settings/index.js";
-import { type Bytes, clusterId, memberId } from "../../src/lib/base/index.js";
-import type { Log, Net } from "../../src/lib/host/index.js";
-import { createNodeClock, createNodeDisk, createNodeRandom } from "../../src/lib/host/node/index.js";
-import { createAuth } from "../../src/master/process/auth/index.js";
-import { createMemoryBackend, createMemoryStore } from "../../src/store/backend/index.js";
-import { ETCD_VERSION, MemberApi, type MemberConfig, StoreMember } from "../../src/store/etcd/member/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
-import { createRaft } from "../../src/store/raft/index.js";
-import { createWal, openWal } from "../../src/store/wal/index.js";
-import type { Store } from "../conformance/etcd/subject.js";
+import { DEFAULT_STORE } from "../../src/cluster/settings/index.ts";
+import { type Bytes, clusterId, memberId } from "../../src/lib/base/index.ts";
+import type { Log, Net } from "../../src/lib/host/index.ts";
+import { createNodeClock, createNodeDisk, createNodeRandom } from "../../src/lib/host/node/index.ts";
+import { createAuth } from "../../src/master/process/auth/index.ts";
+import { createMemoryBackend, createMemoryStore } from "../../src/store/backend/index.ts";
+import { ETCD_VERSION, MemberApi, type MemberConfig, StoreMember } from "../../src/store/etcd/member/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.ts";
+import { createRaft } from "../../src/store/raft/index.ts";
+import { createWal, openWal } from "../../src/store/wal/index.ts";
+import type { Store } from "../conformance/etcd/subject.ts";
 
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 /** A member alone listens to nobody; whom it dials (a learner that never comes up) never answers. */

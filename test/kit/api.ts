@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { parse } from "yaml";
-import { outputOf } from "./commands.js";
-import { lastSeen } from "./until.js";
+import { outputOf } from "./commands.ts";
+import { lastSeen } from "./until.ts";
 
 /** TRIMAST_CLI: another build of the same. */
 export const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js");

@@ -1,5 +1,5 @@
-import { freePorts } from "../../src/cluster/processes/index.js";
-import type { Workshop } from "./command-line.js";
+import { freePorts } from "../../src/cluster/processes/index.ts";
+import type { Workshop } from "./command-line.ts";
 
 /** Writes the settings of a cluster with one master on free ports and one audit rule, and returns the file's path. */
 export async function writeAuditedCluster(at: Workshop, rule: object): Promise<string> {

@@ -1,9 +1,9 @@
 import { MessageChannel } from "node:worker_threads";
-import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.js";
-import { EtcdStub } from "../../src/store/etcd/rpc/stub/index.js";
-import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.js";
-import type { Store } from "../conformance/etcd/subject.js";
-import { openAlone } from "./alone.js";
+import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.ts";
+import { EtcdStub } from "../../src/store/etcd/rpc/stub/index.ts";
+import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.ts";
+import type { Store } from "../conformance/etcd/subject.ts";
+import { openAlone } from "./alone.ts";
 
 const nowMs = (): number => performance.now();
 

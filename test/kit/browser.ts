@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { STARTED_MS_MAX } from "./etcd.js";
+import { STARTED_MS_MAX } from "./etcd.ts";
 
 const PAGE_MS_MAX = 120_000;
 /** Nothing but the page: every other connection would leave this machine. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Issued, issue, type LeafRequest, makeCa } from "../../src/lib/pki/index.js";
+import { type Issued, issue, type LeafRequest, makeCa } from "../../src/lib/pki/index.ts";
 
 /** An authority in a directory of its own, and what it signs as files. */
 export class TestCa {

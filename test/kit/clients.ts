@@ -2,7 +2,7 @@ import { execFile, execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
-import { STARTED_MS_MAX } from "./etcd.js";
+import { STARTED_MS_MAX } from "./etcd.ts";
 
 export type ClientVersion = "1.27" | "1.35";
 

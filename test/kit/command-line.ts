@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { type ClusterFile, isAlive } from "../../src/cluster/directory/index.js";
-import type { ProcessRef } from "../../src/lib/host/process/index.js";
-import { type Ended, runCommand } from "./commands.js";
-import { longRunChecks } from "./long-run-checks.js";
+import { type ClusterFile, isAlive } from "../../src/cluster/directory/index.ts";
+import type { ProcessRef } from "../../src/lib/host/process/index.ts";
+import { type Ended, runCommand } from "./commands.ts";
+import { longRunChecks } from "./long-run-checks.ts";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));

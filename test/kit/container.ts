@@ -2,9 +2,9 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { launchCommand } from "./etcd-member.js";
-import { type Missing, missingRoot, missingUnless } from "./missing.js";
-import { until } from "./until.js";
+import { launchCommand } from "./etcd-member.ts";
+import { type Missing, missingRoot, missingUnless } from "./missing.ts";
+import { until } from "./until.ts";
 
 const UNSHARE = ["unshare", "--pid", "--net", "--mount-proc", "--kill-child", "sh", "-c", 'ip link set lo up && exec "$@"', "-"];
 

@@ -15,8 +15,8 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
-import { missingProgram, missingRoot } from "./missing.js";
-import { until } from "./until.js";
+import { missingProgram, missingRoot } from "./missing.ts";
+import { until } from "./until.ts";
 
 const run = promisify(execFile);
 export const IMAGE = "test.local/busybox:1";

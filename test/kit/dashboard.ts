@@ -1,5 +1,5 @@
 import { request } from "node:http";
-import { readClusterFile } from "../../src/cluster/directory/index.js";
+import { readClusterFile } from "../../src/cluster/directory/index.ts";
 
 export interface Said {
   readonly code: number;

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { type RequestOptions, request } from "node:https";
-import { until } from "./until.js";
+import { until } from "./until.ts";
 
 export interface Reply {
   readonly code: number;

@@ -2,12 +2,12 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { COST } from "../../src/master/process/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import type { Store } from "../conformance/etcd/subject.js";
-import { clusterFlag, launchEtcd, stopEtcd } from "./etcd-member.js";
-import { freePorts } from "./ports.js";
-import { until } from "./until.js";
+import { COST } from "../../src/master/process/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import type { Store } from "../conformance/etcd/subject.ts";
+import { clusterFlag, launchEtcd, stopEtcd } from "./etcd-member.ts";
+import { freePorts } from "./ports.ts";
+import { until } from "./until.ts";
 
 /** Beyond, a program that is there would be taken for one that is not, and its tests left out. */
 export const STARTED_MS_MAX = 60_000;

@@ -1,9 +1,9 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
-import type { RestClient } from "../../src/kube/client/index.js";
-import { selfSigned } from "../../src/lib/pki/index.js";
-import type { ProcessStreams } from "../../src/node/cri/api/index.js";
-import { type CommandEnd, type NodeRuntime, type NodeServer, serveNode } from "../../src/node/kubelet/index.js";
+import type { RestClient } from "../../src/kube/client/index.ts";
+import { selfSigned } from "../../src/lib/pki/index.ts";
+import type { ProcessStreams } from "../../src/node/cri/api/index.ts";
+import { type CommandEnd, type NodeRuntime, type NodeServer, serveNode } from "../../src/node/kubelet/index.ts";
 
 /** A node with containers that are scripts: it serves over the network what the apiserver asks of it. */
 export interface FakeNode {

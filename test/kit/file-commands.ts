@@ -1,5 +1,5 @@
 import { afterAll } from "vitest";
-import { shareCommandProcesses, stopCommandHosts } from "./commands.js";
+import { shareCommandProcesses, stopCommandHosts } from "./commands.ts";
 
 // This runs before each test file.
 shareCommandProcesses();

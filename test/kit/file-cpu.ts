@@ -1,5 +1,5 @@
 import { afterAll, TestRunner } from "vitest";
-import { startCpuMeter } from "../runner/cpu-meter.js";
+import { startCpuMeter } from "../runner/cpu-meter.ts";
 
 declare module "vitest" {
   interface TaskMeta {

@@ -2,11 +2,11 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { readServiceProcesses } from "../../src/operations/service/processes.js";
-import { runCommand } from "./commands.js";
-import { cleanEnvironment, Lan } from "./machines.js";
-import { nodeOptionsWith } from "./node-options.js";
-import { until } from "./until.js";
+import { readServiceProcesses } from "../../src/operations/service/processes.ts";
+import { runCommand } from "./commands.ts";
+import { cleanEnvironment, Lan } from "./machines.ts";
+import { nodeOptionsWith } from "./node-options.ts";
+import { until } from "./until.ts";
 
 /** The path is relative to the working directory (the checkout), because this file may run from a bundle elsewhere. */
 const PROGRAM = resolve("dist/trimast.js");

@@ -1,5 +1,5 @@
-import type { NodeCluster } from "./node-cluster.js";
-import { until } from "./until.js";
+import type { NodeCluster } from "./node-cluster.ts";
+import { until } from "./until.ts";
 
 export const GATEWAY_GROUP = "gateway.networking.k8s.io";
 export const GATEWAYS = `/apis/${GATEWAY_GROUP}/v1`;

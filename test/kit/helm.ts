@@ -2,8 +2,8 @@ import { execFile, execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { type ClientVersion, clientProgram } from "./clients.js";
-import { STARTED_MS_MAX } from "./etcd.js";
+import { type ClientVersion, clientProgram } from "./clients.ts";
+import { STARTED_MS_MAX } from "./etcd.ts";
 
 const HELM_MS_MAX = 240_000;
 /** What scripts/clients.mjs brings: helm 3 came with the older, helm 4 with the newer. */

@@ -1,7 +1,7 @@
-import { toCliError } from "../../src/cli/errors.js";
-import { errorText, processOut } from "../../src/cli/out.js";
-import { runProgram } from "../../src/cli/program/program.js";
-import type { Ended } from "./command-line.js";
+import { toCliError } from "../../src/cli/errors.ts";
+import { errorText, processOut } from "../../src/cli/out.ts";
+import { runProgram } from "../../src/cli/program/program.ts";
+import type { Ended } from "./command-line.ts";
 
 /**
  * Runs a CLI command in this process, because spawning one takes longer than most commands do. Use it only for commands that start no

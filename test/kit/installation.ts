@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type ClusterFile, readClusterFile } from "../../src/cluster/directory/index.js";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { Workshop } from "./command-line.js";
-import { outputOf } from "./commands.js";
-import { until } from "./until.js";
+import { type ClusterFile, readClusterFile } from "../../src/cluster/directory/index.ts";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { Workshop } from "./command-line.ts";
+import { outputOf } from "./commands.ts";
+import { until } from "./until.ts";
 
 const CHECKOUT = resolve(".");
 const COMMAND_MS_MAX = 200_000;

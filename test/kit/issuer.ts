@@ -1,8 +1,8 @@
 import { generateKeyPairSync, type KeyObject, randomUUID, sign } from "node:crypto";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
-import { jwtText, signedJwt } from "../../src/lib/pki/codec/index.js";
-import type { Issued } from "../../src/lib/pki/index.js";
+import { jwtText, signedJwt } from "../../src/lib/pki/codec/index.ts";
+import type { Issued } from "../../src/lib/pki/index.ts";
 
 interface Key {
   readonly kid: string;

@@ -9,10 +9,10 @@ import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, createSecureContext, type SecureContext } from "node:tls";
 import { parse } from "yaml";
-import { type ApiObject, RESOURCES, type Resource, type TypedResource } from "../../src/kube/api/index.js";
-import { asNewConnection } from "../../src/lib/wire/socket/index.js";
-import { WebSocketReader } from "../../src/lib/wire/websocket/index.js";
-import { until } from "./until.js";
+import { type ApiObject, RESOURCES, type Resource, type TypedResource } from "../../src/kube/api/index.ts";
+import { asNewConnection } from "../../src/lib/wire/socket/index.ts";
+import { WebSocketReader } from "../../src/lib/wire/websocket/index.ts";
+import { until } from "./until.ts";
 
 const SILENCE_MS_MAX = 60_000;
 const CONNECT_MS_MAX = 10_000;

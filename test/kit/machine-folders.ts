@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { resolve } from "node:path";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import type { Workshop } from "./command-line.js";
-import { freePorts } from "./ports.js";
-import { until } from "./until.js";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import type { Workshop } from "./command-line.ts";
+import { freePorts } from "./ports.ts";
+import { until } from "./until.ts";
 
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
 const MASTERS_MAX = 5;

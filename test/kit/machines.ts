@@ -2,11 +2,11 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { signalPid } from "../../src/lib/host/process/index.js";
-import { outputOf, stopCommandHosts } from "./commands.js";
-import { has } from "./etcd.js";
-import { longRunChecks } from "./long-run-checks.js";
-import { type Missing, missingRoot, missingUnless } from "./missing.js";
+import { signalPid } from "../../src/lib/host/process/index.ts";
+import { outputOf, stopCommandHosts } from "./commands.ts";
+import { has } from "./etcd.ts";
+import { longRunChecks } from "./long-run-checks.ts";
+import { type Missing, missingRoot, missingUnless } from "./missing.ts";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));

@@ -3,13 +3,13 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../src/cluster/processes/index.js";
-import { type ClusterSpec, DEFAULT_STORE, type GrpcAdapter, type StoreSettings } from "../../src/cluster/settings/index.js";
-import type { TlsSettings } from "../../src/lib/host/index.js";
-import type { EtcdApi } from "../../src/store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
-import { freePorts } from "./ports.js";
-import { until } from "./until.js";
+import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../src/cluster/processes/index.ts";
+import { type ClusterSpec, DEFAULT_STORE, type GrpcAdapter, type StoreSettings } from "../../src/cluster/settings/index.ts";
+import type { TlsSettings } from "../../src/lib/host/index.ts";
+import type { EtcdApi } from "../../src/store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
+import { freePorts } from "./ports.ts";
+import { until } from "./until.ts";
 
 /** TRIMAST_PROGRAM: another build of the same. */
 const PROGRAM = process.env["TRIMAST_PROGRAM"] ?? resolve(import.meta.dirname, "../../dist/master-process.js");

@@ -13,8 +13,8 @@ import type {
   LinuxResources,
   PodSandboxConfig,
   PodSandboxStatus,
-} from "../../src/node/cri/api/index.js";
-import { CriError } from "../../src/node/cri/api/index.js";
+} from "../../src/node/cri/api/index.ts";
+import { CriError } from "../../src/node/cri/api/index.ts";
 
 interface MemoryContainer {
   readonly id: string;

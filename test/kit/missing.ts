@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
-import { has } from "./etcd.js";
+import { has } from "./etcd.ts";
 
 /** Why a test cannot run on this machine; undefined if it can. */
 export type Missing = string | undefined;

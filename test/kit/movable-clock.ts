@@ -1,5 +1,5 @@
-import type { Clock } from "../../src/lib/host/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
+import type { Clock } from "../../src/lib/host/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
 
 /** The machine's clock, and one that a test sets forward: what waits for a moment that has passed by then runs at once. */
 export class MovableClock implements Clock {

@@ -1,5 +1,5 @@
 import { describe, TestRunner, test } from "vitest";
-import type { Missing } from "./missing.js";
+import type { Missing } from "./missing.ts";
 
 declare module "vitest" {
   interface TaskMeta {

@@ -1,16 +1,16 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
-import { isAlreadyExists, isNotFound, type RestClient } from "../../src/kube/client/index.js";
-import { seededRandom } from "../../src/lib/base/index.js";
-import type { Clock } from "../../src/lib/host/index.js";
-import { SILENT } from "../../src/lib/host/index.js";
-import type { CriApi } from "../../src/node/cri/api/index.js";
-import { type Kubelet, type KubeletOptions, startKubelet } from "../../src/node/kubelet/index.js";
-import { removePodFolder } from "../../src/node/kubelet/volumes/index.js";
-import { openSecureApi, type SecureApi } from "./secure-api.js";
-import { until } from "./until.js";
+import { type Pod, RESOURCES } from "../../src/kube/api/index.ts";
+import { isAlreadyExists, isNotFound, type RestClient } from "../../src/kube/client/index.ts";
+import { seededRandom } from "../../src/lib/base/index.ts";
+import type { Clock } from "../../src/lib/host/index.ts";
+import { SILENT } from "../../src/lib/host/index.ts";
+import type { CriApi } from "../../src/node/cri/api/index.ts";
+import { type Kubelet, type KubeletOptions, startKubelet } from "../../src/node/kubelet/index.ts";
+import { removePodFolder } from "../../src/node/kubelet/volumes/index.ts";
+import { openSecureApi, type SecureApi } from "./secure-api.ts";
+import { until } from "./until.ts";
 
 const ANYONE = { name: "anyone", uid: "", groups: [], extra: {} };
 

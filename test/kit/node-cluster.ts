@@ -3,12 +3,12 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpat
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { missingForContainers, testImage } from "../node/containers/machine.js";
-import { MachineApi } from "./machine-api.js";
-import { Lan, missingForMachines } from "./machines.js";
-import { missingUnless } from "./missing.js";
-import { until } from "./until.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { missingForContainers, testImage } from "../node/containers/machine.ts";
+import { MachineApi } from "./machine-api.ts";
+import { Lan, missingForMachines } from "./machines.ts";
+import { missingUnless } from "./missing.ts";
+import { until } from "./until.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../dist/trimast.js");
 const COMMAND_MS_MAX = 60_000;

@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, constants } from "node:http2";
-import { KVService } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { MESSAGE_HEAD_BYTES, messageHead } from "../../src/lib/wire/grpc/messages.js";
+import { KVService } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { MESSAGE_HEAD_BYTES, messageHead } from "../../src/lib/wire/grpc/messages.ts";
 
 /** This is called after each chunk. The client reads on when it resolves with "more". */
 export type Pace = (receivedBytes: number) => Promise<"more" | "cancel">;

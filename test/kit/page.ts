@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { browserProgram } from "./browser.js";
+import { browserProgram } from "./browser.ts";
 
 /** Playwright does not look on the path. */
 function wholePath(program: string | undefined): string | undefined {

@@ -1,7 +1,7 @@
 // Builds certificate signing requests from raw ASN.1, so that tests can submit unusual subjects and encodings.
 import { sign } from "node:crypto";
-import { bits, explicit, integer, OBJECT_IDS, octets, oid, sequence, set, utf8Text, writePem } from "../../src/lib/pki/codec/index.js";
-import { keyPemOf, newKeyPair } from "../../src/lib/pki/index.js";
+import { bits, explicit, integer, OBJECT_IDS, octets, oid, sequence, set, utf8Text, writePem } from "../../src/lib/pki/codec/index.ts";
+import { keyPemOf, newKeyPair } from "../../src/lib/pki/index.ts";
 
 export const [CN, O] = [oid(OBJECT_IDS.commonName), oid(OBJECT_IDS.organization)];
 export const attribute = (type: Uint8Array, text: string): Buffer => sequence(type, utf8Text(text));

@@ -1,13 +1,13 @@
 import type { ConnectionOptions } from "node:tls";
-import { temporaryPki } from "../../src/cluster/pki/index.js";
-import { type ApiServerOptions, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
-import { loopbackTransport, loopbackUser, RestClient } from "../../src/kube/client/index.js";
-import type { Clock } from "../../src/lib/host/index.js";
-import { SILENT } from "../../src/lib/host/index.js";
-import { createNodeClock } from "../../src/lib/host/node/index.js";
-import { openInMemory } from "../../src/master/memory/index.js";
-import type { EtcdApi } from "../../src/store/etcd/api/index.js";
-import { TestCa } from "./certificates.js";
+import { temporaryPki } from "../../src/cluster/pki/index.ts";
+import { type ApiServerOptions, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.ts";
+import { loopbackTransport, loopbackUser, RestClient } from "../../src/kube/client/index.ts";
+import type { Clock } from "../../src/lib/host/index.ts";
+import { SILENT } from "../../src/lib/host/index.ts";
+import { createNodeClock } from "../../src/lib/host/node/index.ts";
+import { openInMemory } from "../../src/master/memory/index.ts";
+import type { EtcdApi } from "../../src/store/etcd/api/index.ts";
+import { TestCa } from "./certificates.ts";
 
 /** The whole apiserver in this process on a port of its own, with an authority whose key the test has. */
 export interface SecureApi {

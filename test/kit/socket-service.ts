@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { Reader, type Writer } from "../../src/lib/wire/index.js";
+import { Reader, type Writer } from "../../src/lib/wire/index.ts";
 
 interface Method {
   readonly path: string;

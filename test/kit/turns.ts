@@ -1,5 +1,5 @@
 import { createServer, type Server } from "node:net";
-import { until } from "./until.js";
+import { until } from "./until.ts";
 
 /** Long enough for all who may be before: a run of the whole suite has several such tests. */
 const TURN_MS_MAX = 280_000;

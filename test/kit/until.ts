@@ -1,5 +1,5 @@
-import type { Clock } from "../../src/lib/host/index.js";
-import { isViolation } from "./violation.js";
+import type { Clock } from "../../src/lib/host/index.ts";
+import { isViolation } from "./violation.ts";
 
 /** Long enough for a machine that has little time for each of many processes. */
 const UNTIL_MS_MAX = 60_000;

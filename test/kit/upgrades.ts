@@ -1,8 +1,8 @@
 import { request as overPlain } from "node:http";
 import { request as overTls } from "node:https";
 import type { Duplex } from "node:stream";
-import type { Bytes } from "../../src/lib/base/index.js";
-import { binaryMessage, type WebSocketEvent, WebSocketReader } from "../../src/lib/wire/websocket/index.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
+import { binaryMessage, type WebSocketEvent, WebSocketReader } from "../../src/lib/wire/websocket/index.ts";
 
 export interface Tls {
   readonly ca?: string;

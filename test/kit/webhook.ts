@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import type { Json, JsonObject } from "../../src/kube/meta/index.js";
-import { selfSigned } from "../../src/lib/pki/index.js";
+import type { Json, JsonObject } from "../../src/kube/meta/index.ts";
+import { selfSigned } from "../../src/lib/pki/index.ts";
 
 /** One question that a webhook got. */
 export interface Asked {

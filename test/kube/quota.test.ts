@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { formatQuantity } from "../../src/kube/meta/index.js";
-import { podOfExtended, scopesMatch, usageOf, withExtended } from "../../src/kube/quota/index.js";
+import { formatQuantity } from "../../src/kube/meta/index.ts";
+import { podOfExtended, scopesMatch, usageOf, withExtended } from "../../src/kube/quota/index.ts";
 
 const claim = (...requests: object[]) => ({
   kind: "ResourceClaim",

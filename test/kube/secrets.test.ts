@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery, withoutSecrets } from "../../src/kube/secrets/index.js";
-import { utf8 } from "../../src/lib/base/index.js";
-import { findMarkers, MARKERS } from "../kit/markers.js";
+import { hideSecretValues, isStoredSecret, SecretValues, withoutSecretQuery, withoutSecrets } from "../../src/kube/secrets/index.ts";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { findMarkers, MARKERS } from "../kit/markers.ts";
 
 test("a known value is removed from JSON, and from base64 at any alignment", async () => {
   await fc.assert(

@@ -4,8 +4,8 @@ import { Agent, type RequestOptions, request } from "node:https";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
-import { fromKubeconfig } from "../../src/kube/client/index.js";
-import { COMPONENT_HEADER } from "../../src/kube/meta/index.js";
+import { fromKubeconfig } from "../../src/kube/client/index.ts";
+import { COMPONENT_HEADER } from "../../src/kube/meta/index.ts";
 
 const CALL_MS_MAX = 1_500;
 const GONE = 410;

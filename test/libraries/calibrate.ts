@@ -1,14 +1,14 @@
 // Checks the watch findings of `run --chaos` against the events that the clients actually received.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { ChaosJson } from "../../src/cli/chaos/json.js";
-import { PROGRAM } from "../kit/api.js";
-import { bundleOf } from "../kit/bundle.js";
-import type { Plan } from "./driver.js";
-import { installClient } from "./install.js";
-import { RESULT_MARKER, type Side, type WatcherRecord } from "./record.js";
-import { type Finding, findDisagreements, parseFindings } from "./report.js";
-import type { Subject } from "./subjects.js";
+import type { ChaosJson } from "../../src/cli/chaos/json.ts";
+import { PROGRAM } from "../kit/api.ts";
+import { bundleOf } from "../kit/bundle.ts";
+import type { Plan } from "./driver.ts";
+import { installClient } from "./install.ts";
+import { RESULT_MARKER, type Side, type WatcherRecord } from "./record.ts";
+import { type Finding, findDisagreements, parseFindings } from "./report.ts";
+import type { Subject } from "./subjects.ts";
 
 /** `run` reports a watch that has not been reopened for this long. */
 const DEAF_MS = 30_000;

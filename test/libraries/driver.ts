@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { startClientProcess } from "./client-process.js";
-import { printResult, readCluster, resumeFaults } from "./held-run.js";
-import { compareWithHistory, lastRevision, parseReceipt, type Receipt, type Side, type WatcherRecord } from "./record.js";
-import { ApiWriter, storeWriter, type Writer } from "./writers.js";
+import { startClientProcess } from "./client-process.ts";
+import { printResult, readCluster, resumeFaults } from "./held-run.ts";
+import { compareWithHistory, lastRevision, parseReceipt, type Receipt, type Side, type WatcherRecord } from "./record.ts";
+import { ApiWriter, storeWriter, type Writer } from "./writers.ts";
 
 // This is the command under `run --chaos`. It takes a Plan as JSON, and prints a WatcherRecord for each watcher as JSON.
 

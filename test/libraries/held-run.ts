@@ -1,8 +1,8 @@
 // A driver imports this. Its parent is `run`, which `runDriver` has suspended so that no fault is wasted on the clients' startup.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterFile } from "../../src/cluster/directory/index.js";
-import { RESULT_MARKER } from "./record.js";
+import type { ClusterFile } from "../../src/cluster/directory/index.ts";
+import { RESULT_MARKER } from "./record.ts";
 
 export const resumeFaults = (): boolean => process.kill(process.ppid, "SIGCONT");
 process.on("exit", resumeFaults);

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join, resolve } from "node:path";
-import { bundleOf } from "../kit/bundle.js";
-import type { Subject } from "./subjects.js";
+import { bundleOf } from "../kit/bundle.ts";
+import type { Subject } from "./subjects.ts";
 
 const STDERR = 2;
 

@@ -1,8 +1,8 @@
 // Plays the long faults on each library, as it is commonly used and with the settings that the manual says it needs.
-import { playUntilAllMet, type Result } from "./bugs/play.js";
-import { formatResults, listFalseFailures, listProblems } from "./bugs/verdicts.js";
-import { installClient } from "./install.js";
-import type { Subject } from "./subjects.js";
+import { playUntilAllMet, type Result } from "./bugs/play.ts";
+import { formatResults, listFalseFailures, listProblems } from "./bugs/verdicts.ts";
+import { installClient } from "./install.ts";
+import type { Subject } from "./subjects.ts";
 
 /** A plain client that is deaf after a compaction meets no further fault, so compaction has a run of its own. */
 export const LONG_RUNS = {

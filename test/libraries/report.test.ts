@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type Change, compareWithHistory, parseReceipt } from "./record.js";
-import { findDisagreements, parseFindings } from "./report.js";
+import { type Change, compareWithHistory, parseReceipt } from "./record.ts";
+import { findDisagreements, parseFindings } from "./report.ts";
 
 const HISTORY: readonly Change[] = [1, 2, 3, 4].map((revision) => ({ scope: "k/", key: "k/a", kind: "put", revision, acknowledgedMs: 0 }));
 const skipped = (count: number, revision: number): string =>

@@ -1,5 +1,5 @@
-import type { Change, WatcherRecord } from "./record.js";
-import type { Subject } from "./subjects.js";
+import type { Change, WatcherRecord } from "./record.ts";
+import type { Subject } from "./subjects.ts";
 
 const PHRASES = {
   skipped: /^skipped (\d+) /,

@@ -1,11 +1,11 @@
-import { table } from "../../src/cli/style.js";
-import { formatShortDuration } from "../../src/faults/table/index.js";
-import { type Calibration, calibrate, listOtherFailures, type Outcome } from "./calibrate.js";
-import { installClient } from "./install.js";
-import { LONG_RUNS, playLongFaults } from "./long-faults.js";
-import type { Side, WatcherRecord } from "./record.js";
-import { lostChanges } from "./report.js";
-import { LIBRARIES, SUBJECTS, type Subject } from "./subjects.js";
+import { table } from "../../src/cli/style.ts";
+import { formatShortDuration } from "../../src/faults/table/index.ts";
+import { type Calibration, calibrate, listOtherFailures, type Outcome } from "./calibrate.ts";
+import { installClient } from "./install.ts";
+import { LONG_RUNS, playLongFaults } from "./long-faults.ts";
+import type { Side, WatcherRecord } from "./record.ts";
+import { lostChanges } from "./report.ts";
+import { LIBRARIES, SUBJECTS, type Subject } from "./subjects.ts";
 
 /** The driver can only count kills, and about every third fault is one. */
 const FAULTS_PER_KILL = 3;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as grpc from "@grpc/grpc-js";
-import { Reader } from "../../src/lib/wire/protobuf.js";
+import { Reader } from "../../src/lib/wire/protobuf.ts";
 
 const CALL_MS_MAX = 1_000;
 

@@ -1,6 +1,6 @@
-import type { API_WAYS } from "./clients/node/api.js";
-import type { STORE_WAYS } from "./clients/node/store.js";
-import type { Side } from "./record.js";
+import type { API_WAYS } from "./clients/node/api.ts";
+import type { STORE_WAYS } from "./clients/node/store.ts";
+import type { Side } from "./record.ts";
 
 export interface Subject {
   /** A key of STORE_WAYS or API_WAYS, or the name of a directory in `clients`. */

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@grpc/grpc-js";
-import { KVService, type TxnRequestInit } from "../../src/lib/wire/gen/etcd-rpc.js";
-import { until } from "../kit/until.js";
-import { ApiCalls, configMapsPath, revisionOf } from "./api-calls.js";
-import type { Change } from "./record.js";
-import { callUnary, connect } from "./store-calls.js";
+import { KVService, type TxnRequestInit } from "../../src/lib/wire/gen/etcd-rpc.ts";
+import { until } from "../kit/until.ts";
+import { ApiCalls, configMapsPath, revisionOf } from "./api-calls.ts";
+import type { Change } from "./record.ts";
+import { callUnary, connect } from "./store-calls.ts";
 
 const RETRY_MS = 150;
 /** The witness leaves a master that is silent for this long. */

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { buildApiConfig } from "../../src/master/process/api/api-settings.js";
-import { openSecureApi } from "../kit/secure-api.js";
+import { RESOURCES } from "../../src/kube/api/index.ts";
+import { buildApiConfig } from "../../src/master/process/api/api-settings.ts";
+import { openSecureApi } from "../kit/secure-api.ts";
 
 test("a Service is never given a master's port, which no node would open for it", async () => {
   const masters = [{ name: "m3", clientUrls: ["http://127.0.0.1:32379"], peerUrls: ["http://127.0.0.1:32380"] }];

@@ -1,11 +1,11 @@
-import "../kit/home.js";
+import "../kit/home.ts";
 
 import { readFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import { parse } from "yaml";
-import { installStryker, runStryker } from "./stryker.js";
-import { TARGETS } from "./targets.js";
-import { type Explanation, judgeFile } from "./verdict.js";
+import { installStryker, runStryker } from "./stryker.ts";
+import { TARGETS } from "./targets.ts";
+import { type Explanation, judgeFile } from "./verdict.ts";
 
 /** `npm run mutate` mutates all files of `targets.ts`; `npm run mutate -- floor quorum` those whose paths contain one of these words. */
 function main(words: readonly string[]): number {

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { lineRangeOf } from "./source.js";
-import type { Target } from "./targets.js";
-import type { FileReport } from "./verdict.js";
+import { lineRangeOf } from "./source.ts";
+import type { Target } from "./targets.ts";
+import type { FileReport } from "./verdict.ts";
 
 const MANIFESTS = "test/mutation/stryker";
 /** Stryker is installed below node_modules, so that it finds the project's Vitest and `npm ci` removes it. */

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { lineRangeOf, nameMutant } from "./source.js";
-import { TARGETS } from "./targets.js";
-import { judgeFile } from "./verdict.js";
+import { lineRangeOf, nameMutant } from "./source.ts";
+import { TARGETS } from "./targets.ts";
+import { judgeFile } from "./verdict.ts";
 
 const SOURCE = "export function f(a) {\n  if (a < 1) return;\n  g();\n  if (a < 1) return;\n}\nconst g = () => 1;\n";
 const NAME = "f: if («a < 1 → true») return;";

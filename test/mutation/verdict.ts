@@ -1,4 +1,4 @@
-import { type Mutation, nameMutant } from "./source.js";
+import { type Mutation, nameMutant } from "./source.ts";
 
 /** The part of Stryker's JSON report that is read here. */
 export interface FileReport {

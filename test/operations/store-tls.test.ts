@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { masterDirectory, ownCertificate } from "../../src/cluster/directory/index.js";
-import { defaultClusterSpec } from "../../src/cluster/settings/index.js";
-import { tlsFor } from "../../src/operations/store-tls/index.js";
+import { masterDirectory, ownCertificate } from "../../src/cluster/directory/index.ts";
+import { defaultClusterSpec } from "../../src/cluster/settings/index.ts";
+import { tlsFor } from "../../src/operations/store-tls/index.ts";
 
 test("a master that lost its self-signed certificate does not keep commands from the others", () => {
   const dataDir = mkdtempSync(join(tmpdir(), "trimast-tls-"));

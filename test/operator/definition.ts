@@ -1,4 +1,4 @@
-import { type ApiObject, resource } from "../../src/library/entries/client.js";
+import { type ApiObject, resource } from "../../src/library/entries/client.ts";
 
 export const GROUP = "sites.example.com";
 export const WEB_SITES = resource(GROUP, "v1", "websites", "WebSite");

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, isNotFound, RESOURCES, resource, startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
-import { until } from "../kit/until.js";
-import { DEFINITION, RULES, WEB_SITES, type WebSite } from "./definition.js";
-import { type RunningOperator, startOperator } from "./operator.js";
+import { type ApiObject, isNotFound, RESOURCES, resource, startCluster, type TestCluster } from "../../src/testing/cluster/index.ts";
+import { until } from "../kit/until.ts";
+import { DEFINITION, RULES, WEB_SITES, type WebSite } from "./definition.ts";
+import { type RunningOperator, startOperator } from "./operator.ts";
 
 const USER = "system:serviceaccount:default:website-operator";
 let cluster: TestCluster;

@@ -11,8 +11,8 @@ import {
   type RestClient,
   runWorkers,
   WorkQueue,
-} from "../../src/library/entries/client.js";
-import { GROUP, WEB_SITES, type WebSite, type WebSiteStatus } from "./definition.js";
+} from "../../src/library/entries/client.ts";
+import { GROUP, WEB_SITES, type WebSite, type WebSiteStatus } from "./definition.ts";
 
 const FINALIZER = `${GROUP}/names`;
 const MANAGER = "website-operator";

@@ -9,9 +9,9 @@ import {
   type RestClient,
   runWorkers,
   WorkQueue,
-} from "../../src/library/entries/client.js";
-import { startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
-import { until } from "../kit/until.js";
+} from "../../src/library/entries/client.ts";
+import { startCluster, type TestCluster } from "../../src/testing/cluster/index.ts";
+import { until } from "../kit/until.ts";
 
 // The operator of docs/libraries/client.md.
 function operate(client: RestClient): () => Promise<void> {

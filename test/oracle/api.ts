@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type ClientVersion, clientProgram } from "../kit/clients.js";
-import { type Missing, missingProgram, missingUnless } from "../kit/missing.js";
-import { DIFFERENCES, player, SCENARIOS } from "./paths.js";
+import { type ClientVersion, clientProgram } from "../kit/clients.ts";
+import { type Missing, missingProgram, missingUnless } from "../kit/missing.ts";
+import { DIFFERENCES, player, SCENARIOS } from "./paths.ts";
 
 /** Folders that need masters with the roles store and apiserver, and a fresh cluster each. */
 export const API_FOLDERS = ["http", "corpus", "crd", "kubectl", "kubectl-1.27"] as const;

@@ -1,6 +1,6 @@
-import { sampleUnlessLong } from "../kit/long.js";
-import { apiFiles } from "./api.js";
-import { testFolder } from "./folder.js";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { apiFiles } from "./api.ts";
+import { testFolder } from "./folder.ts";
 
 /** The other files take the same path through defaults and validation with rarer kinds. */
 const SAMPLE = ["batch", "core-small", "pod", "service", "workload-apps"].map((topic) => `${topic}.a.jsonl`);

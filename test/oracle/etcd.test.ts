@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { COST } from "../../src/master/process/index.js";
-import { underOneLeader } from "../kit/leaders.js";
-import { sampleUnlessLong } from "../kit/long.js";
-import { TestCluster } from "../kit/masters.js";
-import { missingNewEtcdctl } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { ALONE, etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
+import { COST } from "../../src/master/process/index.ts";
+import { underOneLeader } from "../kit/leaders.ts";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { TestCluster } from "../kit/masters.ts";
+import { missingNewEtcdctl } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { ALONE, etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.ts";
 
 /** What a real etcd answered, step by step, and what we answer: against one fresh member and against three. */
 const why = missing();

@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { missingNewEtcdctl, missingProgram, NEW_ETCDCTL } from "../kit/missing.js";
-import { DIFFERENCES, player, SCENARIOS } from "./paths.js";
+import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { missingNewEtcdctl, missingProgram, NEW_ETCDCTL } from "../kit/missing.ts";
+import { DIFFERENCES, player, SCENARIOS } from "./paths.ts";
 
 const FILES = join(SCENARIOS, "etcd");
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lacks } from "../kit/needs.js";
-import { type ApiFolder, apiFiles, FILE_MS_MAX, openSteps, playApi } from "./api.js";
-import { missingForFolder, type Subject, startSubject } from "./subjects.js";
+import { lacks } from "../kit/needs.ts";
+import { type ApiFolder, apiFiles, FILE_MS_MAX, openSteps, playApi } from "./api.ts";
+import { missingForFolder, type Subject, startSubject } from "./subjects.ts";
 
 const REPORT_CHARS_MAX = 20_000;
 

@@ -1,3 +1,3 @@
-import { testFolder } from "./folder.js";
+import { testFolder } from "./folder.ts";
 
 testFolder("http");

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { sampleUnlessLong } from "../kit/long.js";
-import { apiFiles } from "./api.js";
-import { testFolder } from "./folder.js";
-import { SCENARIOS } from "./paths.js";
-import { parseScenario } from "./player/scenario.js";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { apiFiles } from "./api.ts";
+import { testFolder } from "./folder.ts";
+import { SCENARIOS } from "./paths.ts";
+import { parseScenario } from "./player/scenario.ts";
 
 /** Only for these topics does kubectl 1.27 have different features or send different requests. Elsewhere only its wording differs. */
 const PLAYED = ["apply", "auth", "describe", "discover", "events", "scale"].map((topic) => `k27-${topic}.a.scn`);

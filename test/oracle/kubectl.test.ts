@@ -1,6 +1,6 @@
-import { sampleUnlessLong } from "../kit/long.js";
-import { apiFiles } from "./api.js";
-import { testFolder } from "./folder.js";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { apiFiles } from "./api.ts";
+import { testFolder } from "./folder.ts";
 
 /** The other files lead further commands of kubectl to the verbs that the folder http checks. */
 const SAMPLE = ["apply", "delete", "describe", "get", "nodes", "rollout"].map((topic) => `kc-${topic}.a.scn`);

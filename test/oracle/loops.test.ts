@@ -1,6 +1,6 @@
-import { sampleUnlessLong } from "../kit/long.js";
-import { apiFiles } from "./api.js";
-import { testFolder } from "./folder.js";
+import { sampleUnlessLong } from "../kit/long.ts";
+import { apiFiles } from "./api.ts";
+import { testFolder } from "./folder.ts";
 
 /** test/beside also compares the controllers and the scheduler with those of Kubernetes. */
 const SAMPLE = ["dep", "gc", "job", "ns"].map((topic) => `${topic}.a.scn`);

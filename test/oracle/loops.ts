@@ -1,7 +1,7 @@
-import type { ApiObject } from "../../src/kube/client/index.js";
-import { TestApi } from "../kit/api.js";
-import { until } from "../kit/until.js";
-import { FAKE_NODE_NAMES, type FakeNodes, startFakeNodes } from "./fake-nodes/index.js";
+import type { ApiObject } from "../../src/kube/client/index.ts";
+import { TestApi } from "../kit/api.ts";
+import { until } from "../kit/until.ts";
+import { FAKE_NODE_NAMES, type FakeNodes, startFakeNodes } from "./fake-nodes/index.ts";
 
 interface Node extends ApiObject {
   readonly spec?: { readonly taints?: readonly object[] };

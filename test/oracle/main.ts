@@ -1,10 +1,10 @@
-import "../kit/home.js";
+import "../kit/home.ts";
 
-import { TestCluster } from "../kit/masters.js";
-import { missingNewEtcdctl } from "../kit/missing.js";
-import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playApi } from "./api.js";
-import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
-import { missingForFolder, startSubject } from "./subjects.js";
+import { TestCluster } from "../kit/masters.ts";
+import { missingNewEtcdctl } from "../kit/missing.ts";
+import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playApi } from "./api.ts";
+import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.ts";
+import { missingForFolder, startSubject } from "./subjects.ts";
 
 const FOLDERS: readonly string[] = ["etcd", ...API_FOLDERS, LOOPS_FOLDER, NODE_FOLDER];
 

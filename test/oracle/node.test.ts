@@ -1,6 +1,6 @@
-import { IS_LONG_RUN, sampleUnlessLong } from "../kit/long.js";
-import { apiFiles } from "./api.js";
-import { testFolder } from "./folder.js";
+import { IS_LONG_RUN, sampleUnlessLong } from "../kit/long.ts";
+import { apiFiles } from "./api.ts";
+import { testFolder } from "./folder.ts";
 
 /** The other topics also run on real containers in test/integration and test/node/kubelet/fields. */
 const SAMPLE = ["hooks", "init", "life", "probe"].map((topic) => `${topic}.a.scn`);

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { missingForNodeCluster, NodeCluster } from "../kit/node-cluster.js";
-import { makeImage, ociArchive } from "../node/images/image.js";
+import { missingForNodeCluster, NodeCluster } from "../kit/node-cluster.ts";
+import { makeImage, ociArchive } from "../node/images/image.ts";
 
 export const missingForNode = missingForNodeCluster;
 

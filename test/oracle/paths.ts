@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { bundleOf } from "../kit/bundle.js";
+import { bundleOf } from "../kit/bundle.ts";
 
 // Paths are relative to the working directory (the project's root), because `npm run oracle` runs this file from a bundle.
 export const SCENARIOS = resolve("test/oracle/scenarios");

@@ -1,8 +1,8 @@
-import { TestApi } from "../kit/api.js";
-import type { Missing } from "../kit/missing.js";
-import { type ApiFolder, LOOPS_FOLDER, missingForApi, NODE_FOLDER } from "./api.js";
-import { LoopsSubject } from "./loops.js";
-import { missingForNode, NodeSubject } from "./node.js";
+import { TestApi } from "../kit/api.ts";
+import type { Missing } from "../kit/missing.ts";
+import { type ApiFolder, LOOPS_FOLDER, missingForApi, NODE_FOLDER } from "./api.ts";
+import { LoopsSubject } from "./loops.ts";
+import { missingForNode, NodeSubject } from "./node.ts";
 
 /** A fresh cluster that a folder's files are played against. */
 export interface Subject {

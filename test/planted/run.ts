@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import { isPlantedName, PLANTED, type PlantedName, plantedCommand } from "./table.js";
+import { isPlantedName, PLANTED, type PlantedName, plantedCommand } from "./table.ts";
 
 /** The plans of the other families are split into this many shards, and a twin runs one of them. */
 const SHARDS = 4;

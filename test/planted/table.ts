@@ -1,7 +1,7 @@
 // Lists the sample programs that have a planted bug, each with the scenario in which `trimast try` must find it.
 import { resolve } from "node:path";
-import type { FAMILIES } from "../../src/faults/search/index.js";
-import { clientProgram } from "../kit/clients.js";
+import type { FAMILIES } from "../../src/faults/search/index.ts";
+import { clientProgram } from "../kit/clients.ts";
 
 export interface Planted {
   /** The family of plans that must find its bug. */

@@ -2,11 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Machine, Site } from "../chaos/accidents/site.js";
-import { has } from "../kit/etcd.js";
-import { clusterFlag } from "../kit/etcd-member.js";
-import { until } from "../kit/until.js";
-import { packDirectory } from "./archive.js";
+import { type Machine, Site } from "../chaos/accidents/site.ts";
+import { has } from "../kit/etcd.ts";
+import { clusterFlag } from "../kit/etcd-member.ts";
+import { until } from "../kit/until.ts";
+import { packDirectory } from "./archive.ts";
 
 const LEASE = { ID: "7", TTL: "86400" };
 

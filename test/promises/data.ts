@@ -2,19 +2,19 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { dashboardLink } from "../../src/cluster/processes/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import { TestDashboard } from "../kit/dashboard.js";
-import { until } from "../kit/until.js";
-import { askApi } from "./api.js";
-import { packDirectory } from "./archive.js";
-import { configuration } from "./configuration.js";
-import { recordConverted } from "./converted-data.js";
-import { recordMachine } from "./machine-data.js";
-import { writeNode } from "./node-data.js";
-import { recordPlans } from "./plans.js";
-import { writeServed } from "./served-data.js";
-import { runTrimast } from "./surface.js";
+import { dashboardLink } from "../../src/cluster/processes/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import { TestDashboard } from "../kit/dashboard.ts";
+import { until } from "../kit/until.ts";
+import { askApi } from "./api.ts";
+import { packDirectory } from "./archive.ts";
+import { configuration } from "./configuration.ts";
+import { recordConverted } from "./converted-data.ts";
+import { recordMachine } from "./machine-data.ts";
+import { writeNode } from "./node-data.ts";
+import { recordPlans } from "./plans.ts";
+import { writeServed } from "./served-data.ts";
+import { runTrimast } from "./surface.ts";
 
 /** Of etcd's side: key -> value, after several values each, so that there is history too. */
 export const KEPT_KEYS: Readonly<Record<string, string>> = { "a/1": "one", "a/2": "two", "b/ü": "ünï", "b/empty": "" };
@@ -151,7 +151,7 @@ export async function readObjects(dataDir: string, paths: readonly string[]): Pr
   return kept;
 }
 
-export type EmbeddedKv = typeof import("../../src/library/entries/kv.js");
+export type EmbeddedKv = typeof import("../../src/library/entries/kv.ts");
 export const embeddedKv = async (root: string): Promise<EmbeddedKv> =>
   (await import(pathToFileURL(join(root, "dist/lib/kv.js")).href)) as EmbeddedKv;
 

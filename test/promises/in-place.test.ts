@@ -1,15 +1,15 @@
 // Needs Unix: masters share the API's socket only there.
 import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { controlGet, type MasterStatus } from "../../src/cluster/control/index.js";
-import { isAlive } from "../../src/cluster/directory/index.js";
-import { VERSION } from "../../src/cluster/settings/index.js";
-import { assertDefined } from "../../src/lib/base/index.js";
-import { Installation } from "../kit/installation.js";
-import { longCases } from "../kit/long.js";
-import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
-import { recordedReleases } from "./upgrade/releases.js";
+import { controlGet, type MasterStatus } from "../../src/cluster/control/index.ts";
+import { isAlive } from "../../src/cluster/directory/index.ts";
+import { VERSION } from "../../src/cluster/settings/index.ts";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import { Installation } from "../kit/installation.ts";
+import { longCases } from "../kit/long.ts";
+import { until } from "../kit/until.ts";
+import { violation } from "../kit/violation.ts";
+import { recordedReleases } from "./upgrade/releases.ts";
 
 const UP = ["up", "--nodes", "0", "--ports", "auto", "--no-context"];
 /** The test may build a release first. */

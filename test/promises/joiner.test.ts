@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished, test } from "vitest";
-import { Fleet } from "../kit/fleet.js";
-import { missingForMachines } from "../kit/machines.js";
-import { lacks } from "../kit/needs.js";
-import { until } from "../kit/until.js";
-import { buildRelease, ROOT } from "./upgrade/old-release.js";
+import { Fleet } from "../kit/fleet.ts";
+import { missingForMachines } from "../kit/machines.ts";
+import { lacks } from "../kit/needs.ts";
+import { until } from "../kit/until.ts";
+import { buildRelease, ROOT } from "./upgrade/old-release.ts";
 
 const CONFIG = `apiVersion: trimast.dev/v1alpha1
 kind: Cluster

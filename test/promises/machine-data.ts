@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Fleet } from "../kit/fleet.js";
-import { until } from "../kit/until.js";
-import { packDirectory } from "./archive.js";
+import { Fleet } from "../kit/fleet.ts";
+import { until } from "../kit/until.ts";
+import { packDirectory } from "./archive.ts";
 
 export const MACHINE = "kept";
 /** The address must not change, because the recorded files contain it. */

@@ -3,9 +3,9 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { Lan, missingForMachines } from "../kit/machines.js";
-import { until } from "../kit/until.js";
-import { missingForContainers, testImage } from "../node/containers/machine.js";
+import { Lan, missingForMachines } from "../kit/machines.ts";
+import { until } from "../kit/until.ts";
+import { missingForContainers, testImage } from "../node/containers/machine.ts";
 
 const ADDRESS = "10.79.1.1";
 /** The node's name: volumes belong to it, so the machine has to have the same one later. */

@@ -1,9 +1,9 @@
 // One cluster, every command that prints JSON, every route that answers, every exit code that needs a cluster.
 import { join } from "node:path";
 import { parse } from "yaml";
-import { until } from "../kit/until.js";
-import { askApi, readCluster } from "./api.js";
-import { type Ran, runTrimast, shapeOf } from "./surface.js";
+import { until } from "../kit/until.ts";
+import { askApi, readCluster } from "./api.ts";
+import { type Ran, runTrimast, shapeOf } from "./surface.ts";
 
 export interface Outputs {
   /** Command line -> what its JSON is made of. */

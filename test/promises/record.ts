@@ -1,15 +1,15 @@
 // Writes down what a release promises: `node scripts/run-ts.mjs test/promises/record.ts CHECKOUT`, where CHECKOUT is built. Run it once
 // for each release, on its own sources; a recorded release is never written again.
-import "../kit/home.js";
+import "../kit/home.ts";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { examplesOf } from "../kit/examples.js";
-import { recordData } from "./data.js";
-import { observeOutputs } from "./outputs.js";
-import { readSurface } from "./surface.js";
-import { exportedNames, readTypes } from "./types.js";
+import { examplesOf } from "../kit/examples.ts";
+import { recordData } from "./data.ts";
+import { observeOutputs } from "./outputs.ts";
+import { readSurface } from "./surface.ts";
+import { exportedNames, readTypes } from "./types.ts";
 
 const [checkout] = process.argv.slice(2);
 if (checkout === undefined) throw new Error("record.ts CHECKOUT: the built sources of the release");

@@ -1,11 +1,11 @@
 // A cluster that encrypts its secrets and serves an image, and a recording of it.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "../kit/until.js";
-import { makeImage } from "../node/images/image.js";
-import { sha256 } from "../node/images/tar.js";
-import { askApi, sendApi } from "./api.js";
-import { configuration } from "./configuration.js";
+import { until } from "../kit/until.ts";
+import { makeImage } from "../node/images/image.ts";
+import { sha256 } from "../node/images/tar.ts";
+import { askApi, sendApi } from "./api.ts";
+import { configuration } from "./configuration.ts";
 
 /** Beside the configuration that names it. */
 export const ENCRYPTION_FILE = "enc.yaml";

@@ -4,19 +4,19 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readSchedulerConfig } from "../../src/master/loops/index.js";
-import { ImageStore } from "../../src/node/images/index.js";
-import { parseStages, parseStoredStages } from "../../src/node/kubelet/index.js";
-import { Workshop } from "../kit/command-line.js";
-import { missingRoot } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
-import { descriptor, json, ociArchive } from "../node/images/image.js";
-import { sha256, tar } from "../node/images/tar.js";
-import { askApi } from "./api.js";
-import { runTrimast } from "./surface.js";
-import { buildRelease, ROOT } from "./upgrade/old-release.js";
+import { readSchedulerConfig } from "../../src/master/loops/index.ts";
+import { ImageStore } from "../../src/node/images/index.ts";
+import { parseStages, parseStoredStages } from "../../src/node/kubelet/index.ts";
+import { Workshop } from "../kit/command-line.ts";
+import { missingRoot } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { freePorts } from "../kit/ports.ts";
+import { until } from "../kit/until.ts";
+import { descriptor, json, ociArchive } from "../node/images/image.ts";
+import { sha256, tar } from "../node/images/tar.ts";
+import { askApi } from "./api.ts";
+import { runTrimast } from "./surface.ts";
+import { buildRelease, ROOT } from "./upgrade/old-release.ts";
 
 function release(version: string) {
   const built = buildRelease(version, readFileSync(join(ROOT, "test/promises/releases", version, "commit"), "utf8").trim());
@@ -137,7 +137,7 @@ describe.skipIf(lacks(second.missing))("stored by release 0.2.0", () => {
     ["an extender's unread fields", extender('preemptVerb: 1, enableHTTPS: "no", managedResources: [{ name: a, ignoredByScheduler: 1 }]')],
     ["a CR in a comment", scheduler("# was\rprofiles: [")],
   ])("the scheduler's configuration with %s", async (_, text) => {
-    const { parseSchedulerConfig } = await second.library<typeof import("../../src/control-plane/scheduler/index.js")>("scheduler");
+    const { parseSchedulerConfig } = await second.library<typeof import("../../src/control-plane/scheduler/index.ts")>("scheduler");
     const earlier = parseSchedulerConfig(text, "s.yaml");
     at.write("d/scheduler-config.yaml", text);
     expect(() => readSchedulerConfig(at.path("d/scheduler-config.yaml")), "a user's file of that name").toThrow();

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { runCommand } from "../kit/commands.js";
+import { runCommand } from "../kit/commands.ts";
 
 const COMMAND_MS_MAX = 60_000;
 

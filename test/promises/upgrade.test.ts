@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import { Workshop } from "../kit/command-line.js";
-import { violation } from "../kit/violation.js";
-import { promisingVersions, recordedReleases } from "./upgrade/releases.js";
-import { isGoodUpgrade, runUpgrade, upgradeText } from "./upgrade/run.js";
+import { Workshop } from "../kit/command-line.ts";
+import { violation } from "../kit/violation.ts";
+import { promisingVersions, recordedReleases } from "./upgrade/releases.ts";
+import { isGoodUpgrade, runUpgrade, upgradeText } from "./upgrade/run.ts";
 
 /** The tests may build a release first, which exceeds the usual limit on a slow machine. */
 const SLOW = { timeout: 900_000 };

@@ -1,4 +1,4 @@
-import type { AllowedSkip } from "./skips.js";
+import type { AllowedSkip } from "./skips.ts";
 
 /** Table-driven tests get no limit if their table is itself missing or may grow. */
 const ANY = Number.POSITIVE_INFINITY;

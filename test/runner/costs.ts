@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { FileResult } from "./record.js";
+import type { FileResult } from "./record.ts";
 
 export interface Cost {
   /** The duration, which decides the order of files and their shards. */

@@ -1,4 +1,4 @@
-import type { FileResult } from "./record.js";
+import type { FileResult } from "./record.ts";
 
 const HEAVIEST_FILES = 25;
 

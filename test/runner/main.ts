@@ -4,14 +4,14 @@ import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { RUN_SEED } from "../kit/seeds.js";
-import { ALLOWED_SKIPS } from "./allowed-skips.js";
-import { costsText } from "./costs.js";
-import { type RunRecord, readRecord } from "./record.js";
-import { SEED_LINE } from "./reporter.js";
-import { parseShard } from "./shards.js";
-import { testFiles } from "./tiers.js";
-import { failuresOf, judge, type Run, verdictText } from "./verdict.js";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { ALLOWED_SKIPS } from "./allowed-skips.ts";
+import { costsText } from "./costs.ts";
+import { type RunRecord, readRecord } from "./record.ts";
+import { SEED_LINE } from "./reporter.ts";
+import { parseShard } from "./shards.ts";
+import { testFiles } from "./tiers.ts";
+import { failuresOf, judge, type Run, verdictText } from "./verdict.ts";
 
 /** This exceeds every test's own timeout. */
 const SECOND_TRY_MS_MAX = 1_200_000;

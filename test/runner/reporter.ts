@@ -1,9 +1,9 @@
 import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
-import { RUN_SEED } from "../kit/seeds.js";
-import { heaviestFilesText } from "./heaviest.js";
-import { appendToRecord, type FileResult, sumOf } from "./record.js";
-import { skipsText } from "./skips.js";
+import { RUN_SEED } from "../kit/seeds.ts";
+import { heaviestFilesText } from "./heaviest.ts";
+import { appendToRecord, type FileResult, sumOf } from "./record.ts";
+import { skipsText } from "./skips.ts";
 
 /** Errors arrive from the workers as plain objects. */
 function textOf(error: unknown): string {

@@ -4,11 +4,11 @@ import { execFile } from "node:child_process";
 import { existsSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { folderFor } from "../kit/folder.js";
-import { seedOfRun } from "../kit/seeds.js";
-import { isViolation } from "../kit/violation.js";
-import { ALLOWED_SKIPS } from "./allowed-skips.js";
-import { type RunRecord, readRecord } from "./record.js";
+import { folderFor } from "../kit/folder.ts";
+import { seedOfRun } from "../kit/seeds.ts";
+import { isViolation } from "../kit/violation.ts";
+import { ALLOWED_SKIPS } from "./allowed-skips.ts";
+import { type RunRecord, readRecord } from "./record.ts";
 
 const SEED = "4711";
 const from = (file: string): string => JSON.stringify(resolve(file));

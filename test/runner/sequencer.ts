@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { COSTS, LONG_SECONDS_MIN } from "./costs.js";
+import { COSTS, LONG_SECONDS_MIN } from "./costs.ts";
 
 /** Starts the slowest files first, so that none of them delays the end of the run. Short files follow in Vitest's order. */
 export class LongestFirst extends BaseSequencer {

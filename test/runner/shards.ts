@@ -1,4 +1,4 @@
-import { COSTS } from "./costs.js";
+import { COSTS } from "./costs.ts";
 
 /** One of `count` parts of the suite; `number` begins at 1. */
 export interface Shard {

@@ -1,4 +1,4 @@
-import { type FileResult, sumOf } from "./record.js";
+import { type FileResult, sumOf } from "./record.ts";
 
 type Skips = Pick<FileResult, "file" | "skipped" | "skipReasons">;
 

@@ -7,7 +7,7 @@ import type { Plugin } from "vitest/config";
 
 const ROOT = resolve(".");
 const FOLDER = join(ROOT, "node_modules/.trimast/source");
-const SOURCE_IMPORT = /(?:from |import[ (])"(?:\.\.\/)+(src\/[^"]+)\.js"/g;
+const SOURCE_IMPORT = /(?:from |import[ (])"(?:\.\.\/)+(src\/[^"]+)\.ts"/g;
 const slashed = (path: string): string => path.replaceAll("\\", "/");
 const stubOf = (module: string): string => slashed(join(FOLDER, `${module.replaceAll("/", "+")}.cjs`));
 
@@ -37,7 +37,7 @@ function replaceFile(path: string, content: string | Uint8Array): void {
 
 async function writeBundle(): Promise<ReadonlySet<string>> {
   const modules = importedModules();
-  const contents = [...modules].map((module) => `exports["${module}"] = () => require("./${module}.js");`).join("\n");
+  const contents = [...modules].map((module) => `exports["${module}"] = () => require("./${module}.ts");`).join("\n");
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: ROOT },
     outfile: join(FOLDER, "bundle.cjs"),
@@ -70,7 +70,7 @@ export function sourceBundle(): Plugin {
     },
     async resolveId(id, importer) {
       if (importer === undefined || !id.startsWith("../")) return undefined;
-      const module = slashed(relative(ROOT, resolve(dirname(importer), id))).replace(/\.js$/, "");
+      const module = slashed(relative(ROOT, resolve(dirname(importer), id))).replace(/\.ts$/, "");
       return (await bundled)?.has(module) ? stubOf(module) : undefined;
     },
   };

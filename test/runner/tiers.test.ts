@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { GROUPS } from "../rooms.js";
-import { COSTS } from "./costs.js";
-import { parseShard } from "./shards.js";
-import { declaredTier, runsOn, type Tier, testFiles } from "./tiers.js";
+import { GROUPS } from "../rooms.ts";
+import { COSTS } from "./costs.ts";
+import { parseShard } from "./shards.ts";
+import { declaredTier, runsOn, type Tier, testFiles } from "./tiers.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const filesOf = (tier: Tier, shard?: string): string[] => Object.values(testFiles(ROOT, tier, parseShard(shard))).flat();
@@ -26,7 +26,7 @@ test("the two runs of CI cover every file that is named like a test, except thos
 test("the long run has the files of its tier, and every file with long cases", () => {
   const sources = readdirSync(resolve(ROOT, "test"), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
   // A helper that marked cases would hide them from the long run, which looks only at the test files' own imports.
-  const marking = sources.map((name) => `test/${name.replaceAll("\\", "/")}`).filter((file) => /\/long\.js";$/m.test(sourceOf(file)));
+  const marking = sources.map((name) => `test/${name.replaceAll("\\", "/")}`).filter((file) => /\/long\.ts";$/m.test(sourceOf(file)));
   expect(filesOf("long").sort()).toEqual([...new Set([...ONLY_LONG, ...marking])].sort());
   expect(marking).toContain("test/promises/in-place.test.ts");
 });

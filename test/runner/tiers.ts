@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { GROUPS } from "../rooms.js";
-import { filesOfShard, type Shard } from "./shards.js";
+import { GROUPS } from "../rooms.ts";
+import { filesOfShard, type Shard } from "./shards.ts";
 
 /** These are `npm test`, `npm run test:change` and `npm run test:all`. Each has the files of the tiers before it. */
 const NESTED_TIERS = ["quick", "change", "all"] as const;
@@ -16,7 +16,7 @@ const QUICK_FOLDERS: readonly string[] = [...GROUPS.filter((group) => group !== 
 const CHANGE_FOLDERS: readonly string[] = ["testing", "sim", "tidy", "guarantees", "libraries", "mutation", "operator"];
 /** A file declares another tier than its folder's in a comment such as `// Tier change: it is too slow for the quick tier.` */
 const OWN_TIER = /^\/\/ Tier (\w+): \S/m;
-const HAS_LONG_CASES = /^import .* from "[./]+kit\/long\.js";$/m;
+const HAS_LONG_CASES = /^import .* from "[./]+kit\/long\.ts";$/m;
 /** A file cannot take the source from the bundle if it mocks a module, or must see modules being evaluated. */
 const NEEDS_OWN_MODULES = /\bvi\.(mock|doMock|resetModules)\(/;
 /** A file needs its own process if it mocks timers, changes the environment, or measures memory. Spies are restored. */

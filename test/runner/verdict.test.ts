@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { violation } from "../kit/violation.js";
-import type { FileResult, RunRecord } from "./record.js";
-import { failuresOf, judge, type Run, SECOND_TRIES_MAX, verdictText } from "./verdict.js";
+import { violation } from "../kit/violation.ts";
+import type { FileResult, RunRecord } from "./record.ts";
+import { failuresOf, judge, type Run, SECOND_TRIES_MAX, verdictText } from "./verdict.ts";
 
 const passed = (file: string, more: Partial<FileResult> = {}): FileResult => ({
   ...{ file, passed: 2, failed: 0, skipped: 0, skipReasons: [], errors: [], seconds: 1 },

@@ -1,7 +1,7 @@
 // Decides whether a CI run passes. It starts no processes itself: failed files are retried through `tryAgain`.
-import { isViolation } from "../kit/violation.js";
-import { type FileResult, type RunRecord, sumOf } from "./record.js";
-import { type AllowedSkip, skipsText, unlistedSkips } from "./skips.js";
+import { isViolation } from "../kit/violation.ts";
+import { type FileResult, type RunRecord, sumOf } from "./record.ts";
+import { type AllowedSkip, skipsText, unlistedSkips } from "./skips.ts";
 
 /** If more files than this fail, the cause is not flakiness, and none is retried. */
 export const SECOND_TRIES_MAX = 12;

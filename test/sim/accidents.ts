@@ -1,8 +1,8 @@
-import { MEMBER_LIMITS } from "../../src/store/etcd/member/index.js";
-import * as damage from "./damage.js";
-import { bringUp, demand, type Scene, shuffled, takeDown } from "./scene.js";
-import { pick } from "./weather.js";
-import { damagedStates, type Node } from "./world.js";
+import { MEMBER_LIMITS } from "../../src/store/etcd/member/index.ts";
+import * as damage from "./damage.ts";
+import { bringUp, demand, type Scene, shuffled, takeDown } from "./scene.ts";
+import { pick } from "./weather.ts";
+import { damagedStates, type Node } from "./world.ts";
 
 /*
  * Multi-step faults that independent random faults would hardly ever produce. Each removes its cause before it returns. The cluster must

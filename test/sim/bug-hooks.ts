@@ -1,14 +1,14 @@
-import type { StoreCalls } from "../../src/control-plane/apiserver/storage/index.js";
-import type { Random } from "../../src/lib/base/index.js";
-import type { Backend, MemoryStore } from "../../src/store/backend/index.js";
-import type { GuardDeps } from "../../src/store/etcd/guard/index.js";
-import type { MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
-import type { MvccOptions } from "../../src/store/mvcc/index.js";
-import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.js";
-import type { Wal, WalContents } from "../../src/store/wal/index.js";
-import type { StoryName } from "../guarantees/play/play.js";
-import type { Handle } from "./masters.js";
-import type { Node, World } from "./world.js";
+import type { StoreCalls } from "../../src/control-plane/apiserver/storage/index.ts";
+import type { Random } from "../../src/lib/base/index.ts";
+import type { Backend, MemoryStore } from "../../src/store/backend/index.ts";
+import type { GuardDeps } from "../../src/store/etcd/guard/index.ts";
+import type { MemberConfig, MemberDeps, StoreMember } from "../../src/store/etcd/member/index.ts";
+import type { MvccOptions } from "../../src/store/mvcc/index.ts";
+import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.ts";
+import type { Wal, WalContents } from "../../src/store/wal/index.ts";
+import type { StoryName } from "../guarantees/play/play.ts";
+import type { Handle } from "./masters.ts";
+import type { Node, World } from "./world.ts";
 
 /** Hooks that inject a bug into a member. They test the checkers, which must catch each bug within a bounded number of seeds. */
 export interface BugHooks {

@@ -1,13 +1,13 @@
-import { Later } from "../../src/store/etcd/api/index.js";
-import { createCore } from "../../src/store/raft/core.js";
-import { type BugHooks, delegate } from "./bug-hooks.js";
-import { CACHES_BUGS } from "./caches/bugs.js";
-import { LIVENESS_BUGS } from "./liveness-bugs.js";
-import { LOOPS_BUGS } from "./loops/bugs.js";
-import { GUARANTEE_BUGS } from "./loops/guarantee-bugs.js";
-import { RECOVERY_BUGS } from "./recovery-bugs.js";
-import { STARTS_BUGS } from "./starts/bugs.js";
-import { WRITES_BUGS } from "./writes/bugs.js";
+import { Later } from "../../src/store/etcd/api/index.ts";
+import { createCore } from "../../src/store/raft/core.ts";
+import { type BugHooks, delegate } from "./bug-hooks.ts";
+import { CACHES_BUGS } from "./caches/bugs.ts";
+import { LIVENESS_BUGS } from "./liveness-bugs.ts";
+import { LOOPS_BUGS } from "./loops/bugs.ts";
+import { GUARANTEE_BUGS } from "./loops/guarantee-bugs.ts";
+import { RECOVERY_BUGS } from "./recovery-bugs.ts";
+import { STARTS_BUGS } from "./starts/bugs.ts";
+import { WRITES_BUGS } from "./writes/bugs.ts";
 
 const TABLE = {
   none: { says: "nothing is wrong", seed: 1 },

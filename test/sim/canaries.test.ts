@@ -1,9 +1,9 @@
 // Tests the simulator's checkers: each injected bug must be caught.
 import { expect, test } from "vitest";
-import { BUGS, type Bug } from "./bugs.js";
-import { sweep } from "./clean.js";
-import { earlierRelease } from "./earlier-releases.js";
-import { WITHOUT_TAGS } from "./starts/lost-disks.js";
+import { BUGS, type Bug } from "./bugs.ts";
+import { sweep } from "./clean.ts";
+import { earlierRelease } from "./earlier-releases.ts";
+import { WITHOUT_TAGS } from "./starts/lost-disks.ts";
 
 const SEEDS_MAX = 1_500;
 const NEEDS_RELEASE: Partial<Record<Bug, string>> = { refusedStartCounts: WITHOUT_TAGS };

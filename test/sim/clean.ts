@@ -1,15 +1,15 @@
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
-import { bundleOf } from "../kit/bundle.js";
-import { violation } from "../kit/violation.js";
-import type { Found, Scenario, SweepOptions } from "./sweep.js";
+import { bundleOf } from "../kit/bundle.ts";
+import { violation } from "../kit/violation.ts";
+import type { Found, Scenario, SweepOptions } from "./sweep.ts";
 
 /** How many of a commit's new seeds `npm test` plays. */
 export const QUICK_SEEDS: Partial<Record<Scenario, number>> = { safety: 5, starts: 2, resize: 3, liveness: 3 };
 
 /** Runs `sweep` from a bundle. In Vitest's modules each use of an import calls a getter, which makes a seed two fifths slower. */
 export async function sweep(options: SweepOptions): Promise<Found | undefined> {
-  const bundled: typeof import("./sweep.js") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const bundled: typeof import("./sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
   return bundled.sweep(options);
 }
 

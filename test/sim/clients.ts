@@ -1,9 +1,9 @@
-import { fromLatin1, type LeaseId, latin1, NO_BYTES, NO_LEASE, type Random } from "../../src/lib/base/index.js";
-import { prefixEnd, putRequest, type RequestOp, rangeRequest, type WatchResponse } from "../../src/store/etcd/api/index.js";
-import { changeOf, type Operation, type WatchLog } from "./history.js";
-import { AS_ROOT, type Stage } from "./stage.js";
-import { pick } from "./weather.js";
-import type { Node } from "./world.js";
+import { fromLatin1, type LeaseId, latin1, NO_BYTES, NO_LEASE, type Random } from "../../src/lib/base/index.ts";
+import { prefixEnd, putRequest, type RequestOp, rangeRequest, type WatchResponse } from "../../src/store/etcd/api/index.ts";
+import { changeOf, type Operation, type WatchLog } from "./history.ts";
+import { AS_ROOT, type Stage } from "./stage.ts";
+import { pick } from "./weather.ts";
+import type { Node } from "./world.ts";
 
 const KEYS = 5;
 const LONG_TTL_SECONDS = 100;

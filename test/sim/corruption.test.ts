@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.js";
-import { findOtherData } from "../../src/store/etcd/member/upkeep/corruption.js";
-import { World } from "./world.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.ts";
+import { findOtherData } from "../../src/store/etcd/member/upkeep/corruption.ts";
+import { World } from "./world.ts";
 
 const START_MS = 3_000;
 const SETTLE_MS = 20_000;

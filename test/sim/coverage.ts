@@ -1,11 +1,11 @@
 // A fault that never strikes, or a rule that never decides, is untested however many seeds pass.
-import { RULES } from "../../src/store/etcd/member/index.js";
-import { ACCIDENTS } from "./accidents.js";
-import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
-import { ENDINGS } from "./endings.js";
-import { RESIZE_FAULTS } from "./resize.js";
-import { SICKNESSES } from "./sicknesses.js";
-import { HISTORIES } from "./starts/histories.js";
+import { RULES } from "../../src/store/etcd/member/index.ts";
+import { ACCIDENTS } from "./accidents.ts";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.ts";
+import { ENDINGS } from "./endings.ts";
+import { RESIZE_FAULTS } from "./resize.ts";
+import { SICKNESSES } from "./sicknesses.ts";
+import { HISTORIES } from "./starts/histories.ts";
 
 const asRule = (name: string): string => `rule ${name}`;
 const START_RULES = [

@@ -1,7 +1,7 @@
-import type { Random } from "../../src/lib/base/index.js";
-import { decodeBatchHeader, decodeSegmentHeader, saltSeed } from "../../src/store/wal/format.js";
-import { pick } from "./weather.js";
-import type { Node } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { decodeBatchHeader, decodeSegmentHeader, saltSeed } from "../../src/store/wal/format.ts";
+import { pick } from "./weather.ts";
+import type { Node } from "./world.ts";
 
 /* Corrupts the files of a stopped node. Each function describes what it did, or returns undefined if it found nothing to damage. */
 

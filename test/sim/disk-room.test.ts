@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.js";
-import { cluster } from "./three-members.js";
-import { World } from "./world.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.ts";
+import { cluster } from "./three-members.ts";
+import { World } from "./world.ts";
 
 const START_MS = 3_000;
 /** Disks are looked at every 5 s. */

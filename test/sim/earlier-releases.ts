@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Release } from "./release.js";
+import type { Release } from "./release.ts";
 
 const RECORDED = resolve("test/promises/releases");
 /** The newest recorded release, whichever that is. */

@@ -1,6 +1,6 @@
-import * as damage from "./damage.js";
-import { bringUp, demand, type Scene, takeDown } from "./scene.js";
-import type { Node } from "./world.js";
+import * as damage from "./damage.ts";
+import { bringUp, demand, type Scene, takeDown } from "./scene.ts";
+import type { Node } from "./world.ts";
 
 /* These faults end a run, because they leave either a new cluster or one that cannot elect a leader. */
 

@@ -1,6 +1,6 @@
-import type { Bytes } from "../../src/lib/base/index.js";
-import { DiskError } from "../../src/lib/host/index.js";
-import { type Backend, BackendDamaged, type MemoryStore, type SpaceKey } from "../../src/store/backend/index.js";
+import type { Bytes } from "../../src/lib/base/index.ts";
+import { DiskError } from "../../src/lib/host/index.ts";
+import { type Backend, BackendDamaged, type MemoryStore, type SpaceKey } from "../../src/store/backend/index.ts";
 
 /** The faults injected into a node's backend. They survive restarts of the node. */
 export class StoreFaults {

@@ -1,5 +1,5 @@
-import { COVERAGE, type CoveredScenario } from "./coverage.js";
-import { sweep } from "./sweep.js";
+import { COVERAGE, type CoveredScenario } from "./coverage.ts";
+import { sweep } from "./sweep.ts";
 
 const SEEDS_MAX = 1_500;
 

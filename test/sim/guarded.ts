@@ -1,10 +1,10 @@
-import { type Bytes, clusterId, memberId, utf8, utf8Text } from "../../src/lib/base/index.js";
-import type { Host } from "../../src/lib/host/index.js";
-import type { Member } from "../../src/store/etcd/api/index.js";
-import { StartRefused, type StartupFlags } from "../../src/store/etcd/decision/index.js";
-import type { GuardDeps, PeerRequestSender } from "../../src/store/etcd/guard/index.js";
-import { deriveTimeouts, type MemberDeps } from "../../src/store/etcd/member/index.js";
-import type { Node } from "./world.js";
+import { type Bytes, clusterId, memberId, utf8, utf8Text } from "../../src/lib/base/index.ts";
+import type { Host } from "../../src/lib/host/index.ts";
+import type { Member } from "../../src/store/etcd/api/index.ts";
+import { StartRefused, type StartupFlags } from "../../src/store/etcd/decision/index.ts";
+import type { GuardDeps, PeerRequestSender } from "../../src/store/etcd/guard/index.ts";
+import { deriveTimeouts, type MemberDeps } from "../../src/store/etcd/member/index.ts";
+import type { Node } from "./world.ts";
 
 /* Simulates the startup guard's dependencies. As with `trimast etcd`, a machine stores nothing outside the data directory. */
 

@@ -1,15 +1,15 @@
-import { DEFAULT_STORE } from "../../src/cluster/settings/index.js";
-import { clusterId, type LeaseId, latin1 } from "../../src/lib/base/index.js";
-import { createMemoryBackend } from "../../src/store/backend/index.js";
-import type { Member, WatchEvent } from "../../src/store/etcd/api/index.js";
-import { AuthState } from "../../src/store/etcd/auth/index.js";
-import { applyEntriesOffline, type State } from "../../src/store/etcd/member/applier.js";
-import { ClusterMembers } from "../../src/store/etcd/member/index.js";
-import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.js";
-import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/startup-plan.js";
-import { createMvcc } from "../../src/store/mvcc/index.js";
-import type { Entry } from "../../src/store/raft/types.js";
-import { Violation } from "./record.js";
+import { DEFAULT_STORE } from "../../src/cluster/settings/index.ts";
+import { clusterId, type LeaseId, latin1 } from "../../src/lib/base/index.ts";
+import { createMemoryBackend } from "../../src/store/backend/index.ts";
+import type { Member, WatchEvent } from "../../src/store/etcd/api/index.ts";
+import { AuthState } from "../../src/store/etcd/auth/index.ts";
+import { applyEntriesOffline, type State } from "../../src/store/etcd/member/applier.ts";
+import { ClusterMembers } from "../../src/store/etcd/member/index.ts";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.ts";
+import { BOOTSTRAP_SNAPSHOT } from "../../src/store/etcd/member/start/startup-plan.ts";
+import { createMvcc } from "../../src/store/mvcc/index.ts";
+import type { Entry } from "../../src/store/raft/types.ts";
+import { Violation } from "./record.ts";
 
 /** What a client did and heard. Times are the world's. An operation without an answer may or may not have happened. */
 export type Operation =

@@ -1,7 +1,7 @@
-import type { LeaseId } from "../../src/lib/base/index.js";
-import { Violation } from "./record.js";
-import type { Stage } from "./stage.js";
-import type { Node } from "./world.js";
+import type { LeaseId } from "../../src/lib/base/index.ts";
+import { Violation } from "./record.ts";
+import type { Stage } from "./stage.ts";
+import type { Node } from "./world.ts";
 
 /* These invariants must hold at all times. Raft's own safety properties are checked in record.ts. */
 

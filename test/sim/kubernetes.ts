@@ -1,17 +1,17 @@
-import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
-import { InformerFactory, type Lease, type RestClient } from "../../src/kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
-import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
-import { SimClock } from "../../src/lib/host/sim/index.js";
-import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.js";
-import { Masters } from "./masters.js";
-import { Operator } from "./operator.js";
-import { Violation } from "./record.js";
-import type { ScenarioResult, SeedOptions } from "./scenario.js";
-import { SICKNESSES, type SicknessName } from "./sicknesses.js";
-import { Stage } from "./stage.js";
-import { CALM, pick } from "./weather.js";
-import { type Node, SILENT, World } from "./world.js";
+import { type Pod, RESOURCES } from "../../src/kube/api/index.ts";
+import { InformerFactory, type Lease, type RestClient } from "../../src/kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../src/kube/meta/index.ts";
+import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.ts";
+import { SimClock } from "../../src/lib/host/sim/index.ts";
+import { HollowNodes, hollowNode } from "../../src/node/kubelet/index.ts";
+import { Masters } from "./masters.ts";
+import { Operator } from "./operator.ts";
+import { Violation } from "./record.ts";
+import type { ScenarioResult, SeedOptions } from "./scenario.ts";
+import { SICKNESSES, type SicknessName } from "./sicknesses.ts";
+import { Stage } from "./stage.ts";
+import { CALM, pick } from "./weather.ts";
+import { type Node, SILENT, World } from "./world.ts";
 
 const PROMISED_MS = 3_000;
 /** Once the API is back, a pod gets this much extra time to be scheduled and started. */

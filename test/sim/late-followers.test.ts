@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { assertDefined, runAll, utf8 } from "../../src/lib/base/index.js";
-import { putRequest, type RecordStream, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.js";
-import type { RangeRecords } from "../../src/store/mvcc/index.js";
-import { type Node, World } from "./world.js";
+import { assertDefined, runAll, utf8 } from "../../src/lib/base/index.ts";
+import { putRequest, type RecordStream, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.ts";
+import type { RangeRecords } from "../../src/store/mvcc/index.ts";
+import { type Node, World } from "./world.ts";
 
 const START_MS = 3_000;
 const STORE_VALUES = 120;

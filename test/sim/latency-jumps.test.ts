@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import { cluster, MEGABYTE } from "./three-members.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import { cluster, MEGABYTE } from "./three-members.ts";
 
 const PHASE_MS = 6_000;
 /** This is half of etcdctl's deadline. */

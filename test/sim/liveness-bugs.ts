@@ -1,5 +1,5 @@
-import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
-import type { BugHooks } from "./bug-hooks.js";
+import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.ts";
+import type { BugHooks } from "./bug-hooks.ts";
 
 const without = (raft: Required<Raft>, isIgnored: (event: RaftEvent) => boolean): Required<Raft> => ({
   ...raft,

@@ -1,16 +1,16 @@
-import { crc32c, fromLatin1, type LeaseId, NO_BYTES, NO_LEASE, type Random, seededRandom } from "../../src/lib/base/index.js";
-import { type CallContext, putRequest, rangeRequest, type WatchResponse } from "../../src/store/etcd/api/index.js";
-import { Clients, VALUE_BYTES_MAX } from "./clients.js";
-import { Truth } from "./history.js";
-import { checkLeases, checkMember, watchExpiries } from "./invariants.js";
-import { healDisk } from "./nemesis.js";
-import { Operator } from "./operator.js";
-import { Violation } from "./record.js";
-import type { ScenarioResult, SeedOptions } from "./scenario.js";
-import { SICKNESSES, type Sickness, type SicknessName } from "./sicknesses.js";
-import { AS_ROOT, Stage } from "./stage.js";
-import { CALM, pick, type Weather } from "./weather.js";
-import { type Node, World } from "./world.js";
+import { crc32c, fromLatin1, type LeaseId, NO_BYTES, NO_LEASE, type Random, seededRandom } from "../../src/lib/base/index.ts";
+import { type CallContext, putRequest, rangeRequest, type WatchResponse } from "../../src/store/etcd/api/index.ts";
+import { Clients, VALUE_BYTES_MAX } from "./clients.ts";
+import { Truth } from "./history.ts";
+import { checkLeases, checkMember, watchExpiries } from "./invariants.ts";
+import { healDisk } from "./nemesis.ts";
+import { Operator } from "./operator.ts";
+import { Violation } from "./record.ts";
+import type { ScenarioResult, SeedOptions } from "./scenario.ts";
+import { SICKNESSES, type Sickness, type SicknessName } from "./sicknesses.ts";
+import { AS_ROOT, Stage } from "./stage.ts";
+import { CALM, pick, type Weather } from "./weather.ts";
+import { type Node, World } from "./world.ts";
 
 /** Service must resume within this many election timeouts (3 s by default), plus round trips between the healthy members. */
 const ELECTIONS_MAX = 3;

@@ -1,13 +1,13 @@
-import "../kit/verifying.js";
-import "../kit/file-buffers.js";
+import "../kit/verifying.ts";
+import "../kit/file-buffers.ts";
 
 import { parseArgs } from "node:util";
-import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
-import type { Bug } from "./bugs.js";
-import { COVERAGE, type CoveredScenario } from "./coverage.js";
-import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
-import { findCover } from "./find-cover.js";
-import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
+import { RUN_SEED, seedsFrom } from "../kit/seeds.ts";
+import type { Bug } from "./bugs.ts";
+import { COVERAGE, type CoveredScenario } from "./coverage.ts";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.ts";
+import { findCover } from "./find-cover.ts";
+import { SCENARIOS, type Scenario, sweep } from "./sweep.ts";
 
 // `npm run sim -- [safety|starts|resize|liveness|kubernetes|writes|caches|loops|guarantees|lasting] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
 // of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --cover prints seeds for coverage.ts.

@@ -1,9 +1,9 @@
-import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
-import { connectedMajority, type Links, mastersDown } from "../../src/cluster/processes/index.js";
-import { LOOPS } from "../../src/cluster/settings/index.js";
-import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
-import { StepAsideGate } from "../../src/control-plane/apiserver/step-aside-gate.js";
-import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.js";
+import { signerOf, temporaryPki } from "../../src/cluster/pki/index.ts";
+import { connectedMajority, type Links, mastersDown } from "../../src/cluster/processes/index.ts";
+import { LOOPS } from "../../src/cluster/settings/index.ts";
+import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.ts";
+import { StepAsideGate } from "../../src/control-plane/apiserver/step-aside-gate.ts";
+import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.ts";
 import {
   ApiServers,
   loopbackTransport,
@@ -12,17 +12,17 @@ import {
   type Transport,
   TransportError,
   type TransportRequest,
-} from "../../src/kube/client/index.js";
-import { CONNECTION_CHECK_MS, READINESS_TIMEOUT_MS, SILENT_AFTER_CHECKS } from "../../src/kube/client/limits.js";
-import { assertDefined } from "../../src/lib/base/index.js";
-import type { SimClock } from "../../src/lib/host/sim/index.js";
-import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
-import { StepAside } from "../../src/master/process/api/step-aside.js";
-import { AbsentPeers, type StoreMember } from "../../src/store/etcd/member/index.js";
-import { identifiersOf } from "../../src/testing/cluster/virtual.js";
-import { type BugHooks, delegate } from "./bug-hooks.js";
-import type { Stage } from "./stage.js";
-import type { Node } from "./world.js";
+} from "../../src/kube/client/index.ts";
+import { CONNECTION_CHECK_MS, READINESS_TIMEOUT_MS, SILENT_AFTER_CHECKS } from "../../src/kube/client/limits.ts";
+import { assertDefined } from "../../src/lib/base/index.ts";
+import type { SimClock } from "../../src/lib/host/sim/index.ts";
+import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.ts";
+import { StepAside } from "../../src/master/process/api/step-aside.ts";
+import { AbsentPeers, type StoreMember } from "../../src/store/etcd/member/index.ts";
+import { identifiersOf } from "../../src/testing/cluster/virtual.ts";
+import { type BugHooks, delegate } from "./bug-hooks.ts";
+import type { Stage } from "./stage.ts";
+import type { Node } from "./world.ts";
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { MemberId } from "../../src/lib/base/index.js";
-import { MemberApi } from "../../src/store/etcd/member/index.js";
-import { SWEEP_MS } from "../../src/store/etcd/member/limits.js";
-import { copyOf, putBack } from "./damage.js";
-import { cluster, type Running } from "./three-members.js";
-import { World } from "./world.js";
+import type { MemberId } from "../../src/lib/base/index.ts";
+import { MemberApi } from "../../src/store/etcd/member/index.ts";
+import { SWEEP_MS } from "../../src/store/etcd/member/limits.ts";
+import { copyOf, putBack } from "./damage.ts";
+import { cluster, type Running } from "./three-members.ts";
+import { World } from "./world.ts";
 
 /** With the time after which members count as healthy. */
 const START_MS = 10_000;

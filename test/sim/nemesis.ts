@@ -1,13 +1,13 @@
-import type { Random } from "../../src/lib/base/index.js";
-import { readHardStateRecord } from "../../src/store/etcd/member/start/hard-state-file.js";
-import type { Clients } from "./clients.js";
-import * as damage from "./damage.js";
-import { LAST_VERSION } from "./earlier-releases.js";
-import type { BackendStep } from "./faulty-backend.js";
-import type { Operator } from "./operator.js";
-import type { Stage } from "./stage.js";
-import { pick } from "./weather.js";
-import type { Death, Node } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { readHardStateRecord } from "../../src/store/etcd/member/start/hard-state-file.ts";
+import type { Clients } from "./clients.ts";
+import * as damage from "./damage.ts";
+import { LAST_VERSION } from "./earlier-releases.ts";
+import type { BackendStep } from "./faulty-backend.ts";
+import type { Operator } from "./operator.ts";
+import type { Stage } from "./stage.ts";
+import { pick } from "./weather.ts";
+import type { Death, Node } from "./world.ts";
 
 type Fault = (node: Node) => void | Promise<void>;
 

@@ -1,7 +1,7 @@
 // Plays the simulator's seeds that once found a bug, and new ones whenever the sources change.
 import { test } from "vitest";
-import { RUN_SEED, seedsFrom, seedsOf } from "../kit/seeds.js";
-import { expectClean, QUICK_SEEDS } from "./clean.js";
+import { RUN_SEED, seedsFrom, seedsOf } from "../kit/seeds.ts";
+import { expectClean, QUICK_SEEDS } from "./clean.ts";
 
 test.each([
   { scenario: "safety", count: 36 },

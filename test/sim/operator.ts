@@ -1,10 +1,10 @@
-import type { Random } from "../../src/lib/base/index.js";
-import { changeMembers, PUBLISHED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.js";
-import { Violation } from "./record.js";
-import { type Release, TODAY } from "./release.js";
-import { AS_ROOT, type Stage } from "./stage.js";
-import { pick } from "./weather.js";
-import type { Node } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { changeMembers, PUBLISHED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.ts";
+import { Violation } from "./record.ts";
+import { type Release, TODAY } from "./release.ts";
+import { AS_ROOT, type Stage } from "./stage.ts";
+import { pick } from "./weather.ts";
+import type { Node } from "./world.ts";
 
 const VOTERS_MIN = 3;
 const JOINERS_MAX = 2;

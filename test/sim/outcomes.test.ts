@@ -1,6 +1,6 @@
 import { MessageChannel } from "node:worker_threads";
 import { expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
+import { utf8 } from "../../src/lib/base/index.ts";
 import {
   asUnsent,
   type EtcdApi,
@@ -10,12 +10,12 @@ import {
   putRequest,
   RemoteError,
   rangeRequest,
-} from "../../src/store/etcd/api/index.js";
-import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.js";
-import { EtcdStub, errorOf } from "../../src/store/etcd/rpc/stub/index.js";
-import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.js";
-import { violation } from "../kit/violation.js";
-import { cluster } from "./three-members.js";
+} from "../../src/store/etcd/api/index.ts";
+import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.ts";
+import { EtcdStub, errorOf } from "../../src/store/etcd/rpc/stub/index.ts";
+import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.ts";
+import { violation } from "../kit/violation.ts";
+import { cluster } from "./three-members.ts";
 
 const put = (key: string) => putRequest({ key: utf8(key), value: utf8("x") });
 

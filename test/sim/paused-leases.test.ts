@@ -1,8 +1,8 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { type LeaseId, NO_LEASE } from "../../src/lib/base/index.js";
-import { cluster, MEGABYTE } from "./three-members.js";
-import type { World } from "./world.js";
+import { type LeaseId, NO_LEASE } from "../../src/lib/base/index.ts";
+import { cluster, MEGABYTE } from "./three-members.ts";
+import type { World } from "./world.ts";
 
 test("a lease does not run out while its leader is paused and no other can be elected, but it does afterwards", async () => {
   const { world, leader, follower, outcome } = await cluster();

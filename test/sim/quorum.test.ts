@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { copyOf, putBack } from "./damage.js";
-import { cluster } from "./three-members.js";
+import { copyOf, putBack } from "./damage.ts";
+import { cluster } from "./three-members.ts";
 
 test("the quorum's age outlives a rolling restart, and begins again after a loss, during which the silent members are named", async () => {
   const { world, nodes, leader, follower, other } = await cluster();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
-import { cluster } from "./three-members.js";
+import { NO_BYTES, utf8 } from "../../src/lib/base/index.ts";
+import { cluster } from "./three-members.ts";
 
 test("a lagging member of an embedded store takes a write for which the leader has just made room", async () => {
   const { leader, follower, put, outcome, shape } = await cluster({ quotaBytes: 100_000, compactsNearQuota: true });

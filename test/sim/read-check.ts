@@ -1,5 +1,5 @@
-import type { MemberId } from "../../src/lib/base/index.js";
-import type { Effects, RaftEvent } from "../../src/store/raft/types.js";
+import type { MemberId } from "../../src/lib/base/index.ts";
+import type { Effects, RaftEvent } from "../../src/store/raft/types.ts";
 
 /** This was the state when a read reached the leader. */
 interface OpenRead {

@@ -1,6 +1,6 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { type Node, World } from "./world.js";
+import { type Node, World } from "./world.ts";
 
 const START_MS = 3_000;
 /** Two ways there and back, at 3 ms each, and what a busy schedule adds. */

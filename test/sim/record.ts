@@ -1,7 +1,7 @@
-import { check, equalBytes, type Index, type MemberId } from "../../src/lib/base/index.js";
-import { reaches } from "../../src/store/raft/index.js";
-import type { Effects, Entry, Raft, RaftConfig, RaftEvent, RaftStart } from "../../src/store/raft/types.js";
-import { ReadCheck } from "./read-check.js";
+import { check, equalBytes, type Index, type MemberId } from "../../src/lib/base/index.ts";
+import { reaches } from "../../src/store/raft/index.ts";
+import type { Effects, Entry, Raft, RaftConfig, RaftEvent, RaftStart } from "../../src/store/raft/types.ts";
+import { ReadCheck } from "./read-check.ts";
 
 /** What a world must never see; the message names the rule. */
 export class Violation extends Error {

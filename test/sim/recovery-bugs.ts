@@ -1,14 +1,14 @@
-import { Bug, type Bytes } from "../../src/lib/base/index.js";
-import { BackendDamaged } from "../../src/store/backend/index.js";
-import { decideStart } from "../../src/store/etcd/decision/index.js";
-import type { MemberDeps } from "../../src/store/etcd/member/index.js";
-import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.js";
-import { createCore } from "../../src/store/raft/core.js";
-import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
-import { FLOOR_CONTEXT_MIN } from "../../src/store/raft/limits.js";
-import { type BugHooks, delegate } from "./bug-hooks.js";
-import { rewritingHellos } from "./starts/bugs.js";
-import type { Node } from "./world.js";
+import { Bug, type Bytes } from "../../src/lib/base/index.ts";
+import { BackendDamaged } from "../../src/store/backend/index.ts";
+import { decideStart } from "../../src/store/etcd/decision/index.ts";
+import type { MemberDeps } from "../../src/store/etcd/member/index.ts";
+import { localLimits } from "../../src/store/etcd/member/membership/cluster-limits.ts";
+import { createCore } from "../../src/store/raft/core.ts";
+import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.ts";
+import { FLOOR_CONTEXT_MIN } from "../../src/store/raft/limits.ts";
+import { type BugHooks, delegate } from "./bug-hooks.ts";
+import { rewritingHellos } from "./starts/bugs.ts";
+import type { Node } from "./world.ts";
 
 const LOST_WRITES = /lacks committed entry|two different entries|is lost|has another entry/;
 const NOT_WHOLE = /did not settle|does not serve|no service/;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { fromLatin1, type LeaseId, NO_LEASE } from "../../src/lib/base/index.js";
-import { Later, type LeaseKeepAliveResult, type WithHeader } from "../../src/store/etcd/api/index.js";
-import { renewHere } from "../../src/store/etcd/member/requests/renewals.js";
-import { type Node, World } from "./world.js";
+import { fromLatin1, type LeaseId, NO_LEASE } from "../../src/lib/base/index.ts";
+import { Later, type LeaseKeepAliveResult, type WithHeader } from "../../src/store/etcd/api/index.ts";
+import { renewHere } from "../../src/store/etcd/member/requests/renewals.ts";
+import { type Node, World } from "./world.ts";
 
 const START_MS = 3_000;
 const MAJORITY_WAITS_MS = 5_000;

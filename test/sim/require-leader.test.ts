@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { leaseId, utf8 } from "../../src/lib/base/index.js";
-import { type CallContext, putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
-import { MemberApi } from "../../src/store/etcd/member/index.js";
-import { keepAliveMethod } from "../../src/store/etcd/rpc/keep-alive.js";
-import { cluster, type Running } from "./three-members.js";
+import { leaseId, utf8 } from "../../src/lib/base/index.ts";
+import { type CallContext, putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { MemberApi } from "../../src/store/etcd/member/index.ts";
+import { keepAliveMethod } from "../../src/store/etcd/rpc/keep-alive.ts";
+import { cluster, type Running } from "./three-members.ts";
 
 /* Checks the behavior of etcd's server/etcdserver/api/v3rpc/interceptor.go, and Trimast's deliberate differences, in virtual time. */
 

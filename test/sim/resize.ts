@@ -1,13 +1,13 @@
-import { addLearner, hasPeerUrl, promote, remove } from "../../src/cluster/membership/index.js";
-import { crc32c, seededRandom } from "../../src/lib/base/index.js";
-import type { Member } from "../../src/store/etcd/api/index.js";
-import * as damage from "./damage.js";
-import type { ScenarioResult, SeedOptions } from "./scenario.js";
-import { bringUp, demand, takeDown } from "./scene.js";
-import { AS_ROOT } from "./stage.js";
-import { Site } from "./starts/site.js";
-import { drawWeather, pick } from "./weather.js";
-import { type Death, type Node, World } from "./world.js";
+import { addLearner, hasPeerUrl, promote, remove } from "../../src/cluster/membership/index.ts";
+import { crc32c, seededRandom } from "../../src/lib/base/index.ts";
+import type { Member } from "../../src/store/etcd/api/index.ts";
+import * as damage from "./damage.ts";
+import type { ScenarioResult, SeedOptions } from "./scenario.ts";
+import { bringUp, demand, takeDown } from "./scene.ts";
+import { AS_ROOT } from "./stage.ts";
+import { Site } from "./starts/site.ts";
+import { drawWeather, pick } from "./weather.ts";
+import { type Death, type Node, World } from "./world.ts";
 
 const RESIZES = 4;
 /** Shrinking to one or two voters is the hard case, because the quorum before the last step needs the member that leaves. */

@@ -1,11 +1,11 @@
 // Tier quick: it is cheap for its folder.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { START_RULES } from "../../src/store/etcd/decision/index.js";
-import { RULES } from "../../src/store/etcd/member/index.js";
-import { ACCIDENTS } from "./accidents.js";
-import { BUGS } from "./bugs.js";
-import { ENDINGS } from "./endings.js";
+import { START_RULES } from "../../src/store/etcd/decision/index.ts";
+import { RULES } from "../../src/store/etcd/member/index.ts";
+import { ACCIDENTS } from "./accidents.ts";
+import { BUGS } from "./bugs.ts";
+import { ENDINGS } from "./endings.ts";
 
 const rows = readFileSync("src/store/etcd/decision/RULES.md", "utf8")
   .split("\n")

@@ -1,20 +1,20 @@
-import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
-import type { StoreMember } from "../../src/store/etcd/member/index.js";
-import { ACCIDENTS } from "./accidents.js";
-import type { Bug } from "./bugs.js";
-import { Clients } from "./clients.js";
-import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
-import { ENDINGS } from "./endings.js";
-import { Truth } from "./history.js";
-import { checkLeases, checkMember, checkStart, watchExpiries } from "./invariants.js";
-import { healDisk, Nemesis } from "./nemesis.js";
-import { Operator } from "./operator.js";
-import { Violation } from "./record.js";
-import { TODAY } from "./release.js";
-import { type Scene, shuffled } from "./scene.js";
-import { Stage } from "./stage.js";
-import { drawWeather, pick } from "./weather.js";
-import { type Node, World } from "./world.js";
+import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.ts";
+import type { StoreMember } from "../../src/store/etcd/member/index.ts";
+import { ACCIDENTS } from "./accidents.ts";
+import type { Bug } from "./bugs.ts";
+import { Clients } from "./clients.ts";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.ts";
+import { ENDINGS } from "./endings.ts";
+import { Truth } from "./history.ts";
+import { checkLeases, checkMember, checkStart, watchExpiries } from "./invariants.ts";
+import { healDisk, Nemesis } from "./nemesis.ts";
+import { Operator } from "./operator.ts";
+import { Violation } from "./record.ts";
+import { TODAY } from "./release.ts";
+import { type Scene, shuffled } from "./scene.ts";
+import { Stage } from "./stage.ts";
+import { drawWeather, pick } from "./weather.ts";
+import { type Node, World } from "./world.ts";
 
 export interface ScenarioResult {
   readonly seed: number;

@@ -1,9 +1,9 @@
-import type { Random } from "../../src/lib/base/index.js";
-import type { Clients } from "./clients.js";
-import type { Operator } from "./operator.js";
-import { Violation } from "./record.js";
-import type { Stage } from "./stage.js";
-import type { Death, Node, World } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import type { Clients } from "./clients.ts";
+import type { Operator } from "./operator.ts";
+import { Violation } from "./record.ts";
+import type { Stage } from "./stage.ts";
+import type { Death, Node, World } from "./world.ts";
 
 /** A stable cluster of at least three voters, in which a multi-step fault is injected. */
 export interface Scene {

@@ -1,7 +1,7 @@
-import type { Random } from "../../src/lib/base/index.js";
-import { damagePair } from "./damage.js";
-import type { Stage } from "./stage.js";
-import type { Node } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { damagePair } from "./damage.ts";
+import type { Stage } from "./stage.ts";
+import type { Node } from "./world.ts";
 
 export interface Patient {
   readonly stage: Stage;

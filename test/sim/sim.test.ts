@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { seedsFrom } from "../kit/seeds.js";
-import { expectClean } from "./clean.js";
-import { COVERAGE, type CoveredScenario } from "./coverage.js";
-import { runSeed } from "./scenario.js";
-import { SICKNESSES } from "./sicknesses.js";
+import { seedsFrom } from "../kit/seeds.ts";
+import { expectClean } from "./clean.ts";
+import { COVERAGE, type CoveredScenario } from "./coverage.ts";
+import { runSeed } from "./scenario.ts";
+import { SICKNESSES } from "./sicknesses.ts";
 
 describe("whole clusters in virtual time", () => {
   test("the same seed gives the same trace", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { NO_LEASE, utf8 } from "../../src/lib/base/index.js";
-import { rangeRequest } from "../../src/store/etcd/api/index.js";
-import { cluster, MEGABYTE } from "./three-members.js";
+import { NO_LEASE, utf8 } from "../../src/lib/base/index.ts";
+import { rangeRequest } from "../../src/store/etcd/api/index.ts";
+import { cluster, MEGABYTE } from "./three-members.ts";
 
 /* Times here are virtual, so they are exact. */
 

@@ -1,8 +1,8 @@
-import type { Random } from "../../src/lib/base/index.js";
-import type { CallContext } from "../../src/store/etcd/api/index.js";
-import { Violation } from "./record.js";
-import { pick } from "./weather.js";
-import type { Node, World } from "./world.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import type { CallContext } from "../../src/store/etcd/api/index.ts";
+import { Violation } from "./record.ts";
+import { pick } from "./weather.ts";
+import type { Node, World } from "./world.ts";
 
 const OPERATION_TIMEOUT_MS = 1_500;
 /** Clients always act as root, because authentication is switched on and off during a run. */

@@ -1,6 +1,6 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { cluster } from "./three-members.js";
+import { cluster } from "./three-members.ts";
 
 const HANGS = Number.POSITIVE_INFINITY;
 

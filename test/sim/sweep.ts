@@ -1,15 +1,15 @@
-import { runCachesSeed } from "./caches/run.js";
-import { runKubernetesSeed } from "./kubernetes.js";
-import { runLastingSeed } from "./lasting/run.js";
-import { runSickSeed } from "./liveness.js";
-import { runGuaranteesSeed } from "./loops/guarantees.js";
-import { runLoopsSeed } from "./loops/run.js";
-import { runResizeSeed } from "./resize.js";
-import { runSeed, type SeedOptions } from "./scenario.js";
-import { runStartsSeed } from "./starts/run.js";
-import { runWritesSeed } from "./writes/run.js";
+import { runCachesSeed } from "./caches/run.ts";
+import { runKubernetesSeed } from "./kubernetes.ts";
+import { runLastingSeed } from "./lasting/run.ts";
+import { runSickSeed } from "./liveness.ts";
+import { runGuaranteesSeed } from "./loops/guarantees.ts";
+import { runLoopsSeed } from "./loops/run.ts";
+import { runResizeSeed } from "./resize.ts";
+import { runSeed, type SeedOptions } from "./scenario.ts";
+import { runStartsSeed } from "./starts/run.ts";
+import { runWritesSeed } from "./writes/run.ts";
 
-export { simulateHistories } from "./loops/guarantees.js";
+export { simulateHistories } from "./loops/guarantees.ts";
 
 export const SCENARIOS = {
   safety: runSeed,

@@ -1,9 +1,9 @@
-import type { MemberId } from "../../src/lib/base/index.js";
-import type { MemberDeps, StoreMember } from "../../src/store/etcd/member/index.js";
-import type { Entry, Message, Raft, RaftEvent } from "../../src/store/raft/types.js";
-import type { Wal } from "../../src/store/wal/index.js";
-import { delegate } from "./bug-hooks.js";
-import { Violation } from "./record.js";
+import type { MemberId } from "../../src/lib/base/index.ts";
+import type { MemberDeps, StoreMember } from "../../src/store/etcd/member/index.ts";
+import type { Entry, Message, Raft, RaftEvent } from "../../src/store/raft/types.ts";
+import type { Wal } from "../../src/store/wal/index.ts";
+import { delegate } from "./bug-hooks.ts";
+import { Violation } from "./record.ts";
 
 /**
  * Fails when a vote or an acknowledgement counts before the log has synced it. Otherwise only a crash in that moment would show it.

@@ -1,8 +1,8 @@
-import { utf8 } from "../../src/lib/base/index.js";
-import { putRequest } from "../../src/store/etcd/api/index.js";
-import type { MemberApi, StoreMember } from "../../src/store/etcd/member/index.js";
-import { CALM } from "./weather.js";
-import { type Node, World } from "./world.js";
+import { utf8 } from "../../src/lib/base/index.ts";
+import { putRequest } from "../../src/store/etcd/api/index.ts";
+import type { MemberApi, StoreMember } from "../../src/store/etcd/member/index.ts";
+import { CALM } from "./weather.ts";
+import { type Node, World } from "./world.ts";
 
 export const MEGABYTE = 1024 * 1024;
 

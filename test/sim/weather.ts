@@ -1,5 +1,5 @@
-import type { Random } from "../../src/lib/base/index.js";
-import { MEMBER_LIMITS, type MemberConfig } from "../../src/store/etcd/member/index.js";
+import type { Random } from "../../src/lib/base/index.ts";
+import { MEMBER_LIMITS, type MemberConfig } from "../../src/store/etcd/member/index.ts";
 
 /** Constants and settings of one world. */
 export interface Weather {

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import type { Plan } from "./plan.js";
+import type { Plan } from "./plan.ts";
 
 /** Requests of one curl process, all on one connection. */
 const BATCH = 500;

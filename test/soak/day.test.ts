@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { IS_LONG_RUN } from "../kit/long.js";
-import { missingForNodeCluster } from "../kit/node-cluster.js";
-import { playDayApart } from "./day/apart.js";
-import { dayText, growthOf } from "./day/run.js";
-import { hourlyGrowth } from "./day/slope.js";
+import { IS_LONG_RUN } from "../kit/long.ts";
+import { missingForNodeCluster } from "../kit/node-cluster.ts";
+import { playDayApart } from "./day/apart.ts";
+import { dayText, growthOf } from "./day/run.ts";
+import { hourlyGrowth } from "./day/slope.ts";
 
 const CONTAINER_NODE = missingForNodeCluster() === undefined ? ["container-node"] : [];
 

@@ -1,9 +1,9 @@
-import "../kit/home.js";
+import "../kit/home.ts";
 
 import { parseArgs } from "node:util";
-import { playDayApart } from "./day/apart.js";
-import { dayText } from "./day/run.js";
-import { runSoak, soakText } from "./run.js";
+import { playDayApart } from "./day/apart.ts";
+import { dayText } from "./day/run.ts";
+import { runSoak, soakText } from "./run.ts";
 
 /** `npm run soak -- [--requests N]`: ends with an error if a single request is lost. `npm run soak -- day [--minutes M]`: what a cluster takes that is in use. */
 const { values, positionals } = parseArgs({

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TestApi } from "../kit/api.js";
+import type { TestApi } from "../kit/api.ts";
 
 /** One request that a client makes again and again: it changes nothing that another one sees, so that its answer is always known. */
 export interface Planned {

@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { TestApi } from "../kit/api.js";
-import { has } from "../kit/etcd.js";
-import { type Outcome, outputOf, patienceMs, runCurl } from "./curl.js";
-import { type Plan, writePlans } from "./plan.js";
+import { TestApi } from "../kit/api.ts";
+import { has } from "../kit/etcd.ts";
+import { type Outcome, outputOf, patienceMs, runCurl } from "./curl.ts";
+import { type Plan, writePlans } from "./plan.ts";
 
 /** Bundled, this file lies elsewhere: programs are found from the project's root. */
 const CLIENTS = resolve("test/soak/clients");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { missingProgram } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
-import { runSoak, soakText } from "./run.js";
+import { missingProgram } from "../kit/missing.ts";
+import { lacks } from "../kit/needs.ts";
+import { runSoak, soakText } from "./run.ts";
 
 test("ordinary clients of several languages lose none of their requests, whatever their size", async () => {
   const results = await runSoak(6_000);

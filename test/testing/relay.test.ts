@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../src/cluster/processes/index.js";
-import { acceptRelay } from "../../src/master/process/client-ports/relayed.js";
-import { Recorder } from "../../src/testing/relay/recorder.js";
-import { openRelay } from "../../src/testing/relay/relay.js";
+import { freePorts } from "../../src/cluster/processes/index.ts";
+import { acceptRelay } from "../../src/master/process/client-ports/relayed.ts";
+import { Recorder } from "../../src/testing/relay/recorder.ts";
+import { openRelay } from "../../src/testing/relay/relay.ts";
 
 const host = "127.0.0.1";
 

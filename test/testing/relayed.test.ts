@@ -1,7 +1,7 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { ClientObserver } from "../../src/faults/findings/index.js";
-import { RelayedCalls } from "../../src/testing/chaos/relayed.js";
+import { ClientObserver } from "../../src/faults/findings/index.ts";
+import { RelayedCalls } from "../../src/testing/chaos/relayed.ts";
 
 const CLIENT = { side: "store", user: "replica-1", agent: "app" } as const;
 const PUT = { ...CLIENT, instance: "replica-1", method: "Put", key: "k", expects: "response", master: "m2", outcome: "answered" };

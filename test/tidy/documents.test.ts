@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { EXAMPLES, NOT_RUN, RUN_ELSEWHERE } from "../integration/first-examples.js";
-import { blockOf } from "../kit/manual.js";
-import { slashed } from "../kit/systems.js";
-import { GROUPS } from "../rooms.js";
+import { EXAMPLES, NOT_RUN, RUN_ELSEWHERE } from "../integration/first-examples.ts";
+import { blockOf } from "../kit/manual.ts";
+import { slashed } from "../kit/systems.ts";
+import { GROUPS } from "../rooms.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const below = (folder: string): string[] =>

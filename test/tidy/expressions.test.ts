@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { type Node, parse } from "acorn";
 import { transform } from "esbuild";
 import { expect, test, vi } from "vitest";
-import { slashed } from "../kit/systems.js";
+import { slashed } from "../kit/systems.ts";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 const BASELINE = join(import.meta.dirname, "expressions.json");

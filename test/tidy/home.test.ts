@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 
 const TEST = resolve(import.meta.dirname, "..");
-const FIRST = 'import "../kit/home.js";\n';
+const FIRST = 'import "../kit/home.ts";\n';
 
 test("tests have a home of their own: no kubeconfig of the person who runs them is changed", () => {
   expect(homedir()).not.toBe(userInfo().homedir);

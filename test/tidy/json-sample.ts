@@ -1,6 +1,6 @@
 // json.test.ts must report exactly the lines that end with advice.
-import type { Pod } from "../../src/kube/api/index.js";
-import type { Json } from "../../src/kube/meta/index.js";
+import type { Pod } from "../../src/kube/api/index.ts";
+import type { Json } from "../../src/kube/meta/index.ts";
 
 export const sample = (pod: Pod, value: Json, text: string): unknown[] => [
   JSON.stringify(text),

@@ -5,7 +5,7 @@ import type { CallExpression, Node, SourceFile } from "typescript/ast";
 import { isAsExpression, isCallExpression } from "typescript/ast/is";
 import { API, type Checker, type Project, type Type, TypeFlags } from "typescript/sync";
 import { expect, test } from "vitest";
-import { slashed } from "../kit/systems.js";
+import { slashed } from "../kit/systems.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const CONFIGS = ["tsconfig.json", "src/dashboard/ui/tsconfig.json"].map((name) => resolve(ROOT, name));

@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { slashed } from "../kit/systems.js";
+import { slashed } from "../kit/systems.ts";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 /** Matches a path that is built from a data directory and a name, and captures the name up to its first variable part. */

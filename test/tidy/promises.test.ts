@@ -16,7 +16,7 @@ import {
 } from "typescript/ast";
 import { API, type Checker, type Project, SignatureKind, type Type } from "typescript/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { slashed } from "../kit/systems.js";
+import { slashed } from "../kit/systems.ts";
 
 /**
  * A function whose type is a promise has to reject. If it throws instead, `call().catch(...)` catches nothing: in the handler of an event that

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
-import { slashed } from "../kit/systems.js";
-import { BANNED_CALLS, BANNED_IMPORTS, GROUPS, ROOMS } from "../rooms.js";
+import { slashed } from "../kit/systems.ts";
+import { BANNED_CALLS, BANNED_IMPORTS, GROUPS, ROOMS } from "../rooms.ts";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 const FILES = readdirSync(SRC, { recursive: true, encoding: "utf8" })
@@ -26,8 +26,7 @@ function importsOf(file: string): string[] {
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, "").replace(/\/\/.*$/gm, "");
 }
-const target = (file: string, spec: string): string =>
-  slashed(relative(SRC, resolve(SRC, dirname(file), spec))).replace(/\.js(x?)$/, ".ts$1");
+const target = (file: string, spec: string): string => slashed(relative(SRC, resolve(SRC, dirname(file), spec)));
 
 describe("rooms", () => {
   test("every file lives in a room", () => {

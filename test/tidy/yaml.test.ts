@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { slashed } from "../kit/systems.js";
+import { slashed } from "../kit/systems.ts";
 
 const SOURCE = resolve(import.meta.dirname, "../../src");
 const PARSES =

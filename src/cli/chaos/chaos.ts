@@ -1,14 +1,14 @@
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { decide, type Outcome, type Policy } from "../../faults/verdict/index.js";
-import { collectEvidence, mergeEvidence, mergeReports } from "../../testing/chaos/index.js";
-import type { RunningCommand } from "../../testing/keeper/index.js";
-import { saveReport } from "../../testing/try/index.js";
-import { CliError, EXIT } from "../errors.js";
-import type { Out } from "../out.js";
-import { ok } from "../style.js";
-import { junitErrorText } from "../try/junit.js";
-import { redactCommand } from "../try/redact.js";
-import { parseDurationFlag } from "../verbs/faults.js";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { decide, type Outcome, type Policy } from "../../faults/verdict/index.ts";
+import { collectEvidence, mergeEvidence, mergeReports } from "../../testing/chaos/index.ts";
+import type { RunningCommand } from "../../testing/keeper/index.ts";
+import { saveReport } from "../../testing/try/index.ts";
+import { CliError, EXIT } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { ok } from "../style.ts";
+import { junitErrorText } from "../try/junit.ts";
+import { redactCommand } from "../try/redact.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
 import {
   type ChaosFlags,
   type ChosenFaults,
@@ -19,15 +19,15 @@ import {
   parseSeed,
   splitIntoJobs,
   toReplayFault,
-} from "./flags.js";
-import { toChaosHtml } from "./html.js";
-import { ChaosJob, type JobResult } from "./job.js";
-import { toChaosJson } from "./json.js";
-import { JUNIT_TITLE, toChaosJunit } from "./junit.js";
-import { parsePolicy } from "./policy.js";
-import { formatChaosReport } from "./report.js";
-import type { ChaosResult } from "./result.js";
-import { listVictimNames, planReplicas, planServices } from "./services.js";
+} from "./flags.ts";
+import { toChaosHtml } from "./html.ts";
+import { ChaosJob, type JobResult } from "./job.ts";
+import { toChaosJson } from "./json.ts";
+import { JUNIT_TITLE, toChaosJunit } from "./junit.ts";
+import { parsePolicy } from "./policy.ts";
+import { formatChaosReport } from "./report.ts";
+import type { ChaosResult } from "./result.ts";
+import { listVictimNames, planReplicas, planServices } from "./services.ts";
 
 const MASTERS_MIN = 3;
 const UNFINISHED = "trimast run --chaos did not finish";

@@ -9,13 +9,13 @@ import {
   toFlagName,
   VICTIM_ROLES,
   VICTIM_SEPARATOR,
-} from "../../faults/chaos/index.js";
-import { isServiceVerb, SERVICE_VERBS } from "../../faults/table/index.js";
-import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.js";
-import { CliError } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { parseIntegerFlag } from "../try/flag-values.js";
-import { parseDurationFlag } from "../verbs/faults.js";
+} from "../../faults/chaos/index.ts";
+import { isServiceVerb, SERVICE_VERBS } from "../../faults/table/index.ts";
+import { type ApplicationOptions, PATIENCE_MS } from "../../testing/chaos/index.ts";
+import { CliError } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import { parseIntegerFlag } from "../try/flag-values.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** Random seeds stay below this, so that they are short enough to type. */

@@ -1,10 +1,10 @@
 import { toHtml } from "hast-util-to-html";
 import { type Child, h } from "hastscript";
-import { formatVictims, toFlagName } from "../../faults/chaos/index.js";
-import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
-import { shellQuote } from "../hints.js";
-import type { ChaosResult } from "./result.js";
-import { drawTimeline } from "./timeline.js";
+import { formatVictims, toFlagName } from "../../faults/chaos/index.ts";
+import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.ts";
+import { shellQuote } from "../hints.ts";
+import type { ChaosResult } from "./result.ts";
+import { drawTimeline } from "./timeline.ts";
 import {
   FAULT_COLUMNS,
   formatFacts,
@@ -16,7 +16,7 @@ import {
   listNotes,
   listOpenCells,
   listReplayCommands,
-} from "./wording.js";
+} from "./wording.ts";
 
 // Formats a chaos run as one page. It has no script and loads nothing, and its policy forbids both, because clients choose many of its texts.
 

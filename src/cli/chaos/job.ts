@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withHost } from "../../cluster/settings/index.js";
-import { COMMAND_INSTANCE } from "../../faults/journal/index.js";
-import { CHECK_INSTANCE, toProcessName, toReplicaName } from "../../faults/table/index.js";
-import { assertDefined } from "../../lib/base/index.js";
+import { withHost } from "../../cluster/settings/index.ts";
+import { COMMAND_INSTANCE } from "../../faults/journal/index.ts";
+import { CHECK_INSTANCE, toProcessName, toReplicaName } from "../../faults/table/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
 import {
   Application,
   type ChaosReport,
@@ -15,14 +15,14 @@ import {
   type RunningCluster,
   reserveInstances,
   runChaos,
-} from "../../testing/chaos/index.js";
-import { exitCodeOfSignal, type RunningCommand, startCommand } from "../../testing/keeper/index.js";
-import { EXIT } from "../errors.js";
-import type { Out } from "../out.js";
-import { ok, warn } from "../style.js";
-import { withRedactedReport } from "../try/redact.js";
-import type { ApplicationSettings, ChaosFlags } from "./flags.js";
-import type { PlannedProcess } from "./services.js";
+} from "../../testing/chaos/index.ts";
+import { exitCodeOfSignal, type RunningCommand, startCommand } from "../../testing/keeper/index.ts";
+import { EXIT } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { ok, warn } from "../style.ts";
+import { withRedactedReport } from "../try/redact.ts";
+import type { ApplicationSettings, ChaosFlags } from "./flags.ts";
+import type { PlannedProcess } from "./services.ts";
 
 // Runs the user's application on one cluster, under some of the faults of `trimast run --chaos`.
 

@@ -1,10 +1,10 @@
-import { waitOf } from "../../faults/calls/index.js";
-import { toFlagName } from "../../faults/chaos/index.js";
-import { type FaultExperience, lengthOf, type Outage } from "../../faults/experience/index.js";
-import { toProcessName } from "../../faults/table/index.js";
-import type { JudgedFinding } from "../../faults/verdict/index.js";
-import type { ChaosResult } from "./result.js";
-import { listNotes } from "./wording.js";
+import { waitOf } from "../../faults/calls/index.ts";
+import { toFlagName } from "../../faults/chaos/index.ts";
+import { type FaultExperience, lengthOf, type Outage } from "../../faults/experience/index.ts";
+import { toProcessName } from "../../faults/table/index.ts";
+import type { JudgedFinding } from "../../faults/verdict/index.ts";
+import type { ChaosResult } from "./result.ts";
+import { listNotes } from "./wording.ts";
 
 // Builds the report of `trimast run --chaos -o json`. A value that is unknown becomes null.
 

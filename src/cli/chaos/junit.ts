@@ -1,9 +1,9 @@
-import { toFlagName } from "../../faults/chaos/index.js";
-import { toKindFlag } from "../../faults/findings/index.js";
-import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
-import { type JunitCase, toJunitXml } from "../try/junit.js";
-import type { ChaosResult } from "./result.js";
-import { FAULT_COLUMNS, formatFinding, formatHeadline, listFaultRows, listNotes } from "./wording.js";
+import { toFlagName } from "../../faults/chaos/index.ts";
+import { toKindFlag } from "../../faults/findings/index.ts";
+import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.ts";
+import { type JunitCase, toJunitXml } from "../try/junit.ts";
+import type { ChaosResult } from "./result.ts";
+import { FAULT_COLUMNS, formatFinding, formatHeadline, listFaultRows, listNotes } from "./wording.ts";
 
 // Formats a chaos run as JUnit XML, with a case for each fault and one for the run as a whole.
 

@@ -1,7 +1,7 @@
-import { FINDING_KINDS, type FindingKind, rowOf, toKindFlag } from "../../faults/findings/index.js";
-import type { Policy } from "../../faults/verdict/index.js";
-import { CliError } from "../errors.js";
-import type { ChaosFlags, ChosenFaults } from "./flags.js";
+import { FINDING_KINDS, type FindingKind, rowOf, toKindFlag } from "../../faults/findings/index.ts";
+import type { Policy } from "../../faults/verdict/index.ts";
+import { CliError } from "../errors.ts";
+import type { ChaosFlags, ChosenFaults } from "./flags.ts";
 
 // Parses the flags that decide what fails a chaos run.
 

@@ -1,7 +1,7 @@
-import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { bad, ok, type Style, table, warn } from "../style.js";
-import type { ChaosResult } from "./result.js";
+import type { JudgedFinding, JudgedGap } from "../../faults/verdict/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { bad, ok, type Style, table, warn } from "../style.ts";
+import type { ChaosResult } from "./result.ts";
 import {
   FAULT_COLUMNS,
   formatFacts,
@@ -13,7 +13,7 @@ import {
   listNotes,
   listOpenCells,
   listReplayCommands,
-} from "./wording.js";
+} from "./wording.ts";
 
 // Prints the report of `trimast run --chaos`: the verdict, its reasons, the warnings, and one table of the faults.
 

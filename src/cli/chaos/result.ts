@@ -1,5 +1,5 @@
-import type { Verdict } from "../../faults/verdict/index.js";
-import type { ChaosReport } from "../../testing/chaos/index.js";
+import type { Verdict } from "../../faults/verdict/index.ts";
+import type { ChaosReport } from "../../testing/chaos/index.ts";
 
 /** Every form of the report is made from this. */
 export interface ChaosResult {

@@ -1,7 +1,7 @@
-import { HOLDER, VICTIM_ROLES } from "../../faults/chaos/index.js";
-import { COMMAND_INSTANCE } from "../../faults/journal/index.js";
-import { toProcessName, toReplicaName, toServiceInstance } from "../../faults/table/index.js";
-import { CliError } from "../errors.js";
+import { HOLDER, VICTIM_ROLES } from "../../faults/chaos/index.ts";
+import { COMMAND_INSTANCE } from "../../faults/journal/index.ts";
+import { toProcessName, toReplicaName, toServiceInstance } from "../../faults/table/index.ts";
+import { CliError } from "../errors.ts";
 
 // Turns `--service` and `--replicas` into the list of processes that a chaos run starts and judges.
 

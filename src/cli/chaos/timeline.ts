@@ -1,9 +1,9 @@
 import { type Result, s as svg } from "hastscript";
-import { type Party, toPartyKey } from "../../faults/calls/index.js";
-import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.js";
-import { type Mark, SLOW_CALL_MS } from "../../faults/experience/index.js";
-import { formatShortDuration, toProcessName } from "../../faults/table/index.js";
-import type { ChaosResult } from "./result.js";
+import { type Party, toPartyKey } from "../../faults/calls/index.ts";
+import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.ts";
+import { type Mark, SLOW_CALL_MS } from "../../faults/experience/index.ts";
+import { formatShortDuration, toProcessName } from "../../faults/table/index.ts";
+import type { ChaosResult } from "./result.ts";
 
 // Draws a period of a chaos run as SVG: faults as bands, a lane for each replica with its calls, and the masters' roles below.
 

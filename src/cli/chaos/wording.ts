@@ -1,11 +1,11 @@
-import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.js";
-import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.js";
-import { formatClient, toKindFlag } from "../../faults/findings/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
-import { type Cell, type JudgedFinding, QUESTIONS } from "../../faults/verdict/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
-import { type ApplicationSummary, type ChaosReport, nameOfReplica } from "../../testing/chaos/index.js";
-import type { ChaosResult } from "./result.js";
+import { effectOf, formatVictims, toFlagName } from "../../faults/chaos/index.ts";
+import { lengthOf, type Outage, SLOW_CALL_MS } from "../../faults/experience/index.ts";
+import { formatClient, toKindFlag } from "../../faults/findings/index.ts";
+import { formatShortDuration } from "../../faults/table/index.ts";
+import { type Cell, type JudgedFinding, QUESTIONS } from "../../faults/verdict/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
+import { type ApplicationSummary, type ChaosReport, nameOfReplica } from "../../testing/chaos/index.ts";
+import type { ChaosResult } from "./result.ts";
 
 // Words the parts of a chaos report that the text, the page and the JUnit file share.
 

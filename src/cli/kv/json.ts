@@ -1,7 +1,7 @@
 // Converts results of the store to the objects that `trimast kv -o json` prints.
 import { isUtf8 } from "node:buffer";
-import { asBuffer, type Bytes, hexId, utf8Text } from "../../lib/base/index.js";
-import type { KeyValue, OpResult, WatchEvent } from "../../store/etcd/api/index.js";
+import { asBuffer, type Bytes, hexId, utf8Text } from "../../lib/base/index.ts";
+import type { KeyValue, OpResult, WatchEvent } from "../../store/etcd/api/index.ts";
 
 export type Pair = Omit<KeyValue, "lease"> & { readonly lease: bigint };
 

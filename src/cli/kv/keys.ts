@@ -8,15 +8,15 @@ import {
   parseDelete,
   parseGet,
   parsePut,
-} from "../../compat/etcdctl/index.js";
-import type { OpResult, RangeRequest, RequestOp } from "../../store/etcd/api/index.js";
-import { fromRange } from "../../store/etcd/codec/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { type StoreFlags, withStore } from "../store-target.js";
-import { parseTxnFlags, parseTxnInput, parsing, readInput, type TxnFlags, toParsedLine } from "./arguments.js";
-import { kvJson, opJson, type Pair, prevKvJson } from "./json.js";
-import { wholeNumber } from "./values.js";
+} from "../../compat/etcdctl/index.ts";
+import type { OpResult, RangeRequest, RequestOp } from "../../store/etcd/api/index.ts";
+import { fromRange } from "../../store/etcd/codec/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { type StoreFlags, withStore } from "../store-target.ts";
+import { parseTxnFlags, parseTxnInput, parsing, readInput, type TxnFlags, toParsedLine } from "./arguments.ts";
+import { kvJson, opJson, type Pair, prevKvJson } from "./json.ts";
+import { wholeNumber } from "./values.ts";
 
 export interface KvFlags extends StoreFlags {
   readonly output?: "text" | "json" | "value";

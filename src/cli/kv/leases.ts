@@ -1,12 +1,12 @@
-import { keepLeaseAlive, parseLeaseId } from "../../compat/etcdctl/index.js";
-import { hexId, type LeaseId, latin1, NO_LEASE } from "../../lib/base/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { withStore } from "../store-target.js";
-import { parsing, toByteString } from "./arguments.js";
-import { keysJson } from "./json.js";
-import { type KvFlags, printBatched, printJson } from "./keys.js";
-import { wholeNumber } from "./values.js";
+import { keepLeaseAlive, parseLeaseId } from "../../compat/etcdctl/index.ts";
+import { hexId, type LeaseId, latin1, NO_LEASE } from "../../lib/base/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { withStore } from "../store-target.ts";
+import { parsing, toByteString } from "./arguments.ts";
+import { keysJson } from "./json.ts";
+import { type KvFlags, printBatched, printJson } from "./keys.ts";
+import { wholeNumber } from "./values.ts";
 
 interface LeaseFlags extends KvFlags {
   readonly once?: boolean;

@@ -1,4 +1,4 @@
-import { CliError } from "../errors.js";
+import { CliError } from "../errors.ts";
 
 export function wholeNumber(text: string | undefined, what: string): number {
   if (text === undefined) return 0;

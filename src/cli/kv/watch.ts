@@ -1,16 +1,16 @@
-import { pause } from "../../cluster/members/index.js";
-import { isOutage, openWatcher } from "../../compat/etcdctl/index.js";
-import { toStoreOperationError } from "../../operations/observe/remote/index.js";
-import { type KeyRange, rangeRequest, type WatchEvent, type WatchResponse } from "../../store/etcd/api/index.js";
-import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { KV_RESYNC_RETRY_MS, KV_TIMEOUT_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { createClientOptionsFactory, resolveStoreEndpoints } from "../store-target.js";
-import { parseDurationFlag } from "../verbs/faults.js";
-import { parsing } from "./arguments.js";
-import { eventJson, kvJson } from "./json.js";
-import { type KeyFlags, parseRead, printBatched, printJson, printPairs } from "./keys.js";
+import { pause } from "../../cluster/members/index.ts";
+import { isOutage, openWatcher } from "../../compat/etcdctl/index.ts";
+import { toStoreOperationError } from "../../operations/observe/remote/index.ts";
+import { type KeyRange, rangeRequest, type WatchEvent, type WatchResponse } from "../../store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { KV_RESYNC_RETRY_MS, KV_TIMEOUT_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { createClientOptionsFactory, resolveStoreEndpoints } from "../store-target.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
+import { parsing } from "./arguments.ts";
+import { eventJson, kvJson } from "./json.ts";
+import { type KeyFlags, parseRead, printBatched, printJson, printPairs } from "./keys.ts";
 
 interface WatchFlags extends KeyFlags {
   readonly resync?: boolean;

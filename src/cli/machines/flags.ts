@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
-import { MACHINE_DIRECTORY, readMachineFile } from "../../cluster/directory/index.js";
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import type { MachineSetupOptions } from "../../operations/machine/index.js";
-import { EXIT } from "../errors.js";
-import { readSettingFlags } from "../settings.js";
+import { MACHINE_DIRECTORY, readMachineFile } from "../../cluster/directory/index.ts";
+import { readFlagOrEnv } from "../../cluster/settings/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import type { MachineSetupOptions } from "../../operations/machine/index.ts";
+import { EXIT } from "../errors.ts";
+import { readSettingFlags } from "../settings.ts";
 
 // Reads the flags of `trimast init`, `join` and `recover`, which set up this machine as a master or worker of a
 // multi-machine cluster and install its systemd service.

@@ -1,11 +1,11 @@
-import { type InitEvent, initMachine } from "../../operations/init/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { readSettingFlags } from "../settings.js";
-import { ok } from "../style.js";
-import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
-import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
+import { type InitEvent, initMachine } from "../../operations/init/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { readSettingFlags } from "../settings.ts";
+import { ok } from "../style.ts";
+import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.ts";
+import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.ts";
 
 export interface InitFlags extends MachineSetupFlags {
   readonly config?: string;

@@ -1,5 +1,5 @@
-import { readMachineFile } from "../../cluster/directory/index.js";
-import { type JoinToken, parseJoinToken } from "../../master/machine/index.js";
+import { readMachineFile } from "../../cluster/directory/index.ts";
+import { type JoinToken, parseJoinToken } from "../../master/machine/index.ts";
 import {
   type JoinEvent,
   type JoinOptions,
@@ -7,14 +7,14 @@ import {
   parseServer,
   type ReconnectResult,
   reconnectMachine,
-} from "../../operations/join/index.js";
-import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { readSecretFlag } from "../secrets.js";
-import { ok, warn } from "../style.js";
-import { type MachineSetupFlags, readMachineSetupFlags, resolveMachineDir } from "./flags.js";
-import { printSetupEvent, printVoters } from "./print.js";
+} from "../../operations/join/index.ts";
+import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { readSecretFlag } from "../secrets.ts";
+import { ok, warn } from "../style.ts";
+import { type MachineSetupFlags, readMachineSetupFlags, resolveMachineDir } from "./flags.ts";
+import { printSetupEvent, printVoters } from "./print.ts";
 
 export interface JoinFlags extends MachineSetupFlags {
   readonly master: string;

@@ -1,18 +1,18 @@
-import { MACHINE_DIRECTORY } from "../../cluster/directory/index.js";
-import { type ClusterView, clusterMembers } from "../../cluster/members/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import type { Warning } from "../../operations/base/index.js";
-import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.js";
-import { SYSTEMD_UNIT_NAME, unitWarnings } from "../../operations/service/index.js";
-import type { JoinCommand } from "../../operations/tokens/index.js";
-import { addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { kubeconfigExportCommand } from "../platform.js";
-import { quorumLines } from "../printers.js";
-import { ok, warn } from "../style.js";
-import { toMasterStartCliError } from "../verbs/master.js";
-import { printWarnings } from "../warnings.js";
+import { MACHINE_DIRECTORY } from "../../cluster/directory/index.ts";
+import { type ClusterView, clusterMembers } from "../../cluster/members/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import type { Warning } from "../../operations/base/index.ts";
+import { type LaunchEvent, MasterStartError } from "../../operations/machine/index.ts";
+import { SYSTEMD_UNIT_NAME, unitWarnings } from "../../operations/service/index.ts";
+import type { JoinCommand } from "../../operations/tokens/index.ts";
+import { addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { kubeconfigExportCommand } from "../platform.ts";
+import { quorumLines } from "../printers.ts";
+import { ok, warn } from "../style.ts";
+import { toMasterStartCliError } from "../verbs/master.ts";
+import { printWarnings } from "../warnings.ts";
 
 // Prints the output that `trimast init`, `join`, `recover` and `remove` share. These commands manage the machines of a
 // multi-machine cluster.

@@ -1,14 +1,14 @@
 import { resolve } from "node:path";
-import { hostOf } from "../../master/machine/index.js";
-import { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "../../operations/recover/index.js";
-import { confirmDestructiveAction } from "../confirm.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded } from "../hints.js";
-import { wholeNumber } from "../kv/values.js";
-import type { Out } from "../out.js";
-import { ok, warn } from "../style.js";
-import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.js";
-import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.js";
+import { hostOf } from "../../master/machine/index.ts";
+import { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "../../operations/recover/index.ts";
+import { confirmDestructiveAction } from "../confirm.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded } from "../hints.ts";
+import { wholeNumber } from "../kv/values.ts";
+import type { Out } from "../out.ts";
+import { ok, warn } from "../style.ts";
+import { type MachineSetupFlags, readMachineSetupFlags } from "./flags.ts";
+import { printJoinCommands, printSetupEvent, rethrowStartError } from "./print.ts";
 
 // Implements `trimast recover`, the disaster recovery after a majority of the masters (control-plane processes) is permanently lost. Like
 // etcd's --force-new-cluster, it makes this machine the only master of a new cluster, from its own data or from a backup. The

@@ -1,11 +1,11 @@
-import { type RemoveEvent, removeMachine } from "../../operations/remove/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { ok } from "../style.js";
-import { printWarnings } from "../warnings.js";
-import { printVoters } from "./print.js";
+import { type RemoveEvent, removeMachine } from "../../operations/remove/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok } from "../style.ts";
+import { printWarnings } from "../warnings.ts";
+import { printVoters } from "./print.ts";
 
 export interface RemoveFlags {
   readonly dataDir?: string;

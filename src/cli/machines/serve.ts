@@ -1,11 +1,11 @@
-import { fixFor } from "../../cluster/settings/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { MasterStartError } from "../../operations/machine/index.js";
-import { serveMachine } from "../../operations/serve/index.js";
-import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { toMasterStartCliError } from "../verbs/master.js";
-import { resolveMachineDir } from "./flags.js";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { createNodeLog } from "../../lib/host/node/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { MasterStartError } from "../../operations/machine/index.ts";
+import { serveMachine } from "../../operations/serve/index.ts";
+import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../errors.ts";
+import { toMasterStartCliError } from "../verbs/master.ts";
+import { resolveMachineDir } from "./flags.ts";
 
 /** After these errors a restart would fail in the same way, so the exit code tells systemd not to try. */
 const NON_RETRYABLE_CODES: readonly ErrorCode[] = [

@@ -1,13 +1,13 @@
-import { detectClusterKind } from "../../cluster/directory/index.js";
-import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.js";
-import { hostOf } from "../../master/machine/index.js";
-import { createNodeToken, createToken, deleteTokens, listTokens } from "../../operations/tokens/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { formatAge } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { ok, table } from "../style.js";
+import { detectClusterKind } from "../../cluster/directory/index.ts";
+import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.ts";
+import { hostOf } from "../../master/machine/index.ts";
+import { createNodeToken, createToken, deleteTokens, listTokens } from "../../operations/tokens/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { formatAge } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok, table } from "../style.ts";
 
 // Implements `trimast token create`, `ls` and `rm`, and `trimast node token`. They manage the bootstrap tokens with
 // which machines join the cluster.

@@ -1,14 +1,14 @@
-import { listVolumes } from "../../cluster/directory/index.js";
-import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.js";
-import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.js";
-import { confirmDestructiveAction } from "../confirm.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { megabytes } from "../printers.js";
-import { ok, warn } from "../style.js";
-import { deleteCluster } from "../verbs/lifecycle.js";
-import { resolveMachineDir } from "./flags.js";
+import { listVolumes } from "../../cluster/directory/index.ts";
+import { SYSTEMD_UNIT_NAME } from "../../operations/service/index.ts";
+import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.ts";
+import { confirmDestructiveAction } from "../confirm.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { megabytes } from "../printers.ts";
+import { ok, warn } from "../style.ts";
+import { deleteCluster } from "../verbs/lifecycle.ts";
+import { resolveMachineDir } from "./flags.ts";
 
 export interface UninstallFlags {
   readonly dataDir?: string;

@@ -1,11 +1,11 @@
-import type { ContainerNode } from "../../cluster/processes/index.js";
-import { getNodeView } from "../../cluster/processes/index.js";
-import { killNode } from "../../node/lifecycle/index.js";
-import { requireClusterFile } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { bad, warn } from "../style.js";
+import type { ContainerNode } from "../../cluster/processes/index.ts";
+import { getNodeView } from "../../cluster/processes/index.ts";
+import { killNode } from "../../node/lifecycle/index.ts";
+import { requireClusterFile } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { bad, warn } from "../style.ts";
 
 export async function killOne(dataDir: string, node: ContainerNode, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { name } = node;

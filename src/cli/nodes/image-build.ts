@@ -1,8 +1,8 @@
-import { fullName } from "../../node/images/index.js";
-import { buildImages, chooseEngine, ENGINES, type Engine, findNodes, type NodeLocation } from "../../operations/images/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { runTrimastCommand } from "../terminal/index.js";
-import { type NodeImagesFlags, resolveNodeLocation } from "./node-images.js";
+import { fullName } from "../../node/images/index.ts";
+import { buildImages, chooseEngine, ENGINES, type Engine, findNodes, type NodeLocation } from "../../operations/images/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { runTrimastCommand } from "../terminal/index.ts";
+import { type NodeImagesFlags, resolveNodeLocation } from "./node-images.ts";
 
 const WRONG_VALUE_CODE = "TE0002";
 

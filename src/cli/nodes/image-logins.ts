@@ -1,11 +1,11 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
-import type { LogFields } from "../../lib/host/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { type RegistryCredentials, RegistryError } from "../../node/images/index.js";
-import { CliError } from "../errors.js";
-import type { Out } from "../out.js";
-import { readSecretFlag } from "../secrets.js";
+import type { LogFields } from "../../lib/host/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { type RegistryCredentials, RegistryError } from "../../node/images/index.ts";
+import { CliError } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { readSecretFlag } from "../secrets.ts";
 
 // Finds the registry credentials for `trimast image pull` and `trimast image push`, and tries them in turn. A login is one
 // set of credentials.
@@ -28,7 +28,7 @@ export async function findLogins(action: "pull" | "push", image: string, flags: 
   if (creds !== undefined) return [parseCreds(creds)];
 
   // This module is loaded lazily because it imports Kubernetes' schemas, which the other image commands do not need.
-  const { DockerLogins } = await import("../../node/kubelet/logins/index.js");
+  const { DockerLogins } = await import("../../node/kubelet/logins/index.ts");
   const log = { warn: (message: string, fields?: LogFields) => out.complain(`${message}: ${fields?.["why"]}`) };
   const folders = [process.env["DOCKER_CONFIG"] || join(homedir(), ".docker")];
   const logins = await new DockerLogins({ clock: createNodeClock(), log, folders, legacyFolders: [] }).for(image);

@@ -1,11 +1,11 @@
-import type { NodeImage } from "../../node/images/service/index.js";
-import { importArchive } from "../../operations/images/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { ok, table } from "../style.js";
-import { userFileExists } from "../terminal/index.js";
-import { findLogins, type LoginFlags, tryLogins } from "./image-logins.js";
-import { type NodeImagesFlags, withEveryNode, withNodeImages } from "./node-images.js";
+import type { NodeImage } from "../../node/images/service/index.ts";
+import { importArchive } from "../../operations/images/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { ok, table } from "../style.ts";
+import { userFileExists } from "../terminal/index.ts";
+import { findLogins, type LoginFlags, tryLogins } from "./image-logins.ts";
+import { type NodeImagesFlags, withEveryNode, withNodeImages } from "./node-images.ts";
 
 export interface ImageFlags extends NodeImagesFlags {
   readonly output?: "text" | "json";

@@ -1,9 +1,9 @@
-import { userNamespaceArguments } from "../../node/containers/index.js";
-import type { NodeImages } from "../../node/images/service/index.js";
-import { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "../../operations/images/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { dataDirOf } from "../resolve.js";
-import { rerunInNamespaces } from "../terminal/index.js";
+import { userNamespaceArguments } from "../../node/containers/index.ts";
+import type { NodeImages } from "../../node/images/service/index.ts";
+import { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "../../operations/images/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { dataDirOf } from "../resolve.ts";
+import { rerunInNamespaces } from "../terminal/index.ts";
 
 // Gives the `trimast image` commands access to the image stores of this machine's nodes. A rootless node's files belong
 // to subordinate user IDs, so the command may have to run itself again inside a user namespace.

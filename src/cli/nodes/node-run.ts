@@ -1,14 +1,14 @@
-import { ADDONS, type Addon } from "../../kube/meta/index.js";
-import { ForeignFolder } from "../../lib/host/folders/index.js";
-import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
-import type { RunningKubelet, RuntimeChoice } from "../../node/process/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { assertContainersSupported } from "../platform.js";
-import { readSecretFlag } from "../secrets.js";
-import { ok } from "../style.js";
-import { userFileExists } from "../terminal/index.js";
+import { ADDONS, type Addon } from "../../kube/meta/index.ts";
+import { ForeignFolder } from "../../lib/host/folders/index.ts";
+import { createNodeClock, createNodeLog } from "../../lib/host/node/index.ts";
+import type { RunningKubelet, RuntimeChoice } from "../../node/process/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { assertContainersSupported } from "../platform.ts";
+import { readSecretFlag } from "../secrets.ts";
+import { ok } from "../style.ts";
+import { userFileExists } from "../terminal/index.ts";
 
 export interface NodeRunFlags {
   readonly kubeconfig?: string;
@@ -71,7 +71,7 @@ async function startNode(flags: NodeRunFlags, signal: AbortSignal): Promise<Runn
   const runtime = runtimeOf(flags);
   const [isOfCloud, disabled] = [isExternal(flags), disabledOf(flags)];
   const kubeconfig = await kubeconfigOf(flags, signal);
-  const { runKubelet } = await import("../../node/process/index.js");
+  const { runKubelet } = await import("../../node/process/index.ts");
   const args = {
     kubeconfig,
     runtime,
@@ -109,7 +109,7 @@ async function kubeconfigOf({ kubeconfig, server, rootDir, ...secret }: NodeRunF
     throw new CliError("TE0002", `--server ${server}: it is a URL such as https://192.0.2.10:6443`, {
       fix: "trimast node token --command, where the masters are",
     });
-  const { ensureBootstrapKubeconfig, retryUntilReachable } = await import("../../node/process/index.js");
+  const { ensureBootstrapKubeconfig, retryUntilReachable } = await import("../../node/process/index.ts");
   const wait = { clock: createNodeClock(), log: createNodeLog({}), server, timeoutMs: API_MS_MAX, signal };
   return retryUntilReachable(wait, () => ensureBootstrapKubeconfig({ server, token, root: rootDir })).catch((error: Error) => {
     throw new CliError("TE0104", `node: ${error.message}`, { fix: "trimast node token --command, where the masters are" });

@@ -1,9 +1,9 @@
-import { serveRuntime } from "../../operations/node-runtime/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { assertContainersSupported } from "../platform.js";
-import { listenForStop } from "../signals.js";
-import { ok } from "../style.js";
+import { serveRuntime } from "../../operations/node-runtime/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { assertContainersSupported } from "../platform.ts";
+import { listenForStop } from "../signals.ts";
+import { ok } from "../style.ts";
 
 export interface NodeRuntimeFlags {
   readonly listen: string;

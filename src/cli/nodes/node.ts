@@ -6,16 +6,16 @@ import {
   type NodeGroup,
   readStages,
   type StagesFile,
-} from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { addNodeGroup, endProcesses, forgetNodeGroups, nodesPlan, startComponent } from "../../cluster/processes/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { requireClusterFile } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint, shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { ok } from "../style.js";
+} from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { addNodeGroup, endProcesses, forgetNodeGroups, nodesPlan, startComponent } from "../../cluster/processes/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { requireClusterFile } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint, shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok } from "../style.ts";
 
 export interface NodeFlags {
   readonly hollow: string;
@@ -71,7 +71,7 @@ interface JoinContext extends Omit<NodeGroup, "first"> {
 
 /** Hollow nodes of a cluster on other machines, in the foreground: this machine has no record of that cluster, so no command could end them later. */
 async function carryNodes({ first, ...joining }: JoinContext, out: Out): Promise<ExitCode> {
-  const { findPlace, runNodes } = await import("../../node/process/index.js");
+  const { findPlace, runNodes } = await import("../../node/process/index.ts");
   try {
     const place = await findPlace(joining.kubeconfig);
     const group = { ...joining, first: first ?? place.first };

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { CliError } from "../errors.js";
+import { CliError } from "../errors.ts";
 
 // Refuses command lines that an unset shell variable or a slip would turn into a wider command than the user meant.
 

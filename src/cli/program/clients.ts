@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
-import type { ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { addClusterSelectionFlags } from "../which-cluster.js";
+import type { ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { addClusterSelectionFlags } from "../which-cluster.ts";
 
 type SetExitCode = (code: ExitCode) => void;
 const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
@@ -59,7 +59,7 @@ export function addTestingCommands(
     .option("--recording <file>", "where to save the recording of the run if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "do not write a recording")
     .passThroughOptions()
-    .action(async (command, flags) => setExitCode(await (await import("../try/run.js")).run(command, flags, out)));
+    .action(async (command, flags) => setExitCode(await (await import("../try/run.ts")).run(command, flags, out)));
   addTryCommand(program, out, setExitCode);
   addClusterSelectionFlags(program.command("fault [args...]").usage("--user NAME [options] FAULT [RESOURCE or KEY] [DELAY]"))
     .option("--user <name>", "the client's user name, as listed by trimast clients; use system:anonymous for clients without credentials")
@@ -71,10 +71,10 @@ export function addTestingCommands(
     .option("--skip <n>", "let this many matching writes succeed first")
     .option("--revision <n>", "the revision for the faults stale-list, watch-expire and watch-gone (default: the current one)")
     .option("--pid <pid>", "for the kill fault: the ID of the client's process on this machine")
-    .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.js")).fault(args, flags, out)));
+    .action(async (args, flags) => setExitCode(await (await import("../verbs/fault.ts")).fault(args, flags, out)));
   addClusterSelectionFlags(program.command("clients"))
     .addOption(outputFormatOption())
-    .action(async (flags) => setExitCode(await (await import("../verbs/clients.js")).clients(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../verbs/clients.ts")).clients(flags, out)));
 }
 
 /** `trimast try` runs the user's test steps once for each fault scenario (a plan), and reports the failures that it detects. */
@@ -123,5 +123,5 @@ function addTryCommand(program: Command, out: Out, setExitCode: SetExitCode): vo
     .option("--junit <file>", "also write a JUnit report")
     .addOption(outputFormatOption())
     .passThroughOptions()
-    .action(async (command, flags) => setExitCode(await (await import("../try/try.js")).runTryCommand(command, flags, out)));
+    .action(async (command, flags) => setExitCode(await (await import("../try/try.ts")).runTryCommand(command, flags, out)));
 }

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
-import type { ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { addClusterSelectionFlags } from "../which-cluster.js";
+import type { ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { addClusterSelectionFlags } from "../which-cluster.ts";
 
 type SetExitCode = (code: ExitCode) => void;
 
@@ -16,7 +16,7 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
     .option("--role <name>", "the ClusterRole that it gets, such as view, edit, admin or cluster-admin (required)")
     .option("--namespace <name>", "grant the role in this namespace only")
     .option("--server <url>", "the API's address in the kubeconfig (default: the cluster's)")
-    .action(async (flags) => setExitCode(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
+    .action(async (flags) => setExitCode(await (await import("../verbs/kubeconfig.ts")).kubeconfig(flags, out)));
   const rotate = program.command("rotate");
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   // A rotation has three phases: "trust" accepts the new key or CAs too, "sign" starts to sign with them, and "drop"
@@ -29,5 +29,5 @@ export function addKeyCommands(program: Command, out: Out, setExitCode: SetExitC
       .option("--skip-node <name>", "do not wait for this node; may be repeated", collect)
       .option("--user <name[:password]>", "user of the store, if authentication is on (or TRIMAST_USER)")
       .option("--password-file <file>", "read the password from a file; - is standard input")
-      .action(async (flags) => setExitCode(await (await import("../verbs/rotate.js")).rotate(kind, flags, out)));
+      .action(async (flags) => setExitCode(await (await import("../verbs/rotate.ts")).rotate(kind, flags, out)));
 }

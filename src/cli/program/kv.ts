@@ -1,13 +1,13 @@
 import { type Command, Option } from "commander";
-import type { ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { addClusterSelectionFlags } from "../which-cluster.js";
+import type { ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { addClusterSelectionFlags } from "../which-cluster.ts";
 
 type Done = (code: ExitCode) => void;
-const keys = () => import("../kv/keys.js");
-const leases = () => import("../kv/leases.js");
-const snapshot = () => import("../restore/snapshot.js");
-const restore = () => import("../restore/restore.js");
+const keys = () => import("../kv/keys.ts");
+const leases = () => import("../kv/leases.ts");
+const snapshot = () => import("../restore/snapshot.ts");
+const restore = () => import("../restore/restore.ts");
 const many = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 export function addStore(program: Command, out: Out, done: Done): void {
@@ -23,11 +23,11 @@ function addUpkeep(program: Command, out: Out, done: Done): void {
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
   withConnection(program.command("verify"), { dataDir: "a cluster's directory, or one member's (default: .trimast)" })
     .addOption(output())
-    .action(async (flags) => done(await (await import("../status/verify.js")).verify(flags, out)));
+    .action(async (flags) => done(await (await import("../status/verify.ts")).verify(flags, out)));
   withConnection(program.command("finish-upgrade"), { timeout: "60s" })
     .option("-y, --yes", "do not ask for confirmation")
     .addOption(output())
-    .action(async (flags) => done(await (await import("../verbs/finish-upgrade.js")).finishUpgrade(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/finish-upgrade.ts")).finishUpgrade(flags, out)));
 }
 
 function connected(command: Command): Command {
@@ -81,7 +81,7 @@ function addKeys(store: Command, out: Out, done: Done): void {
     .option("--rev <revision>", "start at this revision")
     .option("--prev-kv", "print previous values too")
     .option("--resync", "after a compaction, print RESET and the current keys and go on, instead of failing")
-    .action(async (key, end, flags) => done(await (await import("../kv/watch.js")).watch(key, end, flags, out)));
+    .action(async (key, end, flags) => done(await (await import("../kv/watch.ts")).watch(key, end, flags, out)));
   connected(store.command("txn"))
     .option("--if <compare>", 'a comparison, such as version(a)=0, mod(a)>5, value(a)="x"', many)
     .option("--then <operation>", "the operation to run if all comparisons hold: put KEY VALUE, get KEY or del KEY", many)

@@ -1,21 +1,21 @@
 import { Command, CommanderError, Option } from "commander";
-import { ROLES, VERSION } from "../../cluster/settings/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.js";
-import { addArgumentChecks } from "./argument-checks.js";
-import { addTestingCommands } from "./clients.js";
-import { addHelp } from "./help.js";
-import { addKeyCommands } from "./keys.js";
-import { addStore, withConnection, withStoreCredentials } from "./kv.js";
-import { addMachineCommands } from "./machines.js";
+import { ROLES, VERSION } from "../../cluster/settings/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { addClusterSelectionFlags, CLUSTER_DIRECTORY, choosesClusterByFlag } from "../which-cluster.ts";
+import { addArgumentChecks } from "./argument-checks.ts";
+import { addTestingCommands } from "./clients.ts";
+import { addHelp } from "./help.ts";
+import { addKeyCommands } from "./keys.ts";
+import { addStore, withConnection, withStoreCredentials } from "./kv.ts";
+import { addMachineCommands } from "./machines.ts";
 
 /** Runs one command line and answers with its exit code. */
 export async function runProgram(args: readonly string[], out: Out): Promise<ExitCode> {
   // etcd's flags are its own: commander does not parse them.
-  if (args[0] === "etcd") return (await import("../verbs/etcd.js")).etcd(args.slice(1), out);
-  if (args[0] === "etcdctl") return (await import("../verbs/etcdctl.js")).etcdctl(args.slice(1), out);
-  if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.js")).kubeApiserver(args.slice(1), out);
+  if (args[0] === "etcd") return (await import("../verbs/etcd.ts")).etcd(args.slice(1), out);
+  if (args[0] === "etcdctl") return (await import("../verbs/etcdctl.ts")).etcdctl(args.slice(1), out);
+  if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.ts")).kubeApiserver(args.slice(1), out);
   if (args[0] === "help") return runProgram([...args.slice(1), "--help"], out);
   const result: { code: ExitCode } = { code: EXIT.done };
   const program = buildProgram(out, (code) => {
@@ -100,7 +100,7 @@ function addRunning(program: Command, out: Out, done: Done): void {
     .option("--detach", "return when ready; masters keep running as daemons")
     .option("--restart", "restart masters that die")
     .option("--json", "print one JSON object per event")
-    .action(async (flags) => done(await (await import("../up/up.js")).up(flags, out)));
+    .action(async (flags) => done(await (await import("../up/up.ts")).up(flags, out)));
   dataDir(program.command("master"))
     .requiredOption("--name <name>", "name of the master to run, as in the configuration")
     .option("--config <file>", "the cluster configuration")
@@ -114,14 +114,14 @@ function addRunning(program: Command, out: Out, done: Done): void {
         .default("new"),
     )
     .option("--force-new-cluster", "after the quorum is lost for good, continue alone with this member's data; takes effect only once")
-    .action(async (flags) => done(await (await import("../verbs/master.js")).master(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/master.ts")).master(flags, out)));
 }
 
 function addCertificates(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("certs"))
     .requiredOption("--config <file>", "the cluster configuration")
     .requiredOption("--out <dir>", "directory for the certificates; keep it, because machines that you add later need the same CAs")
-    .action(async (flags) => done(await (await import("../verbs/certs.js")).certs(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/certs.ts")).certs(flags, out)));
 }
 
 function addApi(program: Command, out: Out, done: Done): void {
@@ -131,38 +131,38 @@ function addApi(program: Command, out: Out, done: Done): void {
     .option("--etcd-certfile <file>", "client certificate for the store")
     .option("--etcd-keyfile <file>", "key of the client certificate")
     .option("--listen <address>", "host:port of the API", "127.0.0.1:6443")
-    .action(async (flags) => done(await (await import("../verbs/apiserver.js")).apiserver(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/apiserver.ts")).apiserver(flags, out)));
   // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("kube-apiserver [flags...]").allowUnknownOption();
   program
     .command("envtest")
     .option("--dir <dir>", "where the launchers go (default: a folder in ~/.cache/trimast/envtest)")
-    .action(async (flags) => done((await import("../verbs/envtest.js")).envtest(flags, out)));
+    .action(async (flags) => done((await import("../verbs/envtest.ts")).envtest(flags, out)));
   addClusterSelectionFlags(program.command("kubectl [args...]"))
     .allowUnknownOption()
     .passThroughOptions()
-    .action(async (args, flags) => done(await (await import("../verbs/kubectl.js")).kubectl(args, flags)));
+    .action(async (args, flags) => done(await (await import("../verbs/kubectl.ts")).kubectl(args, flags)));
 }
 
 function addNodes(program: Command, out: Out, done: Done): void {
   addClusterSelectionFlags(program.command("why <pod>"))
     .option("-n, --namespace <namespace>", "namespace of the pod (default: default)")
     .option("--json", "print one JSON object")
-    .action(async (pod, flags) => done(await (await import("../status/why.js")).why(pod, flags, out)));
+    .action(async (pod, flags) => done(await (await import("../status/why.ts")).why(pod, flags, out)));
   addClusterSelectionFlags(program.command("dashboard"))
     .option("--open", "open it in the browser")
-    .action(async (flags) => done(await (await import("../verbs/dashboard.js")).dashboard(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/dashboard.ts")).dashboard(flags, out)));
   addClusterSelectionFlags(program.command("record [file]"))
     .option("--for <duration>", "stop after this time, such as 10m (default: when it is interrupted)")
     .option("--with-secrets", "also record the values of Secrets")
-    .action(async (file, flags) => done(await (await import("../restore/record.js")).record(file, flags, out)));
+    .action(async (file, flags) => done(await (await import("../restore/record.ts")).record(file, flags, out)));
   addClusterSelectionFlags(program.command("replay <file>"), "directory for the replayed cluster; must be new (default: .trimast-replay)")
     .option("--to-revision <revision>", "show the cluster as it was at this revision (default: the last one)")
     .option("--detach", "return when it is ready")
-    .action(async (file, flags) => done(await (await import("../restore/replay.js")).replay(file, flags, out)));
+    .action(async (file, flags) => done(await (await import("../restore/replay.ts")).replay(file, flags, out)));
   addClusterSelectionFlags(program.command("open <service>"))
     .option("-n, --namespace <namespace>", "namespace of the Service (default: default)")
-    .action(async (service, flags) => done(await (await import("../verbs/open.js")).open(service, flags, out)));
+    .action(async (service, flags) => done(await (await import("../verbs/open.ts")).open(service, flags, out)));
   const node = program
     .command("node")
     // Options behind a command are that command's: both have --kubeconfig.
@@ -197,7 +197,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
     .option("--image-credential-provider-bin-dir <dir>", "directory of these plugins")
     .option("--cloud-provider <external>", "external: a cloud controller manager gives the node its addresses, id and labels")
     .option("--pod-manifest-path <dir>", "static pod manifests (default: manifests, below the root directory)")
-    .action(async (flags) => done(await (await import("../nodes/node-run.js")).runNode(flags, out)));
+    .action(async (flags) => done(await (await import("../nodes/node-run.ts")).runNode(flags, out)));
   addClusterSelectionFlags(node.command("add"))
     .requiredOption("--hollow <n>", "number of nodes; they share one process")
     .option("--stages <files...>", "Stage files that decide the status of matching pods; other pods run and become ready")
@@ -207,11 +207,11 @@ function addNodes(program: Command, out: Out, done: Done): void {
     )
     .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
     .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
-    .action(async (flags) => done(await (await import("../nodes/node.js")).addNodes(flags, out)));
+    .action(async (flags) => done(await (await import("../nodes/node.ts")).addNodes(flags, out)));
   addClusterSelectionFlags(node.command("token"))
     .option("--ttl <duration>", "how long machines may join with it", "24h")
     .option("--command", "print a trimast node command for the joining machine, instead of a kubeconfig")
-    .action(async (flags) => done(await (await import("../machines/token.js")).nodeToken(flags, out)));
+    .action(async (flags) => done(await (await import("../machines/token.ts")).nodeToken(flags, out)));
   addRuntime(node, out, done);
 }
 
@@ -223,11 +223,11 @@ function addRuntime(node: Command, out: Out, done: Done): void {
     .option("--pod-cidr <range>", "addresses of pods, until a kubelet sets another range", "10.88.0.0/16")
     .option("--images <files...>", "image archives or OCI layouts that pods may use")
     .option("--mirror <urls...>", "registry mirrors, tried for every image, before its own")
-    .action(async (flags) => done(await (await import("../nodes/node-runtime.js")).nodeRuntime(flags, out)));
+    .action(async (flags) => done(await (await import("../nodes/node-runtime.ts")).nodeRuntime(flags, out)));
 }
 
 function addImages(program: Command, out: Out, done: Done): void {
-  const verbs = () => import("../nodes/image.js");
+  const verbs = () => import("../nodes/image.ts");
   const image = program.command("image");
   const command = (usage: string): Command =>
     choosesClusterByFlag((usage.startsWith("import ") ? dataDir : addClusterSelectionFlags)(image.command(usage)))
@@ -247,28 +247,28 @@ function addImages(program: Command, out: Out, done: Done): void {
     .option("--root-dir <dir>", "root directory of a node that was started by trimast node (default: /var/lib/trimast)")
     .option("--engine <program>", "build program (default: the first that works)")
     .allowUnknownOption()
-    .action(async (args, flags) => done(await (await import("../nodes/image-build.js")).imageBuild(args, flags)));
+    .action(async (args, flags) => done(await (await import("../nodes/image-build.ts")).imageBuild(args, flags)));
   registry("pull <name>").action(async (name, flags) => done(await (await verbs()).imagePull(name, flags, out)));
   registry("push <name> [to]").action(async (name, to, flags) => done(await (await verbs()).imagePush(name, to, flags, out)));
 }
 
 function addLife(program: Command, out: Out, done: Done): void {
-  const life = () => import("../verbs/lifecycle.js");
+  const life = () => import("../verbs/lifecycle.ts");
   addClusterSelectionFlags(program.command("start [names...]"))
     .option("--all", "start all that are down")
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
   addClusterSelectionFlags(program.command("stop [masters...]")).action(async (names, flags) =>
-    done(await (await import("../verbs/stop.js")).stop(names, flags, out)),
+    done(await (await import("../verbs/stop.ts")).stop(names, flags, out)),
   );
   addClusterSelectionFlags(program.command("restart [names...]"))
     .option("--rolling", "restart one master at a time, the leader last, so that the quorum holds")
-    .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));
+    .action(async (names, flags) => done(await (await import("../verbs/restart.ts")).restart(names, flags, out)));
   withStoreCredentials(addClusterSelectionFlags(program.command("resize <masters>"))).action(async (masters, flags) =>
-    done(await (await import("../verbs/resize.js")).resize(masters, flags, out)),
+    done(await (await import("../verbs/resize.ts")).resize(masters, flags, out)),
   );
   withConnection(program.command("rejoin <master>"))
     .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
-    .action(async (name, flags) => done(await (await import("../verbs/rejoin.js")).rejoin(name, flags, out)));
+    .action(async (name, flags) => done(await (await import("../verbs/rejoin.ts")).rejoin(name, flags, out)));
   addClusterSelectionFlags(program.command("down")).action(async (flags) => done(await (await life()).down(flags, out)));
   addClusterSelectionFlags(program.command("reset"))
     .option("-y, --yes", "do not ask for confirmation")
@@ -276,8 +276,8 @@ function addLife(program: Command, out: Out, done: Done): void {
 }
 
 function addFaults(program: Command, out: Out, done: Done): void {
-  const faults = () => import("../verbs/faults.js");
-  const killing = () => import("../verbs/kill.js");
+  const faults = () => import("../verbs/faults.ts");
+  const killing = () => import("../verbs/kill.ts");
   addClusterSelectionFlags(program.command("kill <name|leader> [more...]"))
     .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
     .action(async (who, more, flags) => done(await (await killing()).kill([who, ...more], flags, out)));
@@ -317,25 +317,25 @@ function addLooking(program: Command, out: Out, done: Done): void {
     .command("ls")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]))
     .option("--json", "the same as -o json")
-    .action(async (flags) => done(await (await import("../status/ls.js")).listClusters(flags, out)));
+    .action(async (flags) => done(await (await import("../status/ls.ts")).listClusters(flags, out)));
   addClusterSelectionFlags(program.command("status"))
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "wide", "name"]))
-    .action(async (flags) => done(await (await import("../status/status.js")).status(flags, out)));
+    .action(async (flags) => done(await (await import("../status/status.ts")).status(flags, out)));
   addClusterSelectionFlags(program.command("wait"))
     .addOption(new Option("--for <condition>", "condition to wait for").choices(["quorum", "leader", "ready"]).default("ready"))
     .option("--timeout <duration>", "exit with code 3 after this time (default: 30s)")
-    .action(async (flags) => done(await (await import("../status/wait.js")).wait(flags, out)));
-  program.command("health").action(async () => done(await (await import("../status/health.js")).health(out)));
+    .action(async (flags) => done(await (await import("../status/wait.ts")).wait(flags, out)));
+  program.command("health").action(async () => done(await (await import("../status/health.ts")).health(out)));
   addClusterSelectionFlags(program.command("top"))
     .option("--watch", "refresh every second")
-    .action(async (flags) => done(await (await import("../status/top.js")).top(flags, out)));
+    .action(async (flags) => done(await (await import("../status/top.ts")).top(flags, out)));
   addClusterSelectionFlags(program.command("logs [names...]"))
     .option("-f, --follow", "keep printing new lines until interrupted")
-    .action(async (names, flags) => done(await (await import("../status/logs.js")).logs(names, flags, out)));
+    .action(async (names, flags) => done(await (await import("../status/logs.ts")).logs(names, flags, out)));
   addClusterSelectionFlags(program.command("doctor")).action(async (flags) =>
-    done(await (await import("../status/doctor.js")).doctor(flags, out)),
+    done(await (await import("../status/doctor.ts")).doctor(flags, out)),
   );
-  program.command("explain [code]").action(async (code) => done((await import("../verbs/explain.js")).explain(code, out)));
+  program.command("explain [code]").action(async (code) => done((await import("../verbs/explain.ts")).explain(code, out)));
 }
 
 function addOthers(program: Command, out: Out, done: Done): void {
@@ -344,5 +344,5 @@ function addOthers(program: Command, out: Out, done: Done): void {
     .option("--config <file>", "a cluster configuration")
     .option("--show-origin", "show where each value comes from")
     .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
-    .action(async (flags) => done(await (await import("../verbs/config.js")).configPrint(flags, out)));
+    .action(async (flags) => done(await (await import("../verbs/config.ts")).configPrint(flags, out)));
 }

@@ -1,11 +1,11 @@
-import { checkRecordable, recordCluster } from "../../testing/recorder/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { withStore } from "../store-target.js";
-import { ok } from "../style.js";
-import { parseDurationFlag } from "../verbs/faults.js";
+import { checkRecordable, recordCluster } from "../../testing/recorder/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { withStore } from "../store-target.ts";
+import { ok } from "../style.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
 
 export interface RecordFlags {
   readonly dataDir?: string;

@@ -1,10 +1,10 @@
-import { restoreRecording } from "../../operations/restore/index.js";
-import type { ExitCode } from "../errors.js";
-import { wholeNumber } from "../kv/values.js";
-import type { Out } from "../out.js";
-import { ok, warn } from "../style.js";
-import { up } from "../up/up.js";
-import { formatCommandLine } from "./restore.js";
+import { restoreRecording } from "../../operations/restore/index.ts";
+import type { ExitCode } from "../errors.ts";
+import { wholeNumber } from "../kv/values.ts";
+import type { Out } from "../out.ts";
+import { ok, warn } from "../style.ts";
+import { up } from "../up/up.ts";
+import { formatCommandLine } from "./restore.ts";
 
 export interface ReplayFlags {
   readonly toRevision?: string;

@@ -1,15 +1,15 @@
-import { listVolumes, pkiDirectory } from "../../cluster/directory/index.js";
-import { deriveRoles, readFlagOrEnv } from "../../cluster/settings/index.js";
-import type { Restored } from "../../operations/member-data/index.js";
-import { importEtcdDirectory, type RestoreDestination, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { wholeNumber } from "../kv/values.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { type ClusterFlags, hasConfigOrMastersOption, isAutoPorts, readRequestedCluster } from "../settings.js";
-import { ok, type Style, warn } from "../style.js";
-import { printWarnings } from "../warnings.js";
+import { listVolumes, pkiDirectory } from "../../cluster/directory/index.ts";
+import { deriveRoles, readFlagOrEnv } from "../../cluster/settings/index.ts";
+import type { Restored } from "../../operations/member-data/index.ts";
+import { importEtcdDirectory, type RestoreDestination, type RestoredCluster, restoreSnapshot } from "../../operations/restore/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import { wholeNumber } from "../kv/values.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { type ClusterFlags, hasConfigOrMastersOption, isAutoPorts, readRequestedCluster } from "../settings.ts";
+import { ok, type Style, warn } from "../style.ts";
+import { printWarnings } from "../warnings.ts";
 
 // Implements `trimast snapshot restore` and `trimast import`. Both create a new cluster's data directory, from a
 // snapshot or from a stopped etcd's data directory. These sources contain only the store's data. The cluster's settings and its

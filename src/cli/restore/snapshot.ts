@@ -1,14 +1,14 @@
-import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
-import { stripHttpScheme } from "../../cluster/settings/index.js";
-import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
-import { isServedByCluster } from "../../operations/store-tls/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { megabytes } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { explicitEndpoints, type StoreFlags, withStore } from "../store-target.js";
-import { ok, table, warn } from "../style.js";
+import { listVolumes, readClusterFile } from "../../cluster/directory/index.ts";
+import { stripHttpScheme } from "../../cluster/settings/index.ts";
+import { type SavedBackup, saveBackup } from "../../operations/backup/index.ts";
+import { isServedByCluster } from "../../operations/store-tls/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { megabytes } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { explicitEndpoints, type StoreFlags, withStore } from "../store-target.ts";
+import { ok, table, warn } from "../style.ts";
 
 export interface SaveFlags extends StoreFlags {
   readonly output?: string;
@@ -76,7 +76,7 @@ async function findLocalDataDir(flags: StoreFlags): Promise<string | undefined> 
 
 /** Implements `trimast snapshot status`, which verifies a backup and prints its revision and size. */
 export async function printSnapshotStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
-  const { describeBackup } = await import("../../operations/member-data/index.js");
+  const { describeBackup } = await import("../../operations/member-data/index.ts");
   const info = await describeBackup(file);
   if (flags.output === "json") out.print(JSON.stringify(info, undefined, 2));
   else {

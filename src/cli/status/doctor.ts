@@ -1,9 +1,9 @@
-import { diagnose } from "../../operations/doctor/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { bad, ok, warn } from "../style.js";
+import { diagnose } from "../../operations/doctor/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { bad, ok, warn } from "../style.ts";
 
 /**
  * Implements `trimast doctor`, which prints what this machine supports. It fails only if starting a cluster would fail.

@@ -1,8 +1,8 @@
-import { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets } from "../../cluster/control/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { bad, ok } from "../style.js";
+import { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets } from "../../cluster/control/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { bad, ok } from "../style.ts";
 
 /** Implements `trimast health`, the health check of the container image. Container engines expect the exit code 0 or 1. */
 export async function health(out: Out): Promise<ExitCode> {

@@ -1,11 +1,11 @@
-import { pause } from "../../cluster/members/index.js";
-import { openMasterLogs } from "../../operations/observe/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { LOGS_POLL_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { listenForInterrupt } from "../signals.js";
-import { memberColour, paint, sign } from "../style.js";
+import { pause } from "../../cluster/members/index.ts";
+import { openMasterLogs } from "../../operations/observe/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { LOGS_POLL_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { listenForInterrupt } from "../signals.ts";
+import { memberColour, paint, sign } from "../style.ts";
 
 /** Implements `trimast logs`. */
 export async function logs(

@@ -1,12 +1,12 @@
-import { type ClusterFile, ClusterFileBroken, listLiveMasters, listNamedClusters, readClusterFile } from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { type ClusterView, isHealthy, observeMembers, verdictOf } from "../../cluster/members/index.js";
-import { contextName } from "../../cluster/pki/index.js";
-import { withRemoteMembers } from "../../operations/observe/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { fromHome, ok, paint, table } from "../style.js";
+import { type ClusterFile, ClusterFileBroken, listLiveMasters, listNamedClusters, readClusterFile } from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { type ClusterView, isHealthy, observeMembers, verdictOf } from "../../cluster/members/index.ts";
+import { contextName } from "../../cluster/pki/index.ts";
+import { withRemoteMembers } from "../../operations/observe/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { fromHome, ok, paint, table } from "../style.ts";
 
 export interface ListFlags {
   readonly output?: "text" | "json" | "yaml" | "name";
@@ -34,7 +34,7 @@ export async function listClusters(flags: ListFlags, out: Out): Promise<ExitCode
   clusters.sort((a, b) => (a.name < b.name ? -1 : 1));
   const format = flags.json ? "json" : (flags.output ?? "text");
   if (format === "json") out.print(JSON.stringify({ clusters }, undefined, 2));
-  else if (format === "yaml") out.print((await import("../yaml.js")).stringify({ clusters }).trimEnd());
+  else if (format === "yaml") out.print((await import("../yaml.ts")).stringify({ clusters }).trimEnd());
   else if (format === "name") for (const { name } of clusters) out.print(name);
   else if (clusters.length === 0) out.print(ok(out.style, addNpxIfNeeded("no clusters   next: trimast up")));
   else out.print(asTable(clusters, out));

@@ -1,11 +1,11 @@
-import { type ClusterView, listAlarms, servesApi, verdictOf } from "../../cluster/members/index.js";
-import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { observeWholeCluster } from "../../operations/observe/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { type StatusView, statusJson, statusText, statusWide } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
+import { type ClusterView, listAlarms, servesApi, verdictOf } from "../../cluster/members/index.ts";
+import { findEarliestExpiry, futureNotBefore } from "../../cluster/pki/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { observeWholeCluster } from "../../operations/observe/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { type StatusView, statusJson, statusText, statusWide } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
 
 export interface StatusFlags {
   readonly output?: "json" | "yaml" | "wide" | "name" | "text";
@@ -27,7 +27,7 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
 
 async function withApi(dataDir: string, view: ClusterView): Promise<StatusView> {
   if (verdictOf(view) === "stopped" || !servesApi(view)) return view;
-  const { listNodeVersions, withApiState } = await import("../../operations/observe/api/index.js");
+  const { listNodeVersions, withApiState } = await import("../../operations/observe/api/index.ts");
   const [probed, clusterNodes] = await Promise.all([withApiState(dataDir, view), listNodeVersions(dataDir, view).catch(() => null)]);
   return { ...probed, clusterNodes };
 }
@@ -37,7 +37,7 @@ async function statusIn(format: NonNullable<StatusFlags["output"]>, view: Status
     case "json":
       return JSON.stringify(statusJson(view), undefined, 2);
     case "yaml":
-      return (await import("../yaml.js")).stringify(statusJson(view)).trimEnd();
+      return (await import("../yaml.ts")).stringify(statusJson(view)).trimEnd();
     case "name":
       return view.members.map((m) => m.name).join("\n");
     case "wide":

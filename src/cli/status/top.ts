@@ -1,11 +1,11 @@
-import { type ClusterView, pause } from "../../cluster/members/index.js";
-import { observeLocalCluster } from "../../operations/observe/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { TOP_PERIOD_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { formatAge, megabytes, quorumLines } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { type Style, table } from "../style.js";
+import { type ClusterView, pause } from "../../cluster/members/index.ts";
+import { observeLocalCluster } from "../../operations/observe/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { TOP_PERIOD_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { formatAge, megabytes, quorumLines } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { type Style, table } from "../style.ts";
 
 export interface TopFlags {
   readonly dataDir?: string;

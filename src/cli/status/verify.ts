@@ -1,13 +1,13 @@
-import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
-import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import { KV_TIMEOUT_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { createClientOptionsFactory, explicitEndpoints, type StoreFlags } from "../store-target.js";
-import { bad, ok, type Style, warn } from "../style.js";
-import { parseDurationFlag } from "../verbs/faults.js";
+import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.ts";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import { KV_TIMEOUT_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { createClientOptionsFactory, explicitEndpoints, type StoreFlags } from "../store-target.ts";
+import { bad, ok, type Style, warn } from "../style.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
 
 /**
  * Implements `trimast verify`, which checks the files of stopped store members and compares the data of running ones.

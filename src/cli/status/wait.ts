@@ -7,15 +7,15 @@ import {
   pollUntil,
   servesApi,
   verdictOf,
-} from "../../cluster/members/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { observeWholeCluster } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { WAIT_TIMEOUT_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { ok } from "../style.js";
-import { parseDurationFlag } from "../verbs/faults.js";
+} from "../../cluster/members/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { observeWholeCluster } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { WAIT_TIMEOUT_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok } from "../style.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
 
 export const CONDITIONS = ["quorum", "leader", "ready"] as const;
 export type Condition = (typeof CONDITIONS)[number];
@@ -84,7 +84,7 @@ export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
       throw error;
     });
     if (latest && flags.for === "ready" && holds("ready", latest) && servesApi(latest)) {
-      latest = await (await import("../../operations/observe/api/index.js")).withApiState(dataDir, latest);
+      latest = await (await import("../../operations/observe/api/index.ts")).withApiState(dataDir, latest);
       if (!holds("ready", latest)) await pause(API_RETRY_MS);
     }
     return latest && holds(flags.for, latest) ? latest : undefined;

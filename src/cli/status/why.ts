@@ -1,13 +1,13 @@
-import type { PodExplanation } from "../../control-plane/scheduler/index.js";
-import { isNotFound } from "../../kube/client/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { ApiUnreachable, whyPod } from "../../master/loops/index.js";
-import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { bad, ok, paint, type Style, textWidth } from "../style.js";
+import type { PodExplanation } from "../../control-plane/scheduler/index.ts";
+import { isNotFound } from "../../kube/client/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { ApiUnreachable, whyPod } from "../../master/loops/index.ts";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { bad, ok, paint, type Style, textWidth } from "../style.ts";
 
 export interface WhyFlags {
   readonly namespace?: string;

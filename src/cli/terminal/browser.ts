@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { ownedPath } from "../../cluster/directory/index.js";
-import { startChild } from "../../lib/host/programs/index.js";
+import { ownedPath } from "../../cluster/directory/index.ts";
+import { startChild } from "../../lib/host/programs/index.ts";
 
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
   darwin: ["open"],

@@ -1,6 +1,6 @@
-import { withoutSecrets } from "../../kube/secrets/index.js";
-import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
-import { ARGUMENTS_VARIABLE } from "./process-title.js";
+import { withoutSecrets } from "../../kube/secrets/index.ts";
+import { startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
+import { ARGUMENTS_VARIABLE } from "./process-title.ts";
 
 // Runs another program in the foreground on behalf of a CLI command. The program inherits the terminal, and the command
 // returns its exit code.

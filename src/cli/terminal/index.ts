@@ -1,6 +1,6 @@
-export { bytesOfArgument, isNamedEtcdctl, recoverArgumentBytes } from "./arguments.js";
-export { openInBrowser } from "./browser.js";
-export { rerunInNamespaces, runKubectl, runTrimastCommand } from "./foreground.js";
-export { readHiddenLine } from "./hidden-line.js";
-export { readSecretOrStdin, userFileExists } from "./input.js";
-export { hideSecrets, isNamedEtcd, showAsEtcd } from "./process-title.js";
+export { bytesOfArgument, isNamedEtcdctl, recoverArgumentBytes } from "./arguments.ts";
+export { openInBrowser } from "./browser.ts";
+export { rerunInNamespaces, runKubectl, runTrimastCommand } from "./foreground.ts";
+export { readHiddenLine } from "./hidden-line.ts";
+export { readSecretOrStdin, userFileExists } from "./input.ts";
+export { hideSecrets, isNamedEtcd, showAsEtcd } from "./process-title.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { readSecretFile } from "../../lib/host/text/index.js";
+import { readSecretFile } from "../../lib/host/text/index.ts";
 
 // These helpers read the files that users specify on the command line, and standard input.
 

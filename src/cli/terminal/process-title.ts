@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { withoutSecrets } from "../../kube/secrets/index.js";
+import { withoutSecrets } from "../../kube/secrets/index.ts";
 
 /** When the command runs itself again, the child's arguments are redacted, and this variable has the real ones as JSON. */
 export const ARGUMENTS_VARIABLE = "TRIMAST_RERUN_ARGUMENTS";

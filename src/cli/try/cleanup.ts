@@ -1,8 +1,8 @@
-import { CleanupProcess } from "../../testing/keeper/index.js";
-import { CliError, type ErrorCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { warn } from "../style.js";
-import type { UpFlags } from "../up/flags.js";
+import { CleanupProcess } from "../../testing/keeper/index.ts";
+import { CliError, type ErrorCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { warn } from "../style.ts";
+import type { UpFlags } from "../up/flags.ts";
 
 export interface TemporaryClusterFlags extends UpFlags {
   /** The cluster uses the configured ports instead of free ones. */

@@ -1,5 +1,5 @@
-import { readText } from "../../lib/host/text/index.js";
-import { CliError } from "../errors.js";
+import { readText } from "../../lib/host/text/index.ts";
+import { CliError } from "../errors.ts";
 
 // Parses the values of the flags of `trimast try`. Each parser returns undefined if its flag is absent.
 

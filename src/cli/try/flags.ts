@@ -1,13 +1,13 @@
 import { availableParallelism, totalmem } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { expandKindName, FAMILIES, OPT_IN_KINDS, type Plan } from "../../faults/search/index.js";
-import { AcceptedFindings, assignShard, type PlanFile, parsePlanFile } from "../../testing/try/index.js";
-import type { Scenario } from "../../testing/try/types.js";
-import { CliError } from "../errors.js";
-import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_SHARDS_MAX } from "../limits.js";
-import { parseDurationFlag } from "../verbs/faults.js";
-import { parseFlagFile, parseIntegerFlag } from "./flag-values.js";
-import { buildScenario, type ScenarioFlags } from "./scenario-flags.js";
+import { expandKindName, FAMILIES, OPT_IN_KINDS, type Plan } from "../../faults/search/index.ts";
+import { AcceptedFindings, assignShard, type PlanFile, parsePlanFile } from "../../testing/try/index.ts";
+import type { Scenario } from "../../testing/try/types.ts";
+import { CliError } from "../errors.ts";
+import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_SHARDS_MAX } from "../limits.ts";
+import { parseDurationFlag } from "../verbs/faults.ts";
+import { parseFlagFile, parseIntegerFlag } from "./flag-values.ts";
+import { buildScenario, type ScenarioFlags } from "./scenario-flags.ts";
 
 // Parses the flags of `trimast try`, which tests a controller by injecting faults. The `Scenario` is the user's test:
 // its setup, steps and timings. It runs once for each `Plan` of faults. With `--plan`, both come from a file that an

@@ -1,5 +1,5 @@
 import XmlBuilder from "fast-xml-builder";
-import { redactCommand } from "./redact.js";
+import { redactCommand } from "./redact.ts";
 
 // Writes the JUnit XML of `trimast try` and `trimast run --chaos`.
 

@@ -2,13 +2,13 @@
 // cluster of `trimast run` and `trimast try` and removes it when its parent exits. The file is in `cli` because it runs
 // the commands `up` and `reset`.
 
-import { resolveFix } from "../../cluster/settings/index.js";
-import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
-import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.js";
-import { toCliError } from "../errors.js";
-import type { Out } from "../out.js";
-import { PLAIN } from "../style.js";
-import type { TemporaryClusterFlags } from "./cleanup.js";
+import { resolveFix } from "../../cluster/settings/index.ts";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
+import { runCleanupProcess, sendToParent } from "../../testing/keeper/index.ts";
+import { toCliError } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { PLAIN } from "../style.ts";
+import type { TemporaryClusterFlags } from "./cleanup.ts";
 
 const silent = (): void => {};
 const out: Out = {
@@ -33,7 +33,7 @@ runCleanupProcess<TemporaryClusterFlags>({
     const upFlags = { ...flags, dataDir, ...(!keepPorts && { ports: "auto" }), context: false, json: true };
     // `up` calls its `joined` callback as soon as the masters are serving. `nodes` resolves later, when the nodes have joined.
     const onNodesJoining = (nodes: Promise<void>): void => void nodes.then(() => sendToParent({ kind: "ready" }), reportFailure);
-    await (await import("../up/up.js")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);
+    await (await import("../up/up.ts")).up(upFlags, out, { signal, joined: onNodesJoining }).catch(reportFailure);
   },
-  reset: async (dataDir) => (await import("../verbs/lifecycle.js")).reset({ dataDir, yes: true }, out),
+  reset: async (dataDir) => (await import("../verbs/lifecycle.ts")).reset({ dataDir, yes: true }, out),
 });

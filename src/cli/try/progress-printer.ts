@@ -1,6 +1,6 @@
-import { TRY_PROGRESS_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { warn } from "../style.js";
+import { TRY_PROGRESS_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { warn } from "../style.ts";
 
 /**
  * Prints results, with one line of progress below them on standard error. If that is not a terminal, the progress line

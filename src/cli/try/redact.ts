@@ -1,6 +1,6 @@
-import { SecretValues, withoutSecrets } from "../../kube/secrets/index.js";
-import { followSecrets } from "../../operations/observe/api/index.js";
-import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.js";
+import { SecretValues, withoutSecrets } from "../../kube/secrets/index.ts";
+import { followSecrets } from "../../operations/observe/api/index.ts";
+import type { ApplicationSummary, ChaosReport } from "../../testing/chaos/index.ts";
 
 // Removes secrets from the command line in a report, and from the output of a chaos run's checks. The rest of a chaos report consists of
 // names and digests.

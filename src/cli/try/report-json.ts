@@ -1,5 +1,5 @@
-import type { PlanResult } from "../../testing/try/types.js";
-import { collectRaces, countVerdict, hasRecovered, isPartial, listOpenAlarms, summarizeBaseline, type TryReport } from "./report.js";
+import type { PlanResult } from "../../testing/try/types.ts";
+import { collectRaces, countVerdict, hasRecovered, isPartial, listOpenAlarms, summarizeBaseline, type TryReport } from "./report.ts";
 
 /**
  * Builds the output of `trimast try -o json`. That command runs a controller first without faults (the baseline), and then once for each

@@ -1,7 +1,7 @@
-import type { PlanResult } from "../../testing/try/types.js";
-import { shellQuote } from "../hints.js";
-import { type JunitCase, toJunitXml } from "./junit.js";
-import { findingLines, hasRecovered, isPartial, listOpenAlarms, partialRunText, type TryReport } from "./report.js";
+import type { PlanResult } from "../../testing/try/types.ts";
+import { shellQuote } from "../hints.ts";
+import { type JunitCase, toJunitXml } from "./junit.ts";
+import { findingLines, hasRecovered, isPartial, listOpenAlarms, partialRunText, type TryReport } from "./report.ts";
 
 // Formats the results of `trimast try` as JUnit XML. That command tests a controller once for each plan of faults, and each plan that
 // was run becomes a test case.

@@ -1,13 +1,13 @@
-import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
-import { EXTENDED_WAIT_MS } from "../../testing/try/index.js";
-import type { PlanResult } from "../../testing/try/types.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { formatAge } from "../printers.js";
-import { bad, ok, paint, type Style, warn } from "../style.js";
-import { estimateMs, type Pace } from "./estimate.js";
+import { type Baseline, type Race, STARTUP_STEP } from "../../faults/search/index.ts";
+import { formatShortDuration } from "../../faults/table/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
+import { EXTENDED_WAIT_MS } from "../../testing/try/index.ts";
+import type { PlanResult } from "../../testing/try/types.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import { formatAge } from "../printers.ts";
+import { bad, ok, paint, type Style, warn } from "../style.ts";
+import { estimateMs, type Pace } from "./estimate.ts";
 import {
   collectRaces,
   countVerdict,
@@ -19,7 +19,7 @@ import {
   type TryReport,
   truncate,
   withVerdict,
-} from "./report.js";
+} from "./report.ts";
 
 // Formats the terminal output of `trimast try`, which tests a controller. It records a baseline from runs without faults, and then
 // repeats the test for each plan of faults. The output has a line for the baseline, a block for each notable plan, and a summary.

@@ -1,7 +1,7 @@
-import { type Baseline, type Difference, listWatches, type Race, selectReconcileWrites } from "../../faults/search/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
-import { hasPassedInTime, type PlanResult, type Scenario, type StoppedPlan } from "../../testing/try/types.js";
+import { type Baseline, type Difference, listWatches, type Race, selectReconcileWrites } from "../../faults/search/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
+import { hasPassedInTime, type PlanResult, type Scenario, type StoppedPlan } from "../../testing/try/types.ts";
 
 // Defines the report of `trimast try`, and the parts that its text, JSON and JUnit formats share. That command tests a controller. It
 // records a baseline from runs without faults, then repeats the test for each plan of faults, and gives each plan a verdict.

@@ -1,22 +1,22 @@
 import { isatty } from "node:tty";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { clientEnvironment } from "../../cluster/processes/index.js";
-import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath, toOpenStoreUrl } from "../../cluster/settings/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { requireClusterFile } from "../../operations/observe/index.js";
-import type { RunningCluster } from "../../testing/chaos/index.js";
-import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.js";
-import { assertFileDoesNotExist } from "../../testing/recorder/index.js";
-import type { ChaosRun, RunResult } from "../chaos/chaos.js";
-import type { ChaosFlags } from "../chaos/flags.js";
-import type { ChaosJob } from "../chaos/job.js";
-import { CliError, type ExitCode, toCliError } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { recordExistingHistory, recordingName } from "../restore/record.js";
-import { bad, ok, warn } from "../style.js";
-import { checkFlags } from "../up/flags.js";
-import { type Cleanup, startCleanup, type TemporaryClusterFlags } from "./cleanup.js";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { clientEnvironment } from "../../cluster/processes/index.ts";
+import { type ClusterSpec, readClusterConfig, readFlagOrEnv, resolveConfigPath, toOpenStoreUrl } from "../../cluster/settings/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { requireClusterFile } from "../../operations/observe/index.ts";
+import type { RunningCluster } from "../../testing/chaos/index.ts";
+import { CommandNotStarted, startCommand, writeStoreCertificates } from "../../testing/keeper/index.ts";
+import { assertFileDoesNotExist } from "../../testing/recorder/index.ts";
+import type { ChaosRun, RunResult } from "../chaos/chaos.ts";
+import type { ChaosFlags } from "../chaos/flags.ts";
+import type { ChaosJob } from "../chaos/job.ts";
+import { CliError, type ExitCode, toCliError } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { recordExistingHistory, recordingName } from "../restore/record.ts";
+import { bad, ok, warn } from "../style.ts";
+import { checkFlags } from "../up/flags.ts";
+import { type Cleanup, startCleanup, type TemporaryClusterFlags } from "./cleanup.ts";
 
 // Implements `trimast run`, which runs the user's command against a temporary cluster. A separate cleanup process starts
 // the cluster and removes it afterwards. If the command fails, the cluster's history is saved as a recording for `trimast replay`.
@@ -59,7 +59,7 @@ export async function run(command: readonly string[], { recording, chaos: seed, 
         fix: "trimast run --chaos --faults all -- ./e2e.sh",
       });
   if (typeof recording === "string") assertFileDoesNotExist(recording);
-  const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.js")).ChaosRun(seed, allFlags, command, out);
+  const chaos = seed === undefined ? undefined : new (await import("../chaos/chaos.ts")).ChaosRun(seed, allFlags, command, out);
   if ((chaos?.jobs.length ?? 1) > 1 && flags.keepPorts)
     throw new CliError("TE0001", "--keep-ports cannot be used with --jobs, whose clusters need different ports", {
       fix: "leave one of them out",

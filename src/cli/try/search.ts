@@ -1,5 +1,5 @@
-import { generatePlans, listCreations, type Plan } from "../../faults/search/index.js";
-import type { SecretValues } from "../../kube/secrets/index.js";
+import { generatePlans, listCreations, type Plan } from "../../faults/search/index.ts";
+import type { SecretValues } from "../../kube/secrets/index.ts";
 import {
   BASELINE_RUNS,
   EXTENDED_WAIT_MS,
@@ -9,16 +9,16 @@ import {
   runPlans,
   runWithCachedBaseline,
   type SearchOptions,
-} from "../../testing/try/index.js";
-import { type PlanResult, SearchAbortedError, type StoppedPlan } from "../../testing/try/types.js";
-import { warn } from "../style.js";
-import type { Cleanup } from "./cleanup.js";
-import { estimateMs, type Pace } from "./estimate.js";
-import type { TryFlags, TrySettings } from "./flags.js";
-import type { ProgressPrinter } from "./progress-printer.js";
-import type { TryReport } from "./report.js";
-import { baselineLine, creationLines, progressText, resultText, SAVED_BASELINE_LINE } from "./report-text.js";
-import { TimeLimit } from "./time-limit.js";
+} from "../../testing/try/index.ts";
+import { type PlanResult, SearchAbortedError, type StoppedPlan } from "../../testing/try/types.ts";
+import { warn } from "../style.ts";
+import type { Cleanup } from "./cleanup.ts";
+import { estimateMs, type Pace } from "./estimate.ts";
+import type { TryFlags, TrySettings } from "./flags.ts";
+import type { ProgressPrinter } from "./progress-printer.ts";
+import type { TryReport } from "./report.ts";
+import { baselineLine, creationLines, progressText, resultText, SAVED_BASELINE_LINE } from "./report-text.ts";
+import { TimeLimit } from "./time-limit.ts";
 
 // `trimast try` searches for bugs in the user's program, such as a Kubernetes controller, by injecting faults. The user supplies the
 // program's command line and a shell script of test steps. The search has three phases:

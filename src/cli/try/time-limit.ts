@@ -1,5 +1,5 @@
-import { SearchAbortedError } from "../../testing/try/types.js";
-import { TRY_BASELINE_GRACE_MS, TRY_CONFIRMATION_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
+import { SearchAbortedError } from "../../testing/try/types.ts";
+import { TRY_BASELINE_GRACE_MS, TRY_CONFIRMATION_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.ts";
 
 /**
  * Enforces the `--time-limit` of `trimast try`, which tests a controller by injecting faults. The time counts from this object's

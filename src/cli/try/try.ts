@@ -1,16 +1,16 @@
-import { saveFindings, saveReport } from "../../testing/try/index.js";
-import { SearchAbortedError } from "../../testing/try/types.js";
-import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { listenForInterrupt } from "../signals.js";
-import { startCleanup } from "./cleanup.js";
-import { parseTryFlags, type TryFlags } from "./flags.js";
-import { junitErrorText } from "./junit.js";
-import { ProgressPrinter } from "./progress-printer.js";
-import { reportJson } from "./report-json.js";
-import { junitText } from "./report-junit.js";
-import { summaryText } from "./report-text.js";
-import { search } from "./search.js";
+import { saveFindings, saveReport } from "../../testing/try/index.ts";
+import { SearchAbortedError } from "../../testing/try/types.ts";
+import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { listenForInterrupt } from "../signals.ts";
+import { startCleanup } from "./cleanup.ts";
+import { parseTryFlags, type TryFlags } from "./flags.ts";
+import { junitErrorText } from "./junit.ts";
+import { ProgressPrinter } from "./progress-printer.ts";
+import { reportJson } from "./report-json.ts";
+import { junitText } from "./report-junit.ts";
+import { summaryText } from "./report-text.ts";
+import { search } from "./search.ts";
 
 // Implements `trimast try`, which searches for bugs in a Kubernetes controller by injecting faults.
 

@@ -1,7 +1,7 @@
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import type { UpSettings } from "../../operations/up/index.js";
-import { hasConfigOrMastersOption, isAutoPorts, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.js";
+import { readFlagOrEnv } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import type { UpSettings } from "../../operations/up/index.ts";
+import { hasConfigOrMastersOption, isAutoPorts, readSettingFlags, resolveUpSettings, type SettingFlags } from "../settings.ts";
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;

@@ -1,9 +1,9 @@
-import { dashboardLink, isBackgroundJob, type Supervisor } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import type { Out } from "../out.js";
-import { bad, ok, warn } from "../style.js";
-import { openInBrowser } from "../terminal/index.js";
-import type { Report } from "./report.js";
+import { dashboardLink, isBackgroundJob, type Supervisor } from "../../cluster/processes/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import type { Out } from "../out.ts";
+import { bad, ok, warn } from "../style.ts";
+import { openInBrowser } from "../terminal/index.ts";
+import type { Report } from "./report.ts";
 
 export interface KeyContext {
   readonly supervisor: Supervisor;
@@ -96,7 +96,7 @@ function toggle(number: number, { out, supervisor }: KeyContext): void {
 
 function rolling({ out, plan }: KeyContext): void {
   out.print(ok(out.style, "rolling restart"));
-  import("../verbs/restart.js")
+  import("../verbs/restart.ts")
     .then(({ restart }) => restart([], { rolling: true, dataDir: plan.dataDir }, out))
     .catch((error: unknown) => out.print(bad(out.style, String(error))));
 }

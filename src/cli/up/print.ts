@@ -1,21 +1,21 @@
 import { resolve } from "node:path";
-import { isInImage } from "../../cluster/control/index.js";
-import { detectClusterKind, isRemovedMaster } from "../../cluster/directory/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { dashboardLink } from "../../cluster/processes/index.js";
-import { isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { MastersReady, UpEvent } from "../../operations/up/index.js";
-import { toCliError } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import { errorText, type Out } from "../out.js";
-import { readyBlock } from "../printers.js";
-import { printStartEvents } from "../start-events.js";
-import { bad, ok, warn } from "../style.js";
-import type { UpFlags } from "./flags.js";
-import { canReadKeys } from "./hot-keys.js";
-import type { Report } from "./report.js";
-import { alreadyRunningText } from "./running.js";
+import { isInImage } from "../../cluster/control/index.ts";
+import { detectClusterKind, isRemovedMaster } from "../../cluster/directory/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { dashboardLink } from "../../cluster/processes/index.ts";
+import { isOpenToAll, resolveFix, VERSION } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { MastersReady, UpEvent } from "../../operations/up/index.ts";
+import { toCliError } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import { errorText, type Out } from "../out.ts";
+import { readyBlock } from "../printers.ts";
+import { printStartEvents } from "../start-events.ts";
+import { bad, ok, warn } from "../style.ts";
+import type { UpFlags } from "./flags.ts";
+import { canReadKeys } from "./hot-keys.ts";
+import type { Report } from "./report.ts";
+import { alreadyRunningText } from "./running.ts";
 
 interface Printing {
   readonly dataDir: string;

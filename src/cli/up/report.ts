@@ -1,10 +1,10 @@
-import { isRemovedMaster } from "../../cluster/directory/index.js";
-import type { SupervisorEvent } from "../../cluster/processes/index.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import type { ReadyFacts } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { bad, memberColour, ok, paint, type Style, sign, textWidth, warn } from "../style.js";
+import { isRemovedMaster } from "../../cluster/directory/index.ts";
+import type { SupervisorEvent } from "../../cluster/processes/index.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import type { ReadyFacts } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { bad, memberColour, ok, paint, type Style, sign, textWidth, warn } from "../style.ts";
 
 export type ReadyEvent = Omit<ReadyFacts, "keys" | "detached">;
 

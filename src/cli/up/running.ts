@@ -1,8 +1,8 @@
-import { detectClusterKind, findLiveSupervisor } from "../../cluster/directory/index.js";
-import { type ClusterView, findApiProblems, isHealthy } from "../../cluster/members/index.js";
-import { addDataDirToHint } from "../hints.js";
-import { describeUp, quorumLines } from "../printers.js";
-import { ok, type Style, warn } from "../style.js";
+import { detectClusterKind, findLiveSupervisor } from "../../cluster/directory/index.ts";
+import { type ClusterView, findApiProblems, isHealthy } from "../../cluster/members/index.ts";
+import { addDataDirToHint } from "../hints.ts";
+import { describeUp, quorumLines } from "../printers.ts";
+import { ok, type Style, warn } from "../style.ts";
 
 export function alreadyRunningText(style: Style, view: ClusterView): string {
   const { up, members, leader } = view.quorum;

@@ -1,15 +1,15 @@
 import { resolve } from "node:path";
-import { getClusterNameOfDirectory, MasterFailed, masterDirectory } from "../../cluster/directory/index.js";
-import { ignoresHangup } from "../../lib/host/start/index.js";
-import { type UpEvent, type UpPlan, upCluster } from "../../operations/up/index.js";
-import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
-import { shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { checkFlags, readUpSettings, type UpFlags } from "./flags.js";
-import { bindKeys } from "./hot-keys.js";
-import { printUpEvent } from "./print.js";
-import { createReport } from "./report.js";
+import { getClusterNameOfDirectory, MasterFailed, masterDirectory } from "../../cluster/directory/index.ts";
+import { ignoresHangup } from "../../lib/host/start/index.ts";
+import { type UpEvent, type UpPlan, upCluster } from "../../operations/up/index.ts";
+import { CliError, EXIT, type ExitCode, toCliError } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { checkFlags, readUpSettings, type UpFlags } from "./flags.ts";
+import { bindKeys } from "./hot-keys.ts";
+import { printUpEvent } from "./print.ts";
+import { createReport } from "./report.ts";
 
 /** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
 export interface UpOwner {

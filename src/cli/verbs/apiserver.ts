@@ -1,17 +1,17 @@
 import { resolve } from "node:path";
-import { detectClusterKind, ownedPath, readClusterFile } from "../../cluster/directory/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { type ClusterSpec, formatPeerAddresses, readClusterConfig } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { apiCertificateSource, validateApiDirectory } from "../../operations/start/index.js";
-import { readTls } from "../../operations/store-tls/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { kubeconfigExportCommand } from "../platform.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { listenForStop } from "../signals.js";
-import { ok } from "../style.js";
-import { printWarnings } from "../warnings.js";
+import { detectClusterKind, ownedPath, readClusterFile } from "../../cluster/directory/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { type ClusterSpec, formatPeerAddresses, readClusterConfig } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { apiCertificateSource, validateApiDirectory } from "../../operations/start/index.ts";
+import { readTls } from "../../operations/store-tls/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { kubeconfigExportCommand } from "../platform.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { listenForStop } from "../signals.ts";
+import { ok } from "../style.ts";
+import { printWarnings } from "../warnings.ts";
 
 export interface ApiserverFlags {
   readonly etcdEndpoints: string;
@@ -45,7 +45,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   // Each server has its own audit log, because several may share the directory.
   const auditLog = ownedPath(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);
-  const { serveRemote, StoreAway } = await import("../../master/process/api/index.js");
+  const { serveRemote, StoreAway } = await import("../../master/process/api/index.ts");
   const running = await serveRemote({
     endpoints: flags.etcdEndpoints.split(","),
     tls: readTls({

@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import { DEFAULT_DATA_DIR } from "../../cluster/directory/index.js";
-import { findExposedUrls } from "../../cluster/processes/index.js";
-import { stripHttpScheme } from "../../cluster/settings/index.js";
-import { issueCertificates } from "../../operations/certificates/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { chosenDataDir } from "../resolve.js";
-import { resolveMasterSettings } from "../settings.js";
-import { ok, warn } from "../style.js";
+import { DEFAULT_DATA_DIR } from "../../cluster/directory/index.ts";
+import { findExposedUrls } from "../../cluster/processes/index.ts";
+import { stripHttpScheme } from "../../cluster/settings/index.ts";
+import { issueCertificates } from "../../operations/certificates/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { chosenDataDir } from "../resolve.ts";
+import { resolveMasterSettings } from "../settings.ts";
+import { ok, warn } from "../style.ts";
 
 export interface CertsFlags {
   readonly config: string;

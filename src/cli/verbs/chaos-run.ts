@@ -6,12 +6,12 @@ import {
   type ResolvedVictims,
   type ResolveRequest,
   type RunRefusal,
-} from "../../cluster/control/index.js";
-import { chaosSocketPath } from "../../cluster/directory/index.js";
-import { VERBS } from "../../faults/table/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { ok } from "../style.js";
+} from "../../cluster/control/index.ts";
+import { chaosSocketPath } from "../../cluster/directory/index.ts";
+import { VERBS } from "../../faults/table/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { ok } from "../style.ts";
 
 // Lets the commands that inject faults talk to `trimast run --chaos`, if their cluster belongs to one.
 

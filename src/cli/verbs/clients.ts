@@ -1,13 +1,13 @@
-import { describeClientFault, observeClients } from "../../cluster/members/index.js";
-import type { ClientsView, ClientView } from "../../faults/conduct/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
-import { toOneLine } from "../../lib/base/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { formatAge } from "../printers.js";
-import { bad, type Style, table, warn } from "../style.js";
-import { observeRunningCluster } from "./faults.js";
+import { describeClientFault, observeClients } from "../../cluster/members/index.ts";
+import type { ClientsView, ClientView } from "../../faults/conduct/index.ts";
+import { formatShortDuration } from "../../faults/table/index.ts";
+import { toOneLine } from "../../lib/base/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { formatAge } from "../printers.ts";
+import { bad, type Style, table, warn } from "../style.ts";
+import { observeRunningCluster } from "./faults.ts";
 
 export interface ClientsFlags {
   readonly dataDir?: string;

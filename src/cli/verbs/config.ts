@@ -1,4 +1,4 @@
-import { getClusterNameOfDirectory, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
+import { getClusterNameOfDirectory, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.ts";
 import {
   type ClusterSpec,
   effectiveKeys,
@@ -7,11 +7,11 @@ import {
   nameInFile,
   readFlagOrEnv,
   SettingsRefused,
-} from "../../cluster/settings/index.js";
-import { resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
+} from "../../cluster/settings/index.ts";
+import { resolveMachineSpec, settingsPath } from "../../master/machine/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
 import {
   type ClusterFlags,
   hasConfigOrMastersOption,
@@ -19,9 +19,9 @@ import {
   readRequestedCluster,
   resolveMasterSettings,
   resolveUpSettings,
-} from "../settings.js";
-import { paint, table } from "../style.js";
-import { printWarnings } from "../warnings.js";
+} from "../settings.ts";
+import { paint, table } from "../style.ts";
+import { printWarnings } from "../warnings.ts";
 
 export interface ConfigFlags extends ClusterFlags {
   readonly dataDir?: string;

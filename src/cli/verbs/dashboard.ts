@@ -1,13 +1,13 @@
-import { verdictOf } from "../../cluster/members/index.js";
-import { dashboardLink } from "../../cluster/processes/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { warn } from "../style.js";
-import { openInBrowser } from "../terminal/index.js";
+import { verdictOf } from "../../cluster/members/index.ts";
+import { dashboardLink } from "../../cluster/processes/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { warn } from "../style.ts";
+import { openInBrowser } from "../terminal/index.ts";
 
 export interface DashboardFlags {
   readonly dataDir?: string;

@@ -1,6 +1,6 @@
-import { writeLaunchers } from "../../compat/envtest/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
+import { writeLaunchers } from "../../compat/envtest/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
 
 /**
  * Implements `trimast envtest`. It creates a directory for KUBEBUILDER_ASSETS whose `etcd` and `kube-apiserver` start

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import type { MasterFailure } from "../../cluster/control/index.js";
-import { isLoopback, stripHttpScheme, VERSION } from "../../cluster/settings/index.js";
+import type { MasterFailure } from "../../cluster/control/index.ts";
+import { isLoopback, stripHttpScheme, VERSION } from "../../cluster/settings/index.ts";
 import {
   ACCEPTED,
   COMMANDS,
@@ -22,10 +22,10 @@ import {
   waitForFormerPeers,
   warnOfOtherMembers,
   watchdogMs,
-} from "../../compat/etcd/index.js";
-import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
-import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf, toCliError } from "../errors.js";
-import type { Out } from "../out.js";
+} from "../../compat/etcd/index.ts";
+import { endpointOf, isSecure, type Log } from "../../lib/host/index.ts";
+import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf, toCliError } from "../errors.ts";
+import type { Out } from "../out.ts";
 
 /** One member that takes etcd's own flags and variables, so that a script made for etcd starts it unchanged. */
 export async function etcd(args: readonly string[], out: Out): Promise<ExitCode> {
@@ -67,7 +67,7 @@ interface Told {
   readonly manager: TellServiceManager | undefined;
 }
 async function serve(master: EtcdMemberConfig, { log, manager }: Told): Promise<void> {
-  const { runMaster, startFailureOf } = await import("../../master/process/index.js");
+  const { runMaster, startFailureOf } = await import("../../master/process/index.ts");
   const { cluster, name, initialState, forceNewCluster, rootPassword } = master;
   try {
     const running = await runMaster(

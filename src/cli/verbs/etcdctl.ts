@@ -1,13 +1,13 @@
 import { constants } from "node:os";
-import { TEMPORARY_CLUSTER_VARIABLE } from "../../cluster/settings/index.js";
-import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.js";
-import { ignoresHangup } from "../../lib/host/start/index.js";
-import { type ExitCode, toCliError } from "../errors.js";
-import { LOST_BYTES, LOST_BYTES_FIX } from "../kv/arguments.js";
-import { errorText, type Out } from "../out.js";
-import { PLAIN } from "../style.js";
-import { bytesOfArgument, isNamedEtcdctl, readHiddenLine } from "../terminal/index.js";
-import { directoryOf } from "../which-cluster.js";
+import { TEMPORARY_CLUSTER_VARIABLE } from "../../cluster/settings/index.ts";
+import { CommandFailure, type Environment, type LocalCluster, runEtcdctl } from "../../compat/etcdctl/index.ts";
+import { ignoresHangup } from "../../lib/host/start/index.ts";
+import { type ExitCode, toCliError } from "../errors.ts";
+import { LOST_BYTES, LOST_BYTES_FIX } from "../kv/arguments.ts";
+import { errorText, type Out } from "../out.ts";
+import { PLAIN } from "../style.ts";
+import { bytesOfArgument, isNamedEtcdctl, readHiddenLine } from "../terminal/index.ts";
+import { directoryOf } from "../which-cluster.ts";
 
 const STOP_SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** These are etcdctl's exit codes for a general error and for bad arguments. */
@@ -51,7 +51,7 @@ function handleStopSignals(): Environment["listenForStop"] {
 
 async function findTemporaryCluster(): Promise<LocalCluster | undefined> {
   if (!process.env[TEMPORARY_CLUSTER_VARIABLE]) return undefined;
-  const { readTls } = await import("../../operations/store-tls/index.js");
+  const { readTls } = await import("../../operations/store-tls/index.ts");
   const fileOf = (name: string) => ({ value: process.env[name] || undefined, from: name });
   const tls = readTls({ ca: fileOf("ETCD_CACERT"), cert: fileOf("ETCD_CERT"), key: fileOf("ETCD_KEY") });
   return {
@@ -63,7 +63,7 @@ async function findTemporaryCluster(): Promise<LocalCluster | undefined> {
 type Choice = Parameters<NonNullable<Environment["findCluster"]>>[0];
 
 async function findCluster({ name, dataDir }: Choice, args: readonly string[]): Promise<LocalCluster | undefined> {
-  const { createClientOptionsFactory, hasNoTarget, resolveStoreEndpoints } = await import("../store-target.js");
+  const { createClientOptionsFactory, hasNoTarget, resolveStoreEndpoints } = await import("../store-target.ts");
   try {
     const directory = name === undefined ? dataDir : directoryOf(name);
     const flags = directory === undefined ? {} : { dataDir: directory };

@@ -1,8 +1,8 @@
-import type { Fix } from "../../cluster/settings/index.js";
-import { nearest } from "../../lib/base/index.js";
-import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { paint, table } from "../style.js";
+import type { Fix } from "../../cluster/settings/index.ts";
+import { nearest } from "../../lib/base/index.ts";
+import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { paint, table } from "../style.ts";
 
 /** What an error code means, offline; without a code, the list. */
 export function explain(code: string | undefined, out: Out): ExitCode {

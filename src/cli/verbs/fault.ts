@@ -1,4 +1,4 @@
-import { ClientFaultError, type ClusterView, setClientFault } from "../../cluster/members/index.js";
+import { ClientFaultError, type ClusterView, setClientFault } from "../../cluster/members/index.ts";
 import {
   type ClientFault,
   FAULT_KINDS,
@@ -8,16 +8,16 @@ import {
   getFaultDefinition,
   isFaultKind,
   killsClient,
-} from "../../faults/table/index.js";
-import { nearest, omitUndefined, toOneLine } from "../../lib/base/index.js";
-import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { listenForInterrupt } from "../signals.js";
-import { ok, bad as styleAsError, table, warn } from "../style.js";
-import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.js";
-import { kill } from "./kill.js";
+} from "../../faults/table/index.ts";
+import { nearest, omitUndefined, toOneLine } from "../../lib/base/index.ts";
+import { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "../../operations/client-fault/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint, addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { listenForInterrupt } from "../signals.ts";
+import { ok, bad as styleAsError, table, warn } from "../style.ts";
+import { type FaultFlags, observeRunningCluster, parseDurationFlag } from "./faults.ts";
+import { kill } from "./kill.ts";
 
 // Implements `trimast fault`, which injects a failure into the requests of one client of a running cluster, to test how that client
 // copes. The masters (control-plane processes) inject it, either on the Kubernetes API side or on the side of the etcd-compatible store.

@@ -1,4 +1,4 @@
-import type { BeginRequest, DiskFault } from "../../cluster/control/index.js";
+import type { BeginRequest, DiskFault } from "../../cluster/control/index.ts";
 import {
   type ClusterView,
   checkFault,
@@ -7,17 +7,17 @@ import {
   type InjectedFault,
   injectFault,
   pollUntil,
-} from "../../cluster/members/index.js";
-import { fixFor, parseDuration } from "../../cluster/settings/index.js";
-import { FAULT_MS_MAX, isServiceVerb, listVerbsEndedBy } from "../../faults/table/index.js";
-import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.js";
-import { CliError, type ExitCode } from "../errors.js";
-import { RECOVERY_MS_MAX } from "../limits.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { warn } from "../style.js";
-import { disturbServices, endFaults, recordFault, resolveVictims } from "./chaos-run.js";
-import { chosen, reportFault, resolveName } from "./kill.js";
+} from "../../cluster/members/index.ts";
+import { fixFor, parseDuration } from "../../cluster/settings/index.ts";
+import { FAULT_MS_MAX, isServiceVerb, listVerbsEndedBy } from "../../faults/table/index.ts";
+import { observeLocalCluster, parseMasterNames } from "../../operations/observe/index.ts";
+import { CliError, type ExitCode } from "../errors.ts";
+import { RECOVERY_MS_MAX } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { warn } from "../style.ts";
+import { disturbServices, endFaults, recordFault, resolveVictims } from "./chaos-run.ts";
+import { chosen, reportFault, resolveName } from "./kill.ts";
 
 export interface FaultFlags {
   readonly dataDir?: string;

@@ -1,12 +1,12 @@
-import { requireClusterFile } from "../../operations/observe/index.js";
-import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.js";
-import { promptForConfirmation } from "../confirm.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { createClientOptionsFactory, explicitEndpoints, resolveStoreEndpoints, type StoreFlags } from "../store-target.js";
-import { ok, warn } from "../style.js";
-import { parseDurationFlag } from "./faults.js";
+import { requireClusterFile } from "../../operations/observe/index.ts";
+import { raiseClusterVersion, type Versions } from "../../operations/upgrade/index.ts";
+import { promptForConfirmation } from "../confirm.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { createClientOptionsFactory, explicitEndpoints, resolveStoreEndpoints, type StoreFlags } from "../store-target.ts";
+import { ok, warn } from "../style.ts";
+import { parseDurationFlag } from "./faults.ts";
 
 export interface FinishUpgradeFlags extends StoreFlags {
   readonly output?: string;

@@ -1,7 +1,7 @@
-import { findLiveSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { type ClusterView, checkPauseOrResume, computeQuorum, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.js";
+import { findLiveSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.ts";
+import { type ClusterView, checkPauseOrResume, computeQuorum, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { splitNodeAndMasterNames } from "../../operations/lifecycle/index.ts";
 import {
   measureFailover,
   observeLocalCluster,
@@ -9,16 +9,16 @@ import {
   requireLocalProcess,
   requireMasterName,
   runsElsewhereError,
-} from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import { FAILOVER_TIMEOUT_MS } from "../limits.js";
-import { killOne } from "../nodes/container-nodes.js";
-import type { Out } from "../out.js";
-import { type KillFacts, killText, quorumLines } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { ok } from "../style.js";
-import { disturbServices, endFaults, recordFault, reportRestored, resolveVictims } from "./chaos-run.js";
+} from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import { FAILOVER_TIMEOUT_MS } from "../limits.ts";
+import { killOne } from "../nodes/container-nodes.ts";
+import type { Out } from "../out.ts";
+import { type KillFacts, killText, quorumLines } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok } from "../style.ts";
+import { disturbServices, endFaults, recordFault, reportRestored, resolveVictims } from "./chaos-run.ts";
 
 export interface KillFlags {
   readonly dataDir?: string;

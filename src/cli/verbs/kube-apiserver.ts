@@ -1,8 +1,8 @@
-import { VERSION } from "../../cluster/settings/index.js";
-import { FlagError, type Flags, helpText, parseFlags } from "../../compat/apiserver-flags/index.js";
-import { KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { FlagError, type Flags, helpText, parseFlags } from "../../compat/apiserver-flags/index.ts";
+import { KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
 
 const RAW_VERSION = `version.Info{Major:"${KUBERNETES_MAJOR}", Minor:"${KUBERNETES_MINOR}", GitVersion:"${KUBERNETES_VERSION}", GitCommit:"trimast-${VERSION}"}`;
 
@@ -24,7 +24,7 @@ export async function kubeApiserver(args: readonly string[], out: Out): Promise<
 }
 
 async function serve(flags: Flags): Promise<void> {
-  const { serveKubeApiserver } = await import("../../compat/kube-apiserver/index.js");
+  const { serveKubeApiserver } = await import("../../compat/kube-apiserver/index.ts");
   // TRIMAST_CONTROLLERS lists built-in controllers to run as well, which a real kube-apiserver does not have.
   const controllers = (process.env["TRIMAST_CONTROLLERS"] ?? "").split(",").map((name) => name.trim());
   const running = await serveKubeApiserver(

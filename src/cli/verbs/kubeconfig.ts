@@ -1,18 +1,18 @@
 import { randomBytes, X509Certificate } from "node:crypto";
-import { pkiDirectory } from "../../cluster/directory/index.js";
-import { adminAccess, apiNames, isValidForHost, kubeconfigPath, kubeconfigText, readPki } from "../../cluster/pki/index.js";
-import { fixFor, parseDuration } from "../../cluster/settings/index.js";
-import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { issue, privateKeyPems } from "../../lib/pki/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { ok, warn } from "../style.js";
+import { pkiDirectory } from "../../cluster/directory/index.ts";
+import { adminAccess, apiNames, isValidForHost, kubeconfigPath, kubeconfigText, readPki } from "../../cluster/pki/index.ts";
+import { fixFor, parseDuration } from "../../cluster/settings/index.ts";
+import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { issue, privateKeyPems } from "../../lib/pki/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { ok, warn } from "../style.ts";
 
 // Implements `trimast kubeconfig`, which issues a client certificate for one user and prints it as a kubeconfig.
 // Certificates cannot be revoked, so each one gets its own group and role binding, and deleting that binding withdraws

@@ -1,11 +1,11 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { apiAddress } from "../../cluster/pki/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
-import { existingKubeconfig, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { dataDirOf } from "../resolve.js";
-import { runKubectl } from "../terminal/index.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { apiAddress } from "../../cluster/pki/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { buildNoProxyVariables } from "../../lib/host/proxy/index.ts";
+import { existingKubeconfig, requireRunningKubeconfigPath } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { dataDirOf } from "../resolve.ts";
+import { runKubectl } from "../terminal/index.ts";
 
 /** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
 const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);

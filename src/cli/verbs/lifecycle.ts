@@ -1,9 +1,9 @@
-import { removeContext } from "../../cluster/context/index.js";
-import { detectClusterKind, listVolumes } from "../../cluster/directory/index.js";
-import { advise } from "../../cluster/settings/index.js";
-import { listVerbsEndedBy } from "../../faults/table/index.js";
-import { escapeControls } from "../../lib/base/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
+import { removeContext } from "../../cluster/context/index.ts";
+import { detectClusterKind, listVolumes } from "../../cluster/directory/index.ts";
+import { advise } from "../../cluster/settings/index.ts";
+import { listVerbsEndedBy } from "../../faults/table/index.ts";
+import { escapeControls } from "../../lib/base/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
 import {
   type DeleteOptions,
   deleteClusterFiles,
@@ -11,15 +11,15 @@ import {
   resetCluster,
   startCluster,
   stopCluster,
-} from "../../operations/lifecycle/index.js";
-import { promptForConfirmation } from "../confirm.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint } from "../hints.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { printStartEvents } from "../start-events.js";
-import { ok, warn } from "../style.js";
-import { endFaults, reportRestored, resolveVictims } from "./chaos-run.js";
+} from "../../operations/lifecycle/index.ts";
+import { promptForConfirmation } from "../confirm.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { printStartEvents } from "../start-events.ts";
+import { ok, warn } from "../style.ts";
+import { endFaults, reportRestored, resolveVictims } from "./chaos-run.ts";
 
 export interface LifecycleFlags {
   readonly dataDir?: string;

@@ -9,9 +9,9 @@ import {
   throwIfRestoreUnfinished,
   updateClusterFile,
   withMaster,
-} from "../../cluster/directory/index.js";
-import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
-import { findExposedUrls } from "../../cluster/processes/index.js";
+} from "../../cluster/directory/index.ts";
+import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.ts";
+import { findExposedUrls } from "../../cluster/processes/index.ts";
 import {
   buildProvenance,
   listCertificateWarnings,
@@ -20,10 +20,10 @@ import {
   stripHttpScheme,
   throwIfPeerTlsAdded,
   throwIfTlsRestrictionsDiffer,
-} from "../../cluster/settings/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
-import { requireMasterName } from "../../operations/observe/index.js";
+} from "../../cluster/settings/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { createNodeClock, createNodeLog } from "../../lib/host/node/index.ts";
+import { requireMasterName } from "../../operations/observe/index.ts";
 import {
   readSchedulerWarnings,
   readStoredCluster,
@@ -32,14 +32,14 @@ import {
   throwIfForeignData,
   throwIfUnrelatedFiles,
   validateNewlyReferencedFiles,
-} from "../../operations/start/index.js";
-import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
-import { shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { type ResolvedSettings, resolveMasterSettings, type SettingFlags, withStartedBy } from "../settings.js";
-import { printWarnings } from "../warnings.js";
-import { CLUSTER_TLS_FIX } from "./certs.js";
+} from "../../operations/start/index.ts";
+import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { type ResolvedSettings, resolveMasterSettings, type SettingFlags, withStartedBy } from "../settings.ts";
+import { printWarnings } from "../warnings.ts";
+import { CLUSTER_TLS_FIX } from "./certs.ts";
 
 export interface MasterFlags extends SettingFlags {
   readonly name: string;
@@ -65,7 +65,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   throwIfForeignData(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
   const spec = await syncSchedulerConfigCopy(dataDir, planned.spec);
-  const { runMaster } = await import("../../master/process/index.js");
+  const { runMaster } = await import("../../master/process/index.ts");
   await waitForClock({ dataDir, clock: createNodeClock(), log: createNodeLog({}) });
   prepareCertificates(resolve(dataDir), spec, [planned.mine]);
   const controlSocket = controlSocketPath(dataDir, name);
@@ -99,7 +99,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
 export async function toMasterStartCliError(name: string, error: unknown): Promise<CliError> {
   const known = toCliError(error);
   if (known.code !== "TE0003") return known;
-  const { code, message } = (await import("../../master/process/index.js")).startFailureOf(error);
+  const { code, message } = (await import("../../master/process/index.ts")).startFailureOf(error);
   return new CliError(OF_FAILURE[code], `${name}: ${message}`, { cause: error });
 }
 

@@ -1,11 +1,11 @@
-import { listLiveProcesses } from "../../cluster/directory/index.js";
-import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.js";
-import { answeringAddresses } from "../../node/process/index.js";
-import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { shellQuote } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
+import { listLiveProcesses } from "../../cluster/directory/index.ts";
+import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.ts";
+import { answeringAddresses } from "../../node/process/index.ts";
+import { requireClusterFile, requireRunningKubeconfigPath } from "../../operations/observe/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { shellQuote } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
 
 export interface OpenFlags {
   readonly namespace?: string;

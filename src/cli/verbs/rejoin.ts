@@ -1,16 +1,16 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
-import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import { addNpxIfNeeded, shellQuote } from "../hints.js";
-import { KV_TIMEOUT_MS } from "../limits.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { resolveMasterSettings } from "../settings.js";
-import { printStartEvents } from "../start-events.js";
-import { explicitEndpoints, readStoreCredentials, type StoreFlags } from "../store-target.js";
-import { ok } from "../style.js";
-import { parseDurationFlag } from "./faults.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { readFlagOrEnv } from "../../cluster/settings/index.ts";
+import { type RejoinEvent, rejoinMaster } from "../../operations/rejoin/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import { addNpxIfNeeded, shellQuote } from "../hints.ts";
+import { KV_TIMEOUT_MS } from "../limits.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { resolveMasterSettings } from "../settings.ts";
+import { printStartEvents } from "../start-events.ts";
+import { explicitEndpoints, readStoreCredentials, type StoreFlags } from "../store-target.ts";
+import { ok } from "../style.ts";
+import { parseDurationFlag } from "./faults.ts";
 
 export interface RejoinFlags extends StoreFlags {
   readonly config?: string;

@@ -1,11 +1,11 @@
-import { isMastersCount } from "../../cluster/settings/index.js";
-import { type ResizeEvent, resizeCluster } from "../../operations/resize/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { quorumLines } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { readStoreCredentials, type StoreFlags } from "../store-target.js";
-import { ok, warn } from "../style.js";
+import { isMastersCount } from "../../cluster/settings/index.ts";
+import { type ResizeEvent, resizeCluster } from "../../operations/resize/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { quorumLines } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { readStoreCredentials, type StoreFlags } from "../store-target.ts";
+import { ok, warn } from "../style.ts";
 
 /** Implements `trimast resize`, which changes the number of masters of a running local cluster. */
 export async function resize(masters: string, flags: StoreFlags, out: Out): Promise<ExitCode> {

@@ -1,11 +1,11 @@
-import { type RestartEvent, restartCluster } from "../../operations/restart/index.js";
-import { EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { quorumLines } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { printStartEvents } from "../start-events.js";
-import { ok } from "../style.js";
-import type { LifecycleFlags } from "./lifecycle.js";
+import { type RestartEvent, restartCluster } from "../../operations/restart/index.ts";
+import { EXIT, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { quorumLines } from "../printers.ts";
+import { dataDirOf } from "../resolve.ts";
+import { printStartEvents } from "../start-events.ts";
+import { ok } from "../style.ts";
+import type { LifecycleFlags } from "./lifecycle.ts";
 
 /**
  * Implements `trimast restart`, which restarts the named masters (control-plane processes). Without names, it restarts all

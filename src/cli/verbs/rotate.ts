@@ -1,15 +1,15 @@
-import { type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import type { Phase, RotationKind } from "../../master/rotation/index.js";
-import { requireClusterFile } from "../../operations/observe/index.js";
-import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { addDataDirToHint, addNpxIfNeeded } from "../hints.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { createClientOptionsFactory, resolveStoreEndpoints, type StoreFlags } from "../store-target.js";
-import { ok, warn } from "../style.js";
-import { parseDurationFlag } from "./faults.js";
+import { type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import type { Phase, RotationKind } from "../../master/rotation/index.ts";
+import { requireClusterFile } from "../../operations/observe/index.ts";
+import { type RotationEvent, rotateKeys, type WaitReason } from "../../operations/rotate/index.ts";
+import { CliError, EXIT, type ExitCode } from "../errors.ts";
+import { addDataDirToHint, addNpxIfNeeded } from "../hints.ts";
+import type { Out } from "../out.ts";
+import { dataDirOf } from "../resolve.ts";
+import { createClientOptionsFactory, resolveStoreEndpoints, type StoreFlags } from "../store-target.ts";
+import { ok, warn } from "../style.ts";
+import { parseDurationFlag } from "./faults.ts";
 
 // Implements two commands that replace keys while the cluster runs. `trimast rotate tokens` replaces the key that signs service account
 // tokens, and `trimast rotate authority` replaces the certificate authorities (CAs). A rotation has three phases: all components first

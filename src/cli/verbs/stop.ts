@@ -1,12 +1,12 @@
-import { splitNodeAndMasterNames, stopNamedMasters } from "../../operations/lifecycle/index.js";
-import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.js";
-import { CliError, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { resolveNonServiceDataDir } from "../resolve.js";
-import { printStartEvents } from "../start-events.js";
-import { disturbServices, recordFault, resolveVictims } from "./chaos-run.js";
-import { chooseAll, reportFault, resolveName } from "./kill.js";
-import type { LifecycleFlags } from "./lifecycle.js";
+import { splitNodeAndMasterNames, stopNamedMasters } from "../../operations/lifecycle/index.ts";
+import { observeLocalCluster, requireClusterFile } from "../../operations/observe/index.ts";
+import { CliError, type ExitCode } from "../errors.ts";
+import type { Out } from "../out.ts";
+import { resolveNonServiceDataDir } from "../resolve.ts";
+import { printStartEvents } from "../start-events.ts";
+import { disturbServices, recordFault, resolveVictims } from "./chaos-run.ts";
+import { chooseAll, reportFault, resolveName } from "./kill.ts";
+import type { LifecycleFlags } from "./lifecycle.ts";
 
 /** Implements `trimast stop`, the counterpart of `trimast start NAME`. A master that is down already is no error. */
 export async function stop(requested: readonly string[], flags: LifecycleFlags, out: Out): Promise<ExitCode> {

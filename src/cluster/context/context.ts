@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.js";
-import { type ClusterSpec, kubeconfigExportCommand, shellQuote } from "../settings/index.js";
+import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.ts";
+import { type ClusterSpec, kubeconfigExportCommand, shellQuote } from "../settings/index.ts";
 import {
   closeToOthers,
   type Env,
@@ -10,7 +10,7 @@ import {
   textOf,
   whileLocked,
   writeKubeconfigFile,
-} from "./files.js";
+} from "./files.ts";
 
 /** What `up` did with the user's kubeconfig. */
 export type ContextOutcome =
@@ -58,7 +58,7 @@ async function writeContext(files: readonly string[], access: Access, directory:
     writeKubeconfigFile(place.file, ours);
     return { kind: "there", name, isCurrent: true, ...place };
   }
-  const { Kubeconfig } = await import("./edit.js");
+  const { Kubeconfig } = await import("./edit.ts");
   const configs = texts.map(({ file, text }) => ({ file, text, config: new Kubeconfig(text, file) }));
   // As kubectl merges files, the first one with a name or a current context counts.
   const usual = fileForNew(files);
@@ -101,7 +101,7 @@ export async function removeContext(dataDir: string, env: Env = process.env): Pr
   return left;
 }
 async function forget(file: string, directory: string): Promise<void> {
-  const { Kubeconfig } = await import("./edit.js");
+  const { Kubeconfig } = await import("./edit.ts");
   const config = new Kubeconfig(textOf(file), file);
   if (config.forget(directory)) writeKubeconfigFile(file, config.toString());
 }

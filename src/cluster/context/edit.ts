@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, Scalar, visit, type YAMLMap, type YAMLSeq } from "yaml";
-import { readYaml } from "../../lib/base/yaml/index.js";
+import { readYaml } from "../../lib/base/yaml/index.ts";
 
 // Changes a kubeconfig as text: comments, order, quotes and fields that we do not know stay. Loaded only for files that have something in them.
 

@@ -17,8 +17,8 @@ import {
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { classifyWriteFailure, isSpecialFile } from "../../lib/host/folders/index.js";
-import { readText } from "../../lib/host/text/index.js";
+import { classifyWriteFailure, isSpecialFile } from "../../lib/host/folders/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
 
 // The rules of client-go's ModifyConfig, so that kubectl, kind and this program can change the same files at once.
 

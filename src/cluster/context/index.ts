@@ -1,1 +1,1 @@
-export { addContext, type Context, removeContext } from "./context.js";
+export { addContext, type Context, removeContext } from "./context.ts";

@@ -1,5 +1,5 @@
 import { request } from "node:http";
-import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
+import { CONTROL_TIMEOUT_MS } from "../limits/index.ts";
 
 /** No answer on the control channel: the process is gone, paused, or of another version. */
 export class ControlUnreachable extends Error {

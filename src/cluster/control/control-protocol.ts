@@ -1,6 +1,6 @@
-import type { FaultView } from "../../faults/table/index.js";
-import type { StartRefusal } from "../../store/etcd/decision/index.js";
-import type { ClusterSpec, ServiceCommand } from "../settings/index.js";
+import type { FaultView } from "../../faults/table/index.ts";
+import type { StartRefusal } from "../../store/etcd/decision/index.ts";
+import type { ClusterSpec, ServiceCommand } from "../settings/index.ts";
 
 /** The control channel: HTTP with JSON bodies over a Unix socket. Access to the socket is full control of the master. */
 export interface MasterStatus {

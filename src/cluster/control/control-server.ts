@@ -5,8 +5,8 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, resolve as resolvePath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.js";
-import { removeControlSocket, toTemporarySocketPath } from "./socket-link.js";
+import { CONTROL_BODY_BYTES_MAX, CONTROL_TIMEOUT_MS, EXIT_POLL_MS, FILE_MODE, SOCKET_LOOK_MS } from "../limits/index.ts";
+import { removeControlSocket, toTemporarySocketPath } from "./socket-link.ts";
 
 /**
  * Maps each method and path to its handler. If a handler throws, the request is refused with the error's message. `signal` is aborted when

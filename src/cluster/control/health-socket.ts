@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { connect, createServer } from "node:net";
-import { CONTAINER_HEALTH_MS_MAX } from "../limits/index.js";
+import { CONTAINER_HEALTH_MS_MAX } from "../limits/index.ts";
 
 // A container's health check knows neither the flags nor the ports and certificates of its masters, and the root may be read-only. Each
 // master therefore reports its health at an abstract socket, whose name follows from its process alone.

@@ -1,4 +1,4 @@
-export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
+export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.ts";
 export {
   type BackupStatus,
   type ClusterMember,
@@ -26,8 +26,8 @@ export {
   type StopRequest,
   type SuccessorResponse,
   type SupervisorStatus,
-} from "./control-protocol.js";
-export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.js";
-export { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets, isInImage, serveHealth } from "./health-socket.js";
-export type { BeginRequest, EndRequest, ResolvedVictims, ResolveRequest, RunRefusal } from "./run-protocol.js";
-export { removeControlSocket, toShortSocketName, toTemporarySocketPath } from "./socket-link.js";
+} from "./control-protocol.ts";
+export { type ControlRoutes, type ControlServer, serveControl } from "./control-server.ts";
+export { findHealthProblems, HEALTH_VARIABLE, hasHealthSockets, isInImage, serveHealth } from "./health-socket.ts";
+export type { BeginRequest, EndRequest, ResolvedVictims, ResolveRequest, RunRefusal } from "./run-protocol.ts";
+export { removeControlSocket, toShortSocketName, toTemporarySocketPath } from "./socket-link.ts";

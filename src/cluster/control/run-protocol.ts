@@ -1,4 +1,4 @@
-import type { FaultVerb } from "../../faults/table/index.js";
+import type { FaultVerb } from "../../faults/table/index.ts";
 
 // `trimast run --chaos` serves these requests on a socket in its cluster's directory. Through them, a command such as `trimast kill`
 // reaches the run's services, and has its fault recorded in the report.

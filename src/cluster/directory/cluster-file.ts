@@ -1,16 +1,16 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { errnoName } from "../../lib/host/folders/index.js";
-import { formatRef, getProcessRef, parseRef, stateOf, withPrefetchedStates } from "../../lib/host/process/index.js";
-import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.js";
-import { withDirectory, withoutOriginalProcesses } from "./copied-directory.js";
-import { replaceFile } from "./durable-file.js";
-import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
-import { hasTrimastWal } from "./member-layout.js";
-import type { NodeRange } from "./node-groups.js";
-import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
-import { isAlive } from "./process-state.js";
-import { rebuildClusterFile } from "./rebuild.js";
+import { errnoName } from "../../lib/host/folders/index.ts";
+import { formatRef, getProcessRef, parseRef, stateOf, withPrefetchedStates } from "../../lib/host/process/index.ts";
+import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.ts";
+import { withDirectory, withoutOriginalProcesses } from "./copied-directory.ts";
+import { replaceFile } from "./durable-file.ts";
+import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.ts";
+import { hasTrimastWal } from "./member-layout.ts";
+import type { NodeRange } from "./node-groups.ts";
+import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.ts";
+import { isAlive } from "./process-state.ts";
+import { rebuildClusterFile } from "./rebuild.ts";
 
 /** cluster.json is there and cannot be read, and its contents cannot be restored from the rest of the directory. */
 export class ClusterFileBroken extends Error {

@@ -4,9 +4,9 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { existingFolder } from "../../lib/host/folders/index.js";
-import { COMMAND_LOCK_NOTICE_MS, COMMAND_LOCK_RETRY_MS, COMMAND_LOCK_WAIT_MS } from "../limits/index.js";
-import { tryLockFile } from "./cluster-file.js";
+import { existingFolder } from "../../lib/host/folders/index.ts";
+import { COMMAND_LOCK_NOTICE_MS, COMMAND_LOCK_RETRY_MS, COMMAND_LOCK_WAIT_MS } from "../limits/index.ts";
+import { tryLockFile } from "./cluster-file.ts";
 
 /** Another command has held the lock for too long. It was probably suspended with Ctrl-Z. */
 export class CommandLockTimeout extends Error {

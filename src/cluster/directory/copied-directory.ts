@@ -1,6 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
-import type { ClusterFile } from "./formats.js";
-import type { ClusterProcess, DirectoryRef } from "./process-state.js";
+import type { ClusterFile } from "./formats.ts";
+import type { ClusterProcess, DirectoryRef } from "./process-state.ts";
 
 // cluster.json lists the running processes of a cluster. If a user copies the data directory, the copy's file still
 // lists the processes of the original, and commands in the copy must not signal them. So the file records which

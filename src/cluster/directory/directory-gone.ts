@@ -1,7 +1,7 @@
 import { fstatSync, openSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { DIRECTORY_POLL_MS } from "../limits/index.js";
-import { clusterFilePath } from "./paths.js";
+import { DIRECTORY_POLL_MS } from "../limits/index.ts";
+import { clusterFilePath } from "./paths.ts";
 
 /**
  * Polls a cluster's data directory, and calls `onGone` once if it was deleted, emptied, moved or replaced. Background

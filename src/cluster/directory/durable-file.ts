@@ -1,7 +1,7 @@
 import { closeSync, copyFileSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { withFailedPath } from "../../lib/host/folders/index.js";
-import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "../limits/index.js";
+import { withFailedPath } from "../../lib/host/folders/index.ts";
+import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "../limits/index.ts";
 
 /** Replaces a small file whole, so that a power cut leaves the old one or the new one: the bytes are on disk before they have the name,
  *  and the name is on disk before this returns. Without the first sync the name could survive a crash and the content not. */

@@ -1,8 +1,8 @@
-import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
-import type { ClusterSpec, Provenance } from "../settings/index.js";
-import { CLUSTER_WIDE_SETTINGS, STORE } from "../settings/index.js";
-import type { NodeGroup, NodeRange } from "./node-groups.js";
-import type { ClusterProcess, DirectoryRef } from "./process-state.js";
+import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.ts";
+import type { ClusterSpec, Provenance } from "../settings/index.ts";
+import { CLUSTER_WIDE_SETTINGS, STORE } from "../settings/index.ts";
+import type { NodeGroup, NodeRange } from "./node-groups.ts";
+import type { ClusterProcess, DirectoryRef } from "./process-state.ts";
 
 /** The formats of cluster.json that this release reads. */
 export type ClusterFormat = 1 | 2;

@@ -14,13 +14,13 @@ export {
   withMaster,
   withoutSupervisor,
   withProcessStates,
-} from "./cluster-file.js";
-export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.js";
-export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory.js";
-export { watchForDirectoryRemoval } from "./directory-gone.js";
-export { moveDurably, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-file.js";
-export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning, type SpareMaster } from "./formats.js";
-export { defaultDataDir, detectClusterKind } from "./kind.js";
+} from "./cluster-file.ts";
+export { CommandLockTimeout, lockCommands, type ReportWarning, type Unlock, withCommandLock } from "./command-lock.ts";
+export { findPathBeforeMove, withoutOriginalProcesses } from "./copied-directory.ts";
+export { watchForDirectoryRemoval } from "./directory-gone.ts";
+export { moveDurably, replaceFile, syncDirectory, syncFile, syncTree } from "./durable-file.ts";
+export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning, type SpareMaster } from "./formats.ts";
+export { defaultDataDir, detectClusterKind } from "./kind.ts";
 export {
   findUnfinishedSetup,
   ignoresRecovery,
@@ -38,8 +38,8 @@ export {
   type RecoveryInfo,
   readMachineFile,
   writeMachineFile,
-} from "./machine-file.js";
-export { hasRemoteMasters, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.js";
+} from "./machine-file.ts";
+export { hasRemoteMasters, isNetworkedCluster, isRemoteMaster, listMasterHosts } from "./machines.ts";
 export {
   adviseSetAside,
   CONVERSION_FOLDER,
@@ -58,7 +58,7 @@ export {
   throwIfBothLayouts,
   throwIfCopiedPlaceholder,
   writePlaceholder,
-} from "./member-layout.js";
+} from "./member-layout.ts";
 export {
   ANY,
   claimName,
@@ -68,8 +68,8 @@ export {
   listNamedClusters,
   placeName,
   unregisterClusterName,
-} from "./names.js";
-export { formatNodeRange, lowestFree, type NodeGroup, type NodeRange, nextFirst, readStages, type StagesFile } from "./node-groups.js";
+} from "./names.ts";
+export { formatNodeRange, lowestFree, type NodeGroup, type NodeRange, nextFirst, readStages, type StagesFile } from "./node-groups.ts";
 export {
   BACKUP_FILE,
   clusterFolder,
@@ -82,7 +82,7 @@ export {
   type OwnedFolder,
   ownedPath,
   removeTrimastFiles,
-} from "./owned.js";
+} from "./owned.ts";
 export {
   adviseOnRetiredVoter,
   argumentsPath,
@@ -107,13 +107,13 @@ export {
   STORE_MEMBER,
   schedulerCopyPath,
   supervisorSocketPath,
-} from "./paths.js";
-export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.js";
-export { findMasters } from "./rebuild.js";
-export { readRestoreMarker, throwIfRestoreRuns, throwIfRestoreUnfinished } from "./restore-marker.js";
-export { RestoreTransaction } from "./restore-transaction.js";
-export { DirectoryNotEmpty } from "./restored-files.js";
-export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
+} from "./paths.ts";
+export { isAlive, isPidAmbiguous, killGroup, ownProcess, processState, signal } from "./process-state.ts";
+export { findMasters } from "./rebuild.ts";
+export { readRestoreMarker, throwIfRestoreRuns, throwIfRestoreUnfinished } from "./restore-marker.ts";
+export { RestoreTransaction } from "./restore-transaction.ts";
+export { DirectoryNotEmpty } from "./restored-files.ts";
+export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.ts";
 export {
   hasLostData,
   hasMemberData,
@@ -125,5 +125,5 @@ export {
   startRecordPath,
   throwIfDataLost,
   writeStartRecord,
-} from "./start-record.js";
-export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";
+} from "./start-record.ts";
+export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.ts";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
-import type { ClusterKind } from "../settings/index.js";
-import { readClusterFile } from "./cluster-file.js";
-import type { ClusterFile } from "./formats.js";
-import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.js";
-import { isNetworkedCluster } from "./machines.js";
-import { hasTrimastWal } from "./member-layout.js";
-import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
+import type { ClusterKind } from "../settings/index.ts";
+import { readClusterFile } from "./cluster-file.ts";
+import type { ClusterFile } from "./formats.ts";
+import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.ts";
+import { isNetworkedCluster } from "./machines.ts";
+import { hasTrimastWal } from "./member-layout.ts";
+import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.ts";
 
 // The kind of a cluster is the command that started it: `trimast up`, `trimast master`, `trimast init` and so on. Error
 // messages use it to suggest a command that fits the user's setup. This module detects the kind, and chooses the default data directory.

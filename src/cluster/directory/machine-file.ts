@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TlsSettings } from "../../lib/host/index.js";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import type { ClusterSpec, ServingSettings } from "../settings/index.js";
-import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.js";
-import { replaceFile } from "./durable-file.js";
+import type { TlsSettings } from "../../lib/host/index.ts";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import type { ClusterSpec, ServingSettings } from "../settings/index.ts";
+import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.ts";
+import { replaceFile } from "./durable-file.ts";
 
 // This module reads and writes machine.json, which describes a machine that was set up with `trimast init` or `trimast join`
 // (like kubeadm's commands): its role, its address, and the progress of the setup. A machine with the role "master" runs the control

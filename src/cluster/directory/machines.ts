@@ -1,9 +1,9 @@
 import { networkInterfaces } from "node:os";
-import { endpointOf } from "../../lib/host/index.js";
-import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isEverywhere, isLoopback } from "../settings/index.js";
-import { hasTrimastWal } from "./member-layout.js";
-import { masterDirectory } from "./paths.js";
+import { endpointOf } from "../../lib/host/index.ts";
+import type { ClusterSpec, MasterSpec } from "../settings/index.ts";
+import { isEverywhere, isLoopback } from "../settings/index.ts";
+import { hasTrimastWal } from "./member-layout.ts";
+import { masterDirectory } from "./paths.ts";
 
 /** Names and addresses by which a master is reached. */
 export function listMasterHosts(master: MasterSpec): readonly string[] {

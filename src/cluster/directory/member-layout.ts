@@ -1,10 +1,10 @@
 import { closeSync, existsSync, lstatSync, mkdirSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import { shellQuote } from "../settings/index.js";
-import { replaceFile, syncDirectory } from "./durable-file.js";
-import { isFolder, isLogFile, isMemberData } from "./owned.js";
-import { StartRefused } from "./start-failures.js";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import { shellQuote } from "../settings/index.ts";
+import { replaceFile, syncDirectory } from "./durable-file.ts";
+import { isFolder, isLogFile, isMemberData } from "./owned.ts";
+import { StartRefused } from "./start-failures.ts";
 
 // A member's log and state are in its store folder. That is the member's directory itself, or its folder `member`, where scripts
 // expect etcd's data. FORMAT.md describes both layouts.

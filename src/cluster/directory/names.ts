@@ -1,8 +1,8 @@
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import { CLUSTER_NAMES } from "../settings/index.js";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import { CLUSTER_NAMES } from "../settings/index.ts";
 
 // Every cluster that this user starts has a name, under which its context and `--name` find it. A folder in the user's home lists them: an
 // entry is the data directory itself, where `up --name` made it, or a link to a data directory elsewhere. To create the entry is the lock.

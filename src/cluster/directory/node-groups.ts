@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { readText } from "../../lib/host/text/index.js";
+import { readText } from "../../lib/host/text/index.ts";
 
 /** Hollow nodes node-FIRST .. node-(FIRST+COUNT-1), which one process carries. */
 export interface NodeRange {

@@ -1,7 +1,7 @@
 import { type Dirent, fstatSync, readdirSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
-import { OWN_PROCESSES, processName } from "../settings/index.js";
-import { isLockFile } from "./paths.js";
+import { OWN_PROCESSES, processName } from "../settings/index.ts";
+import { isLockFile } from "./paths.ts";
 
 /** Files by name, and the folders among them that have files of ours in turn. */
 export interface OwnedFolder {

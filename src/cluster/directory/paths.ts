@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { TlsFiles } from "../../lib/host/index.js";
-import { toShortSocketName, toTemporarySocketPath } from "../control/index.js";
-import { SOCKET_PATH_BYTES_MAX } from "../limits/index.js";
+import type { TlsFiles } from "../../lib/host/index.ts";
+import { toShortSocketName, toTemporarySocketPath } from "../control/index.ts";
+import { SOCKET_PATH_BYTES_MAX } from "../limits/index.ts";
 
 /** Where things lie in a data directory. */
 export const clusterFilePath = (dataDir: string): string => join(dataDir, "cluster.json");
@@ -11,7 +11,7 @@ export const schedulerCopyPath = (dataDir: string): string => resolve(dataDir, "
 export const isSchedulerCopy = (file: string): boolean =>
   resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
-export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
+export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.ts";
 /** The owner of a store folder holds a record lock on this file, and deletes the file when it ends cleanly. */
 export const RECORD_LOCK_FILE = "LOCK.fcntl";
 export const isLockFile = (name: string): boolean => name === "LOCK" || name === RECORD_LOCK_FILE;

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
-import { getProcessRef, type ProcessRef, signalGroup, signalPid, stateOf } from "../../lib/host/process/index.js";
-import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
+import { getProcessRef, type ProcessRef, signalGroup, signalPid, stateOf } from "../../lib/host/process/index.ts";
+import { CONTROL_TIMEOUT_MS } from "../limits/index.ts";
 
 export interface DirectoryRef {
   readonly path: string;

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parseRef } from "../../lib/host/process/index.js";
-import type { MasterArguments } from "../settings/index.js";
-import { isOtherDirectory } from "./copied-directory.js";
-import type { ClusterFile, MasterProcess } from "./formats.js";
-import { findStoreFolder, hasTrimastWal } from "./member-layout.js";
-import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
-import { isAlive } from "./process-state.js";
+import { parseRef } from "../../lib/host/process/index.ts";
+import type { MasterArguments } from "../settings/index.ts";
+import { isOtherDirectory } from "./copied-directory.ts";
+import type { ClusterFile, MasterProcess } from "./formats.ts";
+import { findStoreFolder, hasTrimastWal } from "./member-layout.ts";
+import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.ts";
+import { isAlive } from "./process-state.ts";
 
 /** The contents of cluster.json, from the arguments of the masters' last start. undefined where no master's log is there: without
  *  one there is no cluster, whatever a start that failed has left. */

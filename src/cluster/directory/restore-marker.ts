@@ -1,11 +1,11 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { isFlocked, type ProcessRef } from "../../lib/host/process/index.js";
-import { FILE_MODE } from "../limits/index.js";
-import { replaceFile, syncDirectory } from "./durable-file.js";
-import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.js";
-import { isAlive } from "./process-state.js";
-import { StartRefused } from "./start-failures.js";
+import { isFlocked, type ProcessRef } from "../../lib/host/process/index.ts";
+import { FILE_MODE } from "../limits/index.ts";
+import { replaceFile, syncDirectory } from "./durable-file.ts";
+import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.ts";
+import { isAlive } from "./process-state.ts";
+import { StartRefused } from "./start-failures.ts";
 
 /**
  * The contents of the marker file `restoring`. A command that fills a data directory (by restoring a snapshot, importing data or

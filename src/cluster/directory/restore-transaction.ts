@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { flockDirectory, getProcessRef } from "../../lib/host/process/index.js";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import { syncDirectory, syncTree } from "./durable-file.js";
-import { isLockFile, STAGING_FOLDER } from "./paths.js";
+import { flockDirectory, getProcessRef } from "../../lib/host/process/index.ts";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import { syncDirectory, syncTree } from "./durable-file.ts";
+import { isLockFile, STAGING_FOLDER } from "./paths.ts";
 import {
   createMarker,
   describeRunningRestore,
@@ -13,8 +13,8 @@ import {
   type RestoreMarker,
   readRestoreMarker,
   replaceMarker,
-} from "./restore-marker.js";
-import { DirectoryNotEmpty, fingerprintWal, moveBackToStaging, moveOutOfStaging, throwIfHoldsData } from "./restored-files.js";
+} from "./restore-marker.ts";
+import { DirectoryNotEmpty, fingerprintWal, moveBackToStaging, moveOutOfStaging, throwIfHoldsData } from "./restored-files.ts";
 
 /** The files in the directory belong to another restore, so nothing may be rolled back. */
 class ConcurrentRestore extends DirectoryNotEmpty {}

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import { syncDirectory } from "./durable-file.js";
-import { isIgnoredFile } from "./owned.js";
-import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.js";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import { syncDirectory } from "./durable-file.ts";
+import { isIgnoredFile } from "./owned.ts";
+import { RESTORE_MARKER_FILE, STAGING_FOLDER } from "./paths.ts";
 
 // A restore writes a store member's files into a staging folder, and then moves them into the member's directory. The staging folder is
 // inside that directory, because the directory may be a mount point, which cannot be replaced by a rename.

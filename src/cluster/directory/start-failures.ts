@@ -1,6 +1,6 @@
-import type { MasterFailure } from "../control/index.js";
+import type { MasterFailure } from "../control/index.ts";
 
-export { StartRefused } from "../../store/etcd/decision/index.js";
+export { StartRefused } from "../../store/etcd/decision/index.ts";
 
 /** A master could not start. */
 export class MasterFailed extends Error {

@@ -1,14 +1,14 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import type { ClusterKind, ClusterSpec } from "../settings/index.js";
-import { advise, shellQuote } from "../settings/index.js";
-import { replaceFile, syncDirectory } from "./durable-file.js";
-import { detectClusterKind } from "./kind.js";
-import { hasRemoteMasters } from "./machines.js";
-import { findStoreFolder, hasTrimastWal } from "./member-layout.js";
-import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
-import { StartRefused } from "./start-failures.js";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import type { ClusterKind, ClusterSpec } from "../settings/index.ts";
+import { advise, shellQuote } from "../settings/index.ts";
+import { replaceFile, syncDirectory } from "./durable-file.ts";
+import { detectClusterKind } from "./kind.ts";
+import { hasRemoteMasters } from "./machines.ts";
+import { findStoreFolder, hasTrimastWal } from "./member-layout.ts";
+import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.ts";
+import { StartRefused } from "./start-failures.ts";
 
 // Detects a master (a control-plane process, with its store member) that has lost its data, and builds the error for it. A master whose
 // directory was wiped looks like a new one, but must not start as one, because it could vote twice in a Raft term. So once m1 has a WAL

@@ -1,2 +1,2 @@
-export { isMemberInUse, lockStoreFolder, whileLocked } from "./member-lock.js";
-export { listMastersInOtherContainers, RunsInOtherContainer, throwIfInOtherContainer } from "./other-container.js";
+export { isMemberInUse, lockStoreFolder, whileLocked } from "./member-lock.ts";
+export { listMastersInOtherContainers, RunsInOtherContainer, throwIfInOtherContainer } from "./other-container.ts";

@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
-import type { DiskLock, DiskLockHeld } from "../../lib/host/index.js";
-import { DirectoryLocked, findStoreFolder, RECORD_LOCK_FILE } from "../directory/index.js";
-import { createRecordLock, isRecordLocked, type RecordLock } from "./record-lock.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.ts";
+import type { DiskLock, DiskLockHeld } from "../../lib/host/index.ts";
+import { DirectoryLocked, findStoreFolder, RECORD_LOCK_FILE } from "../directory/index.ts";
+import { createRecordLock, isRecordLocked, type RecordLock } from "./record-lock.ts";
 
 // Most commands import this room without ever locking, so its dependencies are loaded on demand.
-const loadHost = () => import("../../lib/host/node/index.js");
+const loadHost = () => import("../../lib/host/node/index.ts");
 
 /**
  * Takes the lock of a member's store folder, which is created if it is missing. Rejects with DirectoryLocked, and then has changed nothing.
@@ -65,7 +65,7 @@ export async function isMemberInUse(directory: string): Promise<boolean> {
 
 /** Release 0.9.0 without `flock` holds no lock that another container can see, except that of LevelDB. */
 async function hasOpenBackend(storeFolder: string): Promise<boolean> {
-  const { listLockFilesIfOpen } = await import("../../store/backend/index.js");
+  const { listLockFilesIfOpen } = await import("../../store/backend/index.ts");
   for (const lockFile of listLockFilesIfOpen(join(storeFolder, "backend"))) if (await isRecordLocked(lockFile)) return true;
   return false;
 }

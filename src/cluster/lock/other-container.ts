@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
+import { type ProcessRef, parseRef, stateOf } from "../../lib/host/process/index.ts";
 import {
   type ClusterFile,
   DirectoryLocked,
@@ -10,8 +10,8 @@ import {
   listLiveMasters,
   masterDirectory,
   supervisorSocketPath,
-} from "../directory/index.js";
-import { isMemberInUse } from "./member-lock.js";
+} from "../directory/index.ts";
+import { isMemberInUse } from "./member-lock.ts";
 
 /** The directory's processes run in another PID namespace, where this process can neither see nor signal them. */
 export class RunsInOtherContainer extends DirectoryLocked {

@@ -1,8 +1,8 @@
 import { closeSync, constants, existsSync, fstatSync, mkdtempSync, openSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { DiskError } from "../../lib/host/index.js";
-import { FILE_MODE } from "../limits/index.js";
+import { DiskError } from "../../lib/host/index.ts";
+import { FILE_MODE } from "../limits/index.ts";
 
 // LevelDB locks its file LOCK with fcntl(2), which Node.js cannot call. An empty database in a scratch folder, whose LOCK is a link,
 // therefore locks any file. Such a record lock is seen from every namespace and needs no helper program. It belongs to the whole process,
@@ -71,7 +71,7 @@ async function lockThroughLevelDb(path: string): Promise<RecordLock> {
 
 /** The scratch folder is deleted immediately, so that a crash leaves nothing behind. The database keeps its files open. */
 async function openScratchDatabase(parent: string, lockFile: string): Promise<RecordLock> {
-  const { loadLevel } = await import("../../store/backend/index.js");
+  const { loadLevel } = await import("../../store/backend/index.ts");
   const { Level } = await loadLevel();
   const scratch = mkdtempSync(join(parent, "trimast-lock-"));
   try {

@@ -1,6 +1,6 @@
-import { findLiveSupervisor, processState } from "../directory/index.js";
-import { advise, type ClusterKind } from "../settings/index.js";
-import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+import { findLiveSupervisor, processState } from "../directory/index.ts";
+import { advise, type ClusterKind } from "../settings/index.ts";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.ts";
 
 const namesOf = (members: readonly MemberView[]): readonly string[] => members.map(({ name }) => name);
 

@@ -1,4 +1,4 @@
-import type { MemberView } from "./view.js";
+import type { MemberView } from "./view.ts";
 
 /** Returns a problem for `trimast status` to print if the master's scheduled backup failed or is overdue. */
 export function findBackupProblems({ name, status }: MemberView): readonly { readonly what: string; readonly fix: string }[] {

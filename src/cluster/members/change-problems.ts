@@ -1,8 +1,8 @@
-import { pluralize } from "../../lib/base/words/index.js";
-import { isRemovedMaster } from "../directory/index.js";
-import { advise, type ClusterKind } from "../settings/index.js";
-import { clusterMembers, isSameMember } from "./quorum.js";
-import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+import { pluralize } from "../../lib/base/words/index.ts";
+import { isRemovedMaster } from "../directory/index.ts";
+import { advise, type ClusterKind } from "../settings/index.ts";
+import { clusterMembers, isSameMember } from "./quorum.ts";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.ts";
 
 // These functions name the states that an interrupted change of members can leave, each with the way out.
 

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type ClientsView, mergeFaults, summarizeClients } from "../../faults/conduct/index.js";
-import { createSetRequest, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.js";
+import { type ClientsView, mergeFaults, summarizeClients } from "../../faults/conduct/index.ts";
+import { createSetRequest, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.ts";
 import {
   type ClientFault,
   type FaultKind,
@@ -12,10 +12,10 @@ import {
   isFaultKind,
   maxHits,
   validateFault,
-} from "../../faults/table/index.js";
-import { ControlRefused, controlPost } from "../control/index.js";
-import { ownedPath } from "../directory/index.js";
-import type { ClusterView, MemberView } from "./view.js";
+} from "../../faults/table/index.ts";
+import { ControlRefused, controlPost } from "../control/index.ts";
+import { ownedPath } from "../directory/index.ts";
+import type { ClusterView, MemberView } from "./view.ts";
 
 // A client fault is an error that is injected into the requests of one user, such as a failed write or an expired
 // watch, to test that client. These functions set, end and list such faults through the control socket of each master

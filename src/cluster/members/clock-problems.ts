@@ -1,5 +1,5 @@
-import { SET_CLOCK_ADVICE } from "../pki/index.js";
-import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+import { SET_CLOCK_ADVICE } from "../pki/index.ts";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.ts";
 
 const COMPARE_CLOCKS_FIX = `compare the dates of both machines, and ${SET_CLOCK_ADVICE}`;
 

@@ -1,7 +1,7 @@
-import { advise, type ClusterKind } from "../settings/index.js";
-import { DEADLOCK_CONFIRM_MS } from "./limits.js";
-import { isElectionOverdue, isUnreachableRemote } from "./quorum.js";
-import type { ClusterProblem, ClusterView } from "./view.js";
+import { advise, type ClusterKind } from "../settings/index.ts";
+import { DEADLOCK_CONFIRM_MS } from "./limits.ts";
+import { isElectionOverdue, isUnreachableRemote } from "./quorum.ts";
+import type { ClusterProblem, ClusterView } from "./view.ts";
 
 // An election is deadlocked if the running members cannot elect a leader among themselves, for example because some of
 // them have lost data. Members report this in their status, with the voters that they wait for, and `trimast status`

@@ -1,5 +1,5 @@
-export { findApiProblems, servesApi } from "./api-problems.js";
-export { findRetiredTooEarly, findRetiredVoterProblems } from "./change-problems.js";
+export { findApiProblems, servesApi } from "./api-problems.ts";
+export { findRetiredTooEarly, findRetiredVoterProblems } from "./change-problems.ts";
 export {
   ClientFaultError,
   describeClientFault,
@@ -8,8 +8,8 @@ export {
   listMastersWithout,
   observeClients,
   setClientFault,
-} from "./client-faults.js";
-export { createDeadlockCheck } from "./deadlock.js";
+} from "./client-faults.ts";
+export { createDeadlockCheck } from "./deadlock.ts";
 export {
   ElectionDeadlocked,
   MasterEnded,
@@ -20,9 +20,9 @@ export {
   startMasters,
   stopMasterProcesses,
   stopMasters,
-} from "./life.js";
-export { EXIT_TIMEOUT_MS, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
-export { findLinkProblems } from "./link-problems.js";
+} from "./life.ts";
+export { EXIT_TIMEOUT_MS, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.ts";
+export { findLinkProblems } from "./link-problems.ts";
 export {
   checkFault,
   checkPauseOrResume,
@@ -32,9 +32,9 @@ export {
   injectFault,
   type MasterFault,
   stopsWrites,
-} from "./master-faults.js";
-export { brokenNow, type Fault, faultsIn, findComponentProblems, observeMembers, statusOf } from "./observe.js";
-export { pause, pollUntil } from "./poll.js";
+} from "./master-faults.ts";
+export { brokenNow, type Fault, faultsIn, findComponentProblems, observeMembers, statusOf } from "./observe.ts";
+export { pause, pollUntil } from "./poll.ts";
 export {
   checkSafeToStop,
   clusterMembers,
@@ -46,8 +46,8 @@ export {
   listAlarms,
   listMemberHealth,
   verdictOf,
-} from "./quorum.js";
-export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.js";
-export { replicationLag } from "./store-problems.js";
-export { SupervisorSilent } from "./supervision.js";
-export type { ApiState, ApiView, ClusterView, MemberState, MemberView, Quorum } from "./view.js";
+} from "./quorum.ts";
+export { addRemoteStatuses, type FetchMemberStatus } from "./remote-statuses.ts";
+export { replicationLag } from "./store-problems.ts";
+export { SupervisorSilent } from "./supervision.ts";
+export type { ApiState, ApiView, ClusterView, MemberState, MemberView, Quorum } from "./view.ts";

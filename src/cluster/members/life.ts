@@ -1,4 +1,4 @@
-import { ControlRefused, controlPost, type MasterProgram, STOPPING, type StopRequest, type SupervisorStatus } from "../control/index.js";
+import { ControlRefused, controlPost, type MasterProgram, STOPPING, type StopRequest, type SupervisorStatus } from "../control/index.ts";
 import {
   type ClusterFile,
   detectClusterKind,
@@ -15,17 +15,17 @@ import {
   throwIfDataLost,
   updateClusterFileUnlessDiskFull,
   withCommandLock,
-} from "../directory/index.js";
-import * as CLUSTER_LIMITS from "../limits/index.js";
-import { throwIfInOtherContainer } from "../lock/index.js";
-import { ownProgram } from "../processes/index.js";
-import { type ClusterSpec, longestShutdownDelayMs } from "../settings/index.js";
-import { createDeadlockCheck } from "./deadlock.js";
-import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS } from "./limits.js";
-import { observeMembers } from "./observe.js";
-import { pollUntil } from "./poll.js";
-import { hasQuorum } from "./quorum.js";
-import { askForeground, ensureDetachedSupervisor, requestStart } from "./supervision.js";
+} from "../directory/index.ts";
+import * as CLUSTER_LIMITS from "../limits/index.ts";
+import { throwIfInOtherContainer } from "../lock/index.ts";
+import { ownProgram } from "../processes/index.ts";
+import { type ClusterSpec, longestShutdownDelayMs } from "../settings/index.ts";
+import { createDeadlockCheck } from "./deadlock.ts";
+import { EXIT_TIMEOUT_MS, START_TIMEOUT_MS } from "./limits.ts";
+import { observeMembers } from "./observe.ts";
+import { pollUntil } from "./poll.ts";
+import { hasQuorum } from "./quorum.ts";
+import { askForeground, ensureDetachedSupervisor, requestStart } from "./supervision.ts";
 
 /** A master did not answer after its start, or did not end after it was killed. */
 export class MasterStuck extends Error {

@@ -1,5 +1,5 @@
-import { isLoopback } from "../settings/index.js";
-import type { ClusterProblem, MemberView } from "./view.js";
+import { isLoopback } from "../settings/index.ts";
+import type { ClusterProblem, MemberView } from "./view.ts";
 
 // Each member reports the state of its peer connections. This module turns those reports into the network problems that
 // `trimast status` prints. A link is one direction of the connection between two members.

@@ -1,10 +1,10 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type MasterStatus } from "../control/index.js";
-import { signal } from "../directory/index.js";
-import { RESUME_MS_MAX } from "./limits.js";
-import { pollUntil } from "./poll.js";
-import { computeQuorum, hasQuorum } from "./quorum.js";
-import type { ClusterView, MemberView } from "./view.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type MasterStatus } from "../control/index.ts";
+import { signal } from "../directory/index.ts";
+import { RESUME_MS_MAX } from "./limits.ts";
+import { pollUntil } from "./poll.ts";
+import { computeQuorum, hasQuorum } from "./quorum.ts";
+import type { ClusterView, MemberView } from "./view.ts";
 
 // The commands and the dashboard inject and end the faults of masters through these functions, so both have the same rules.
 

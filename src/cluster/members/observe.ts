@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
-import { freeBytesAt } from "../../lib/host/folders/index.js";
-import { rssBytesOf } from "../../lib/host/process/index.js";
-import { ControlRefused, ControlUnreachable, controlGet, type MasterStatus, STOPPING } from "../control/index.js";
+import { freeBytesAt } from "../../lib/host/folders/index.ts";
+import { rssBytesOf } from "../../lib/host/process/index.ts";
+import { ControlRefused, ControlUnreachable, controlGet, type MasterStatus, STOPPING } from "../control/index.ts";
 import {
   argumentsPath,
   type ClusterFile,
@@ -16,22 +16,22 @@ import {
   listLiveProcesses,
   masterDirectory,
   processState,
-} from "../directory/index.js";
-import { listMastersInOtherContainers } from "../lock/index.js";
-import { containerNodes, getNodeView, processPlans } from "../processes/index.js";
-import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
-import { findApiProblems, findSupervisorProblems } from "./api-problems.js";
-import { findBackupProblems } from "./backup-problems.js";
-import { diagnoseUnfinishedChange, findResizeProblems, findRetiredVoterProblems } from "./change-problems.js";
-import { describeClientFault, listClientFaults, listMastersWithout } from "./client-faults.js";
-import { findClockProblems } from "./clock-problems.js";
-import { findDeadlockProblems } from "./deadlock.js";
-import { FREE_DISK_BYTES_MIN, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
-import { describeLinkProblems, findLinkProblems } from "./link-problems.js";
-import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote, votersOf } from "./quorum.js";
-import { findSplitBrainProblems } from "./split-brain.js";
-import { findStoreProblems } from "./store-problems.js";
-import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+} from "../directory/index.ts";
+import { listMastersInOtherContainers } from "../lock/index.ts";
+import { containerNodes, getNodeView, processPlans } from "../processes/index.ts";
+import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.ts";
+import { findApiProblems, findSupervisorProblems } from "./api-problems.ts";
+import { findBackupProblems } from "./backup-problems.ts";
+import { diagnoseUnfinishedChange, findResizeProblems, findRetiredVoterProblems } from "./change-problems.ts";
+import { describeClientFault, listClientFaults, listMastersWithout } from "./client-faults.ts";
+import { findClockProblems } from "./clock-problems.ts";
+import { findDeadlockProblems } from "./deadlock.ts";
+import { FREE_DISK_BYTES_MIN, START_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.ts";
+import { describeLinkProblems, findLinkProblems } from "./link-problems.ts";
+import { clusterMembers, computeQuorum, hasQuorum, isSameMember, isUnreachableRemote, votersOf } from "./quorum.ts";
+import { findSplitBrainProblems } from "./split-brain.ts";
+import { findStoreProblems } from "./store-problems.ts";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.ts";
 
 /** Asks all masters of this machine how they are. */
 export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { POLL_MS } from "./limits.js";
+import { POLL_MS } from "./limits.ts";
 
 export { pause };
 

@@ -1,8 +1,8 @@
-import { majority } from "../../lib/base/index.js";
-import { type ClusterMember, isHealthy as isHealthyMaster } from "../control/index.js";
-import { keepsQuorum, type MemberHealth } from "../membership/index.js";
-import { diagnoseLink } from "./link-problems.js";
-import type { ClusterView, MemberView, Quorum } from "./view.js";
+import { majority } from "../../lib/base/index.ts";
+import { type ClusterMember, isHealthy as isHealthyMaster } from "../control/index.ts";
+import { keepsQuorum, type MemberHealth } from "../membership/index.ts";
+import { diagnoseLink } from "./link-problems.ts";
+import type { ClusterView, MemberView, Quorum } from "./view.ts";
 
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
 

@@ -1,6 +1,6 @@
-import type { ClusterMember, MasterStatus } from "../control/index.js";
-import { clusterMembers, computeQuorum, isSameMember, isUnreachableRemote } from "./quorum.js";
-import type { ClusterView, MemberView } from "./view.js";
+import type { ClusterMember, MasterStatus } from "../control/index.ts";
+import { clusterMembers, computeQuorum, isSameMember, isUnreachableRemote } from "./quorum.ts";
+import type { ClusterView, MemberView } from "./view.ts";
 
 // Adds the status of store members on other machines to a `ClusterView`, like `etcdctl endpoint status --cluster`.
 //

@@ -1,5 +1,5 @@
-import type { RivalStatus } from "../control/index.js";
-import type { ClusterProblem, MemberView } from "./view.js";
+import type { RivalStatus } from "../control/index.ts";
+import type { ClusterProblem, MemberView } from "./view.ts";
 
 // Reports split brain for `trimast status`: a second cluster with the same origin as this one is running, and both may accept
 // writes. The masters (control-plane processes) of this cluster list the other cluster's masters in their status, as `rivals`.

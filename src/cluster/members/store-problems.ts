@@ -1,7 +1,7 @@
-import { detectClusterKind } from "../directory/index.js";
-import { advise } from "../settings/index.js";
-import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
-import type { ClusterProblem, ClusterView, MemberView } from "./view.js";
+import { detectClusterKind } from "../directory/index.ts";
+import { advise } from "../settings/index.ts";
+import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.ts";
+import type { ClusterProblem, ClusterView, MemberView } from "./view.ts";
 
 // Turns the status that a member of the etcd-compatible store reports into the problems that `trimast status` prints.
 

@@ -5,7 +5,7 @@ import {
   type StartRequest,
   type SuccessorResponse,
   type SupervisorStatus,
-} from "../control/index.js";
+} from "../control/index.ts";
 import {
   type ClusterFile,
   findLiveSupervisor,
@@ -14,13 +14,13 @@ import {
   readClusterFile,
   supervisorSocketPath,
   updateClusterFile,
-} from "../directory/index.js";
-import { CONTROL_TIMEOUT_MS, SUPERVISOR_START_MS_MAX } from "../limits/index.js";
-import { prepareCertificates } from "../pki/index.js";
-import { killDetachedSupervisor, Supervisor, supervisorProgram } from "../processes/index.js";
-import { VERSION } from "../settings/index.js";
-import { START_TIMEOUT_MS } from "./limits.js";
-import { statusOf } from "./observe.js";
+} from "../directory/index.ts";
+import { CONTROL_TIMEOUT_MS, SUPERVISOR_START_MS_MAX } from "../limits/index.ts";
+import { prepareCertificates } from "../pki/index.ts";
+import { killDetachedSupervisor, Supervisor, supervisorProgram } from "../processes/index.ts";
+import { VERSION } from "../settings/index.ts";
+import { START_TIMEOUT_MS } from "./limits.ts";
+import { statusOf } from "./observe.ts";
 
 // These functions find a cluster's supervisor, replace it, and ask it to start masters. Their caller holds the command lock.
 

@@ -1,6 +1,6 @@
-import type { MasterStatus } from "../control/index.js";
-import type { ClusterFile, MasterProcess } from "../directory/index.js";
-import type { NodeView } from "../processes/index.js";
+import type { MasterStatus } from "../control/index.ts";
+import type { ClusterFile, MasterProcess } from "../directory/index.ts";
+import type { NodeView } from "../processes/index.ts";
 
 // These types describe a cluster's state as seen from this machine. Commands such as `trimast status` build the view from cluster.json,
 // the local processes and the members' status reports. A master is a control-plane process, and runs one member of the store's Raft

@@ -1,6 +1,6 @@
-import { hexId } from "../../lib/base/index.js";
-import { type CallContext, type EtcdApi, EtcdError, type Member } from "../../store/etcd/api/index.js";
-import { keepsQuorum } from "./quorum.js";
+import { hexId } from "../../lib/base/index.ts";
+import { type CallContext, type EtcdApi, EtcdError, type Member } from "../../store/etcd/api/index.ts";
+import { keepsQuorum } from "./quorum.ts";
 
 export type MembersApi = Pick<EtcdApi, "memberList" | "memberAdd" | "memberPromote" | "memberRemove">;
 

@@ -1,3 +1,3 @@
-export { addLearner, hasPeerUrl, type MembersApi, NoRoomForLearner, promote, remove } from "./changes.js";
-export { applyChange, decideRemoval, hasHealthyMajority, keepsQuorum, listUnhealthyVoters, type MemberHealth } from "./quorum.js";
-export { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "./retry.js";
+export { addLearner, hasPeerUrl, type MembersApi, NoRoomForLearner, promote, remove } from "./changes.ts";
+export { applyChange, decideRemoval, hasHealthyMajority, keepsQuorum, listUnhealthyVoters, type MemberHealth } from "./quorum.ts";
+export { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "./retry.ts";

@@ -1,4 +1,4 @@
-import { majority } from "../../lib/base/index.js";
+import { majority } from "../../lib/base/index.ts";
 
 /** An entry of the store's member list, and whether its master can be counted on. */
 export interface MemberHealth {

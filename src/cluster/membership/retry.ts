@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CallContext, type EtcdCode, EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
+import { type CallContext, type EtcdCode, EtcdError, isUnavailable } from "../../store/etcd/api/index.ts";
 
 /**
  * Timeout for a membership change. Changes are rejected until the peer connections have been up for 5 s, and while

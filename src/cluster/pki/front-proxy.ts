@@ -1,10 +1,10 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Issued, issue, type Lifetime, lastingLifetime, makeCa } from "../../lib/pki/index.js";
-import { replaceFile } from "../directory/index.js";
-import { RENEW_BEFORE_MS } from "../limits/index.js";
-import { isValidForAtLeast, KeyDamaged, keptAuthority, readCertificate, readText } from "./pki-files.js";
+import { type Issued, issue, type Lifetime, lastingLifetime, makeCa } from "../../lib/pki/index.ts";
+import { replaceFile } from "../directory/index.ts";
+import { RENEW_BEFORE_MS } from "../limits/index.ts";
+import { isValidForAtLeast, KeyDamaged, keptAuthority, readCertificate, readText } from "./pki-files.ts";
 
 /** The certificate by which aggregated servers recognize the apiserver. They trust the user names that it sends. */
 export interface FrontProxy {

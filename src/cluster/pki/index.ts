@@ -1,6 +1,6 @@
-export { type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
-export { KeyRing, type KeyRingName, type RingKey } from "./key-ring.js";
-export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
+export { type FrontProxy, temporaryFrontProxy } from "./front-proxy.ts";
+export { KeyRing, type KeyRingName, type RingKey } from "./key-ring.ts";
+export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.ts";
 export {
   adminAccess,
   apiAddress,
@@ -12,9 +12,9 @@ export {
   type SharedKeys,
   sharedKeys,
   storeClient,
-} from "./machine-pki.js";
-export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
-export { isValidForAtLeast, isValidForHost, KeyDamaged } from "./pki-files.js";
+} from "./machine-pki.ts";
+export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.ts";
+export { isValidForAtLeast, isValidForHost, KeyDamaged } from "./pki-files.ts";
 export {
   findEarliestExpiry,
   futureNotBefore,
@@ -23,4 +23,4 @@ export {
   SET_CLOCK_ADVICE,
   startCertificateRenewal,
   waitForClock,
-} from "./renewal.js";
+} from "./renewal.ts";

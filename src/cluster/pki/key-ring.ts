@@ -1,10 +1,10 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { keyPemOf, makeCa, newKeyPair, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "../../lib/pki/index.js";
-import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.js";
-import { withPkiLock } from "./pki.js";
-import { AUTHORITY, readText } from "./pki-files.js";
+import { keyPemOf, makeCa, newKeyPair, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "../../lib/pki/index.ts";
+import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.ts";
+import { withPkiLock } from "./pki.ts";
+import { AUTHORITY, readText } from "./pki-files.ts";
 
 /**
  * Lists the keys that all control-plane hosts share, and maps each key's file name to its CA's common name. `ca` is the Kubernetes CA,

@@ -1,7 +1,7 @@
 import { createPrivateKey } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { type Issued, keyPemOf } from "../../lib/pki/index.js";
-import { ANY, ownedPath, placeName, replaceFile } from "../directory/index.js";
+import { type Issued, keyPemOf } from "../../lib/pki/index.ts";
+import { ANY, ownedPath, placeName, replaceFile } from "../directory/index.ts";
 
 export const kubeconfigPath = (dataDir: string): string => ownedPath(dataDir, "kubeconfig");
 

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { endpointOf } from "../../lib/host/index.js";
-import { type Issued, issue, type Lifetime } from "../../lib/pki/index.js";
+import { endpointOf } from "../../lib/host/index.ts";
+import { type Issued, issue, type Lifetime } from "../../lib/pki/index.ts";
 import {
   isMachineDirectory,
   listMasterHosts,
@@ -11,13 +11,13 @@ import {
   replaceFile,
   STORE_AUTHORITY,
   STORE_MEMBER,
-} from "../directory/index.js";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isEverywhere, isLoopback } from "../settings/index.js";
-import { type Access, contextName } from "./kubeconfig.js";
-import { ensurePki, withPkiLock } from "./pki.js";
-import { keptAuthority, keptLeaf } from "./pki-files.js";
+} from "../directory/index.ts";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import type { ClusterSpec, MasterSpec } from "../settings/index.ts";
+import { isEverywhere, isLoopback } from "../settings/index.ts";
+import { type Access, contextName } from "./kubeconfig.ts";
+import { ensurePki, withPkiLock } from "./pki.ts";
+import { keptAuthority, keptLeaf } from "./pki-files.ts";
 
 /** Authorities and keys that must be the same on all masters. All other certificates are issued by these. */
 const API_SHARED = ["ca", "sa", "front-proxy-ca", "front-proxy-client"] as const;

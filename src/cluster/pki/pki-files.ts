@@ -2,9 +2,9 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { type Issued, type Lifetime, lastingLifetime, makeCa, readBundle, renewCa, writeBundle } from "../../lib/pki/index.js";
-import { replaceFile } from "../directory/index.js";
-import { RENEW_BEFORE_MS } from "../limits/index.js";
+import { type Issued, type Lifetime, lastingLifetime, makeCa, readBundle, renewCa, writeBundle } from "../../lib/pki/index.ts";
+import { replaceFile } from "../directory/index.ts";
+import { RENEW_BEFORE_MS } from "../limits/index.ts";
 
 /** A key that cannot be read and cannot be made again: what it signed would be refused. */
 export class KeyDamaged extends Error {

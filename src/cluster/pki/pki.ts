@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { assertDefined } from "../../lib/base/index.js";
+import { assertDefined } from "../../lib/base/index.ts";
 import {
   type Issued,
   issue,
@@ -13,12 +13,12 @@ import {
   type ReadRequest,
   readRequest,
   signRequest,
-} from "../../lib/pki/index.js";
-import { ANY, lockFile, pkiDirectory } from "../directory/index.js";
-import { DIRECTORY_MODE } from "../limits/index.js";
-import { type FrontProxy, makeFrontProxy, readFrontProxy, temporaryFrontProxy } from "./front-proxy.js";
-import { contextName, kubeconfigPath, kubeconfigText, writeKubeconfig } from "./kubeconfig.js";
-import { AUTHORITY, keptAuthority, keptKey, keptLeaf } from "./pki-files.js";
+} from "../../lib/pki/index.ts";
+import { ANY, lockFile, pkiDirectory } from "../directory/index.ts";
+import { DIRECTORY_MODE } from "../limits/index.ts";
+import { type FrontProxy, makeFrontProxy, readFrontProxy, temporaryFrontProxy } from "./front-proxy.ts";
+import { contextName, kubeconfigPath, kubeconfigText, writeKubeconfig } from "./kubeconfig.ts";
+import { AUTHORITY, keptAuthority, keptKey, keptLeaf } from "./pki-files.ts";
 
 /** Names that the apiserver's certificate is for, as in every Kubernetes cluster, and the first address of the service range. */
 const SERVER_NAMES = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];

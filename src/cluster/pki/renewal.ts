@@ -1,12 +1,12 @@
 import type { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.js";
-import { masterDirectory, pkiDirectory, readClusterFile } from "../directory/index.js";
-import { CERTIFICATE_CHECK_INTERVAL_MS, CLOCK_JUMP_MS, CLOCK_POLL_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.js";
-import type { ClusterSpec } from "../settings/index.js";
-import { prepareCertificates } from "./machine-pki.js";
-import { isValidForAtLeast, readCertificate } from "./pki-files.js";
+import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.ts";
+import { masterDirectory, pkiDirectory, readClusterFile } from "../directory/index.ts";
+import { CERTIFICATE_CHECK_INTERVAL_MS, CLOCK_JUMP_MS, CLOCK_POLL_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.ts";
+import type { ClusterSpec } from "../settings/index.ts";
+import { prepareCertificates } from "./machine-pki.ts";
+import { isValidForAtLeast, readCertificate } from "./pki-files.ts";
 
 // Masters renew their own TLS certificates in the background. Because validity depends on the wall clock, this module
 // also detects clock jumps, and waits for a clock that is behind.

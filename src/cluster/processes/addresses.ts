@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { listLiveMasters, readClusterFile } from "../directory/index.js";
-import { FRONT_RETRY_MS, SOCKET_RELEASE_MS_MAX } from "../limits/index.js";
-import { type ClusterSpec, toApiBindUrl } from "../settings/index.js";
-import { openDashboard } from "./dashboard.js";
-import { bindSharedSocket, type SharedSockets } from "./shared-sockets.js";
+import { listLiveMasters, readClusterFile } from "../directory/index.ts";
+import { FRONT_RETRY_MS, SOCKET_RELEASE_MS_MAX } from "../limits/index.ts";
+import { type ClusterSpec, toApiBindUrl } from "../settings/index.ts";
+import { openDashboard } from "./dashboard.ts";
+import { bindSharedSocket, type SharedSockets } from "./shared-sockets.ts";
 
 /** A supervisor passes these to each master. A master that gets no socket for an address keeps trying to bind it. */
 export interface SharedAddresses {

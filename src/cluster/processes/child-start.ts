@@ -1,5 +1,5 @@
 import { closeSync, existsSync, readdirSync, readlinkSync } from "node:fs";
-import type { Child } from "../../lib/host/programs/index.js";
+import type { Child } from "../../lib/host/programs/index.ts";
 
 const RECORDED = { kind: "recorded" } as const;
 

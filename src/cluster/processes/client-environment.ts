@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { buildNoProxyVariables } from "../../lib/host/proxy/index.js";
-import { choosesCluster, TEMPORARY_CLUSTER_VARIABLE } from "../settings/index.js";
+import { buildNoProxyVariables } from "../../lib/host/proxy/index.ts";
+import { choosesCluster, TEMPORARY_CLUSTER_VARIABLE } from "../settings/index.ts";
 
 // `trimast run`, `trimast try` and `trimast/testing` run the user's commands against a temporary cluster. This module builds the
 // environment of those commands.

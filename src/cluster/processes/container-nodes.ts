@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { ClusterFile } from "../directory/index.js";
-import { listLiveProcesses, localVolumes } from "../directory/index.js";
-import type { ClusterSpec } from "../settings/index.js";
-import { processName } from "../settings/index.js";
+import type { ClusterFile } from "../directory/index.ts";
+import { listLiveProcesses, localVolumes } from "../directory/index.ts";
+import type { ClusterSpec } from "../settings/index.ts";
+import { processName } from "../settings/index.ts";
 
 /** A node that runs containers beside the masters of this machine. */
 export interface ContainerNode {

@@ -1,9 +1,9 @@
-import { Seal } from "../../dashboard/server/seal/index.js";
-import { readClusterFile } from "../directory/index.js";
-import { readPki } from "../pki/index.js";
-import type { ClusterSpec } from "../settings/index.js";
-import { freePorts, isTaken } from "./ports.js";
-import { bindSharedSocket, type SharedSocket } from "./shared-sockets.js";
+import { Seal } from "../../dashboard/server/seal/index.ts";
+import { readClusterFile } from "../directory/index.ts";
+import { readPki } from "../pki/index.ts";
+import type { ClusterSpec } from "../settings/index.ts";
+import { freePorts, isTaken } from "./ports.ts";
+import { bindSharedSocket, type SharedSocket } from "./shared-sockets.ts";
 
 export const DASHBOARD_URL = "http://127.0.0.1:6480";
 

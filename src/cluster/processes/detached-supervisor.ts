@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { signalChild, startChild } from "../../lib/host/programs/index.js";
-import type { MasterMessage, MasterProgram } from "../control/index.js";
-import { type ClusterFile, isAlive, signal } from "../directory/index.js";
-import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.js";
-import { ONE_ARENA } from "./engine-settings.js";
-import { bundledScriptPath } from "./release.js";
-import { offerSockets, type SharedSockets } from "./shared-sockets.js";
-import { ownProgram, releaseChild } from "./spawn.js";
+import { signalChild, startChild } from "../../lib/host/programs/index.ts";
+import type { MasterMessage, MasterProgram } from "../control/index.ts";
+import { type ClusterFile, isAlive, signal } from "../directory/index.ts";
+import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.ts";
+import { ONE_ARENA } from "./engine-settings.ts";
+import { bundledScriptPath } from "./release.ts";
+import { offerSockets, type SharedSockets } from "./shared-sockets.ts";
+import { ownProgram, releaseChild } from "./spawn.ts";
 
 export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: bundledScriptPath("supervisor-process.js") });
 

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { getOwnArchive } from "../../lib/host/start/index.js";
+import { getOwnArchive } from "../../lib/host/start/index.ts";
 
 /** By default, glibc gives each thread its own malloc arena, and the freed memory that stays in them costs a master 60 MB. */
 export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };

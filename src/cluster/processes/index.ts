@@ -1,16 +1,16 @@
-export { isBackgroundJob } from "../../lib/host/process/index.js";
-export { hasLiveMasters } from "./addresses.js";
-export { closeStrayDescriptors, exitUnlessRecorded } from "./child-start.js";
-export { clientEnvironment } from "./client-environment.js";
-export type { ContainerNode, NodeView } from "./container-nodes.js";
-export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.js";
-export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.js";
-export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } from "./detached-supervisor.js";
-export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings, selectEngineFlags } from "./engine-settings.js";
-export { connectedMajority, type Links, mastersDown } from "./links.js";
-export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.js";
-export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
-export { keepOwnLogShort } from "./own-log.js";
+export { isBackgroundJob } from "../../lib/host/process/index.ts";
+export { hasLiveMasters } from "./addresses.ts";
+export { closeStrayDescriptors, exitUnlessRecorded } from "./child-start.ts";
+export { clientEnvironment } from "./client-environment.ts";
+export type { ContainerNode, NodeView } from "./container-nodes.ts";
+export { containerNodeNames, containerNodes, getNodeView, NODES_FOLDER } from "./container-nodes.ts";
+export { configuredDashboardUrl, DASHBOARD_URL, dashboardLink } from "./dashboard.ts";
+export { killDetachedSupervisor, startDetachedSupervisor, supervisorProgram } from "./detached-supervisor.ts";
+export { ENGINE_FLAGS, MASTER_ENVIRONMENT, restartWithEngineSettings, selectEngineFlags } from "./engine-settings.ts";
+export { connectedMajority, type Links, mastersDown } from "./links.ts";
+export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-annotations.ts";
+export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.ts";
+export { keepOwnLogShort } from "./own-log.ts";
 export {
   endProcesses,
   killNodesKeepingPods,
@@ -19,8 +19,8 @@ export {
   removeLeftoverPods,
   type StartedProcess,
   startProcess,
-} from "./own-processes.js";
-export { describePortOwner, findAcceptor, isPortOfOthers, ownerOfPort } from "./port-owner.js";
+} from "./own-processes.ts";
+export { describePortOwner, findAcceptor, isPortOfOthers, ownerOfPort } from "./port-owner.ts";
 export {
   acceptsConnections,
   findExposedUrls,
@@ -35,10 +35,10 @@ export {
   withFreeApiPorts,
   withFreePorts,
   withoutApi,
-} from "./ports.js";
-export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-export { bundledScriptPath, readBundledFolder, startThread, whyNotInstalled } from "./release.js";
-export { borrowSocket, receiveSockets } from "./shared-sockets.js";
-export { ownProgram, type SpawnArguments } from "./spawn.js";
-export { type StartComponentResponse, startComponent } from "./start-component.js";
-export { Supervisor, type SupervisorEvent } from "./supervisor.js";
+} from "./ports.ts";
+export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.ts";
+export { bundledScriptPath, readBundledFolder, startThread, whyNotInstalled } from "./release.ts";
+export { borrowSocket, receiveSockets } from "./shared-sockets.ts";
+export { ownProgram, type SpawnArguments } from "./spawn.ts";
+export { type StartComponentResponse, startComponent } from "./start-component.ts";
+export { Supervisor, type SupervisorEvent } from "./supervisor.ts";

@@ -1,4 +1,4 @@
-import type { AbsentPeers, StoreMember } from "../../store/etcd/member/index.js";
+import type { AbsentPeers, StoreMember } from "../../store/etcd/member/index.ts";
 
 /** What the loops know of the other masters' processes. */
 export interface Links {

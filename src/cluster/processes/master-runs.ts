@@ -1,6 +1,6 @@
-import type { MasterFailure } from "../control/index.js";
-import type { MasterProcess } from "../directory/index.js";
-import type { SpawnedMaster } from "./spawn.js";
+import type { MasterFailure } from "../control/index.ts";
+import type { MasterProcess } from "../directory/index.ts";
+import type { SpawnedMaster } from "./spawn.ts";
 
 export interface Run {
   readonly process: SpawnedMaster;

@@ -1,4 +1,4 @@
-import type { ClusterFile } from "../directory/index.js";
+import type { ClusterFile } from "../directory/index.ts";
 import {
   formatNodeRange,
   livingNodes,
@@ -8,9 +8,9 @@ import {
   nextFirst,
   readClusterFile,
   updateClusterFile,
-} from "../directory/index.js";
-import { REGISTER_MS_PER_NODE, REGISTER_TIMEOUT_MS } from "../limits/index.js";
-import type { ProcessArguments, ProcessPlan } from "./process-plan.js";
+} from "../directory/index.ts";
+import { REGISTER_MS_PER_NODE, REGISTER_TIMEOUT_MS } from "../limits/index.ts";
+import type { ProcessArguments, ProcessPlan } from "./process-plan.ts";
 
 /** What a process of hollow nodes is started with. */
 export interface NodesArguments extends NodeGroup, Pick<ProcessArguments, "kubeconfig" | "attached"> {

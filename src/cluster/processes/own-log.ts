@@ -1,7 +1,7 @@
 import { appendFileSync, copyFileSync, fstatSync, mkdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { logDirectory, logPath } from "../directory/index.js";
-import { DIRECTORY_MODE, FILE_MODE, LOG_BYTES_MAX, LOG_LOOK_MS } from "../limits/index.js";
+import { logDirectory, logPath } from "../directory/index.ts";
+import { DIRECTORY_MODE, FILE_MODE, LOG_BYTES_MAX, LOG_LOOK_MS } from "../limits/index.ts";
 
 const STANDARD_ERROR = 2;
 

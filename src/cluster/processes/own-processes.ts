@@ -1,9 +1,9 @@
 import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { getProcessRef } from "../../lib/host/process/index.js";
-import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import type { ClusterFile, ComponentProcess } from "../directory/index.js";
+import { getProcessRef } from "../../lib/host/process/index.ts";
+import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
+import type { ClusterFile, ComponentProcess } from "../directory/index.ts";
 import {
   argumentsPath,
   controlSocketPath,
@@ -14,17 +14,17 @@ import {
   signal,
   updateClusterFile,
   updateClusterFileUnlessDiskFull,
-} from "../directory/index.js";
-import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.js";
-import { kubeconfigPath } from "../pki/index.js";
-import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.js";
-import { confirmRecord } from "./child-start.js";
-import { containerNodeProcess } from "./container-nodes.js";
-import { ONE_ARENA, selectEngineFlags } from "./engine-settings.js";
-import { nodeGroupsOf, nodesPlan } from "./nodes.js";
-import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-import { bundledScriptPath } from "./release.js";
-import { isDetached, openLog, releaseChild } from "./spawn.js";
+} from "../directory/index.ts";
+import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.ts";
+import { kubeconfigPath } from "../pki/index.ts";
+import { type ChildProcessComponent, COMPONENTS, type Component, OWN_PROCESSES, processName } from "../settings/index.ts";
+import { confirmRecord } from "./child-start.ts";
+import { containerNodeProcess } from "./container-nodes.ts";
+import { ONE_ARENA, selectEngineFlags } from "./engine-settings.ts";
+import { nodeGroupsOf, nodesPlan } from "./nodes.ts";
+import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.ts";
+import { bundledScriptPath } from "./release.ts";
+import { isDetached, openLog, releaseChild } from "./spawn.ts";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */

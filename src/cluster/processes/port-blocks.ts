@@ -1,5 +1,5 @@
 import { createSocket, type Socket } from "node:dgram";
-import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../limits/index.js";
+import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../limits/index.ts";
 
 /**
  * This module chooses free ports for local clusters. A port is bound some time after it is chosen, and by another

@@ -1,9 +1,9 @@
 import { connect, createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { endpointOf, isSecure, type TlsSide } from "../../lib/host/index.js";
-import type { ClusterSpec, MasterSpec } from "../settings/index.js";
-import { isLoopback, withBindUrls } from "../settings/index.js";
-import { reservePortBlock } from "./port-blocks.js";
+import { endpointOf, isSecure, type TlsSide } from "../../lib/host/index.ts";
+import type { ClusterSpec, MasterSpec } from "../settings/index.ts";
+import { isLoopback, withBindUrls } from "../settings/index.ts";
+import { reservePortBlock } from "./port-blocks.ts";
 
 export interface PortTaken {
   readonly url: string;

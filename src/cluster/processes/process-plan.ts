@@ -1,5 +1,5 @@
-import type { NodeRange } from "../directory/index.js";
-import type { ChildProcessComponent } from "../settings/index.js";
+import type { NodeRange } from "../directory/index.ts";
+import type { ChildProcessComponent } from "../settings/index.ts";
 
 // Components such as nodes can run in child processes of their own. These types describe how the parent starts one, and
 // how it reports back.

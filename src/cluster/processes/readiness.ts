@@ -1,6 +1,6 @@
-import { MasterFailed, MastersEnded, NotReadyInTime } from "../directory/index.js";
+import { MasterFailed, MastersEnded, NotReadyInTime } from "../directory/index.ts";
 
-import { isListening, type MasterRuns } from "./master-runs.js";
+import { isListening, type MasterRuns } from "./master-runs.ts";
 
 interface ReadinessOptions {
   readonly timeoutMs: number;

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { dirname, extname, join } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";
-import { findCwdReplacement } from "../../lib/host/programs/index.js";
-import { getOwnArchive } from "../../lib/host/start/index.js";
+import { findCwdReplacement } from "../../lib/host/programs/index.ts";
+import { getOwnArchive } from "../../lib/host/start/index.ts";
 
 // A process keeps the release that it started with, for its threads and files too. New processes start from the installed release.
 

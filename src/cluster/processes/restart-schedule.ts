@@ -1,5 +1,5 @@
-import { nextBackoffMs } from "../../lib/base/index.js";
-import { RESTART_MS_MAX, RESTART_MS_MIN } from "../limits/index.js";
+import { nextBackoffMs } from "../../lib/base/index.ts";
+import { RESTART_MS_MAX, RESTART_MS_MIN } from "../limits/index.ts";
 
 interface RestartHooks {
   readonly start: (name: string) => Promise<void>;

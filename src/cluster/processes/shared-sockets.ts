@@ -1,10 +1,10 @@
 import type { SendHandle } from "node:child_process";
 import net from "node:net";
 import { constants } from "node:os";
-import { endpointOf, setAccepting } from "../../lib/host/index.js";
-import { lookupAll } from "../../lib/host/lookup/index.js";
-import type { Child } from "../../lib/host/programs/index.js";
-import type { MasterMessage } from "../control/index.js";
+import { endpointOf, setAccepting } from "../../lib/host/index.ts";
+import { lookupAll } from "../../lib/host/lookup/index.ts";
+import type { Child } from "../../lib/host/programs/index.ts";
+import type { MasterMessage } from "../control/index.ts";
 
 // All masters of a machine accept connections on the same two listening sockets. A child gets them over its IPC channel. They are not
 // inherited, because libuv on macOS makes an inherited descriptor blocking, for all processes that share it.

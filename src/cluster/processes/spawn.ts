@@ -1,17 +1,17 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
-import type { MasterMessage, MasterProgram } from "../control/index.js";
-import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.js";
-import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
-import type { ClusterSpec, MasterArguments } from "../settings/index.js";
-import type { SharedAddresses } from "./addresses.js";
-import { confirmRecord } from "./child-start.js";
-import { MASTER_ENVIRONMENT, selectEngineFlags } from "./engine-settings.js";
-import { turnOver } from "./own-log.js";
-import { bundledScriptPath } from "./release.js";
-import { offerSockets } from "./shared-sockets.js";
+import { type Child, signalChild, startChild } from "../../lib/host/programs/index.ts";
+import type { MasterMessage, MasterProgram } from "../control/index.ts";
+import { argumentsPath, controlSocketPath, hasRemoteMasters, logDirectory, logPath, masterDirectory } from "../directory/index.ts";
+import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.ts";
+import type { ClusterSpec, MasterArguments } from "../settings/index.ts";
+import type { SharedAddresses } from "./addresses.ts";
+import { confirmRecord } from "./child-start.ts";
+import { MASTER_ENVIRONMENT, selectEngineFlags } from "./engine-settings.ts";
+import { turnOver } from "./own-log.ts";
+import { bundledScriptPath } from "./release.ts";
+import { offerSockets } from "./shared-sockets.ts";
 
 export interface SpawnOptions {
   readonly dataDir: string;

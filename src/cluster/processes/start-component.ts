@@ -1,8 +1,8 @@
-import { controlPost } from "../control/index.js";
-import { findLiveSupervisor, listLiveMasters, listLiveProcesses, readClusterFile, withCommandLock } from "../directory/index.js";
-import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
-import { ProcessStartTimeoutError, startProcess } from "./own-processes.js";
-import type { ProcessPlan } from "./process-plan.js";
+import { controlPost } from "../control/index.ts";
+import { findLiveSupervisor, listLiveMasters, listLiveProcesses, readClusterFile, withCommandLock } from "../directory/index.ts";
+import { CONTROL_TIMEOUT_MS } from "../limits/index.ts";
+import { ProcessStartTimeoutError, startProcess } from "./own-processes.ts";
+import type { ProcessPlan } from "./process-plan.ts";
 
 /** The response of a foreground `up` to POST /start-component, which it sends when the process is ready or has failed. */
 export interface StartComponentResponse {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
-import { type ProcessRef, signalPid } from "../../lib/host/process/index.js";
-import { type MasterMessage, serveControl } from "../control/index.js";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
+import { type ProcessRef, signalPid } from "../../lib/host/process/index.ts";
+import { type MasterMessage, serveControl } from "../control/index.ts";
 import {
   argumentsPath,
   type ClusterFile,
@@ -10,12 +10,12 @@ import {
   ownProcess,
   supervisorSocketPath,
   updateClusterFile,
-} from "../directory/index.js";
-import { SUPERVISOR_POLL_MS } from "../limits/index.js";
-import { closeStrayDescriptors } from "./child-start.js";
-import { receiveSockets } from "./shared-sockets.js";
-import type { SpawnArguments } from "./spawn.js";
-import { Supervisor, type SupervisorEvent } from "./supervisor.js";
+} from "../directory/index.ts";
+import { SUPERVISOR_POLL_MS } from "../limits/index.ts";
+import { closeStrayDescriptors } from "./child-start.ts";
+import { receiveSockets } from "./shared-sockets.ts";
+import type { SpawnArguments } from "./spawn.ts";
+import { Supervisor, type SupervisorEvent } from "./supervisor.ts";
 
 // This is the supervisor of a detached cluster. It gets the shared sockets from the command that has bound them, or from a master, and
 // starts masters with them on request. It exits with the last master, so that clients are refused instead of waiting in the backlog.

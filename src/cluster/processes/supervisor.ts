@@ -1,5 +1,5 @@
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
-import { getProcessRef, stateOf } from "../../lib/host/process/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.ts";
+import { getProcessRef, stateOf } from "../../lib/host/process/index.ts";
 import type {
   ControlRoutes,
   InstallationStatus,
@@ -9,8 +9,8 @@ import type {
   StartRequest,
   StopRequest,
   SupervisorStatus,
-} from "../control/index.js";
-import { type ControlServer, controlPost, serveControl } from "../control/index.js";
+} from "../control/index.ts";
+import { type ControlServer, controlPost, serveControl } from "../control/index.ts";
 import {
   isRemovedMaster,
   readClusterFile,
@@ -20,18 +20,18 @@ import {
   updateClusterFileUnlessDiskFull,
   withMaster,
   withoutSupervisor,
-} from "../directory/index.js";
-import { LAST_APIS_MS_MAX, LOG_TAIL_LINES, RECORD_MS_MAX, STOP_MS_MAX } from "../limits/index.js";
-import { type ClusterSpec, VERSION } from "../settings/index.js";
-import { hasLiveMasters, openSharedAddresses, type SharedAddresses } from "./addresses.js";
-import { startDetachedSupervisor } from "./detached-supervisor.js";
-import { isListening, MasterRuns, type Run } from "./master-runs.js";
-import { appendToMasterLog } from "./own-log.js";
-import { waitUntilReady } from "./readiness.js";
-import { whyNotInstalled } from "./release.js";
-import { RestartSchedule } from "./restart-schedule.js";
-import { closeSockets, type SharedSockets } from "./shared-sockets.js";
-import { ownProgram, type SpawnOptions, spawnMaster } from "./spawn.js";
+} from "../directory/index.ts";
+import { LAST_APIS_MS_MAX, LOG_TAIL_LINES, RECORD_MS_MAX, STOP_MS_MAX } from "../limits/index.ts";
+import { type ClusterSpec, VERSION } from "../settings/index.ts";
+import { hasLiveMasters, openSharedAddresses, type SharedAddresses } from "./addresses.ts";
+import { startDetachedSupervisor } from "./detached-supervisor.ts";
+import { isListening, MasterRuns, type Run } from "./master-runs.ts";
+import { appendToMasterLog } from "./own-log.ts";
+import { waitUntilReady } from "./readiness.ts";
+import { whyNotInstalled } from "./release.ts";
+import { RestartSchedule } from "./restart-schedule.ts";
+import { closeSockets, type SharedSockets } from "./shared-sockets.ts";
+import { ownProgram, type SpawnOptions, spawnMaster } from "./spawn.ts";
 
 export interface SupervisorOptions {
   readonly dataDir: string;

@@ -1,9 +1,9 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { isSecure } from "../../lib/host/index.js";
-import { SettingsRefused } from "./error.js";
-import type { PortMode } from "./layers.js";
-import { defaultClusterSpec, isMastersCount } from "./shipped.js";
-import type { ClusterSpec, MasterSpec } from "./spec.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { isSecure } from "../../lib/host/index.ts";
+import { SettingsRefused } from "./error.ts";
+import type { PortMode } from "./layers.ts";
+import { defaultClusterSpec, isMastersCount } from "./shipped.ts";
+import type { ClusterSpec, MasterSpec } from "./spec.ts";
 
 // When `trimast up` restarts an existing cluster, the requested configuration may differ from the stored one. This module decides which
 // addresses the masters (control-plane processes) get. Each master runs a Raft member, which is identified by its name and peer URLs,

@@ -1,4 +1,4 @@
-import { shellQuote } from "../../lib/base/words/index.js";
+import { shellQuote } from "../../lib/base/words/index.ts";
 
 // Error messages end with a suggested fix. The right command depends on how the cluster was started, so this table has
 // the advice for each problem and each kind of cluster.

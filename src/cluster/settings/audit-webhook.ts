@@ -1,5 +1,5 @@
-import { defaultsOf, key, needed, type Part, type Settings } from "./key.js";
-import * as value from "./values.js";
+import { defaultsOf, key, needed, type Part, type Settings } from "./key.ts";
+import * as value from "./values.ts";
 
 /** As kube-apiserver's flags --audit-webhook-*, with their defaults. */
 export const AUDIT_WEBHOOK = {

@@ -1,5 +1,5 @@
-import { defaultsOf, key, type Part, type Settings } from "./key.js";
-import * as value from "./values.js";
+import { defaultsOf, key, type Part, type Settings } from "./key.ts";
+import * as value from "./values.ts";
 
 // These are the keys of `spec.backups` in the cluster's configuration file, which control the masters' scheduled
 // snapshots of the store. `about` is a key's description in the generated reference and JSON schema.

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { ClusterSpec, MasterSpec } from "./spec.js";
+import type { ClusterSpec, MasterSpec } from "./spec.ts";
 
 // `up --listen 0.0.0.0` and `up --open-store` change only where sockets are bound. The cluster's URLs stay on loopback, because
 // certificates, kubeconfigs and the member list name them, and no client can connect to a wildcard address.

@@ -1,4 +1,4 @@
-import { shellQuote } from "../../lib/base/words/index.js";
+import { shellQuote } from "../../lib/base/words/index.ts";
 
 /** Verbs that act on a data directory. */
 const COMMAND =

@@ -1,7 +1,7 @@
-import type { AutoCompaction } from "../../store/etcd/member/index.js";
-import * as flag from "./flag-forms.js";
-import { defaultsOf, InvalidValue, key, type Part } from "./key.js";
-import * as value from "./values.js";
+import type { AutoCompaction } from "../../store/etcd/member/index.ts";
+import * as flag from "./flag-forms.ts";
+import { defaultsOf, InvalidValue, key, type Part } from "./key.ts";
+import * as value from "./values.ts";
 
 /** Two keys that make one setting: the unit of `retention` depends on `mode`. */
 export const AUTO_COMPACTION = {

@@ -1,6 +1,6 @@
-import { ROLES } from "./components.js";
-import { filterLayer, type SettingsLayer } from "./layers.js";
-import type { SpecSources } from "./sources.js";
+import { ROLES } from "./components.ts";
+import { filterLayer, type SettingsLayer } from "./layers.ts";
+import type { SpecSources } from "./sources.ts";
 
 // Each time a cluster starts, its settings are merged from several layers. From the highest precedence to the lowest, they are:
 // 1. The flags (`sources.flags`).

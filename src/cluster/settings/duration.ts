@@ -1,4 +1,4 @@
-import { parseDuration as parseNanoseconds } from "../../lib/base/index.js";
+import { parseDuration as parseNanoseconds } from "../../lib/base/index.ts";
 
 /**
  * Parses "100ms", "5s" or "1h30m" into milliseconds. This is Go's syntax, except that a unit is required and the

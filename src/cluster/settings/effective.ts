@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { formatExactDuration } from "../../lib/base/words/index.js";
-import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
-import type { Keys as KeyDefinitions } from "./key.js";
-import { DEFAULT_STORE, MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.js";
-import type { ClusterSpec, MasterSpec } from "./spec.js";
-import { deriveRoles } from "./spec.js";
-import { duration } from "./values.js";
+import { formatExactDuration } from "../../lib/base/words/index.ts";
+import type { TlsSettings, TlsSide } from "../../lib/host/index.ts";
+import type { Keys as KeyDefinitions } from "./key.ts";
+import { DEFAULT_STORE, MASTER_KEY_DEFINITIONS, SPEC_KEY_DEFINITIONS } from "./keys.ts";
+import type { ClusterSpec, MasterSpec } from "./spec.ts";
+import { deriveRoles } from "./spec.ts";
+import { duration } from "./values.ts";
 
 // This module lists a cluster's effective configuration, including defaults, under the key names of the configuration
 // file. Commands use it to print the settings, and to report which of them a restart changes.

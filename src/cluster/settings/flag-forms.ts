@@ -1,6 +1,6 @@
-import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.js";
-import { parseGoDuration } from "./duration.js";
-import { type FlagForm, InvalidValue } from "./key.js";
+import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.ts";
+import { parseGoDuration } from "./duration.ts";
+import { type FlagForm, InvalidValue } from "./key.ts";
 
 const form = <T>(kind: FlagForm<T>["kind"], read: FlagForm<T>["read"]): FlagForm<T> => ({ kind, read });
 const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value);

@@ -1,9 +1,9 @@
-export { shellQuote } from "../../lib/base/words/index.js";
-export { formatPeerAddresses, stripHttpScheme, throwIfPeerTlsAdded } from "./addresses.js";
-export type { Fix } from "./advice.js";
-export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.js";
-export type { AuditWebhookSettings } from "./audit-webhook.js";
-export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
+export { shellQuote } from "../../lib/base/words/index.ts";
+export { formatPeerAddresses, stripHttpScheme, throwIfPeerTlsAdded } from "./addresses.ts";
+export type { Fix } from "./advice.ts";
+export { advise, type ClusterKind, fixFor, type Problem, resolveFix } from "./advice.ts";
+export type { AuditWebhookSettings } from "./audit-webhook.ts";
+export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.ts";
 export {
   isEverywhere,
   toApiBindUrl,
@@ -13,10 +13,10 @@ export {
   withBindUrls,
   withHost,
   withoutBindHosts,
-} from "./bind.js";
-export { choosesCluster, TEMPORARY_CLUSTER_VARIABLE } from "./cluster-variables.js";
-export { nameClusterInHint, rewriteOwnWords } from "./command-hints.js";
-export { AUTO_COMPACTION } from "./compaction.js";
+} from "./bind.ts";
+export { choosesCluster, TEMPORARY_CLUSTER_VARIABLE } from "./cluster-variables.ts";
+export { nameClusterInHint, rewriteOwnWords } from "./command-hints.ts";
+export { AUTO_COMPACTION } from "./compaction.ts";
 export {
   type ChildProcessComponent,
   COMPONENTS,
@@ -26,12 +26,12 @@ export {
   OWN_PROCESSES,
   processName,
   ROLES,
-} from "./components.js";
-export { parseDuration, parseGoDuration } from "./duration.js";
-export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.js";
-export { ConfigError, SettingsRefused } from "./error.js";
-export { flagName } from "./flag-forms.js";
-export { type FlagKind, InvalidValue, type Keys, type Settings } from "./key.js";
+} from "./components.ts";
+export { parseDuration, parseGoDuration } from "./duration.ts";
+export { changedKeys, effectiveKeys, formatEffectiveValue } from "./effective.ts";
+export { ConfigError, SettingsRefused } from "./error.ts";
+export { flagName } from "./flag-forms.ts";
+export { type FlagKind, InvalidValue, type Keys, type Settings } from "./key.ts";
 export {
   CLUSTER_WIDE_SETTINGS,
   DEFAULT_STORE,
@@ -44,10 +44,10 @@ export {
   TLS,
   TLS_CLIENT,
   TLS_PEER,
-} from "./keys.js";
-export { kubeconfigExportCommand } from "./kubeconfig-export.js";
-export { buildProvenance, type Provenance, type SettingsLayer, storedSpecToLayer } from "./layers.js";
-export { isLoopback } from "./loopback.js";
+} from "./keys.ts";
+export { kubeconfigExportCommand } from "./kubeconfig-export.ts";
+export { buildProvenance, type Provenance, type SettingsLayer, storedSpecToLayer } from "./layers.ts";
+export { isLoopback } from "./loopback.ts";
 export {
   checkWeakenedSettings,
   findWeakened,
@@ -55,8 +55,8 @@ export {
   PROTECTIONS,
   pickSecuritySettings,
   type SettingsChange,
-} from "./protections.js";
-export { type Resolution, resolveSpec } from "./resolve.js";
+} from "./protections.ts";
+export { type Resolution, resolveSpec } from "./resolve.ts";
 export {
   CLUSTER_NAMES,
   defaultClusterSpec,
@@ -66,9 +66,9 @@ export {
   readClusterConfig,
   readSettingsFile,
   resolveConfigPath,
-} from "./shipped.js";
-export { longestShutdownDelayMs } from "./shutdown-delay.js";
-export type { SpecSources } from "./sources.js";
+} from "./shipped.ts";
+export { longestShutdownDelayMs } from "./shutdown-delay.ts";
+export type { SpecSources } from "./sources.ts";
 export {
   type ClusterSpec,
   componentSettings,
@@ -80,11 +80,11 @@ export {
   type MasterSpec,
   type ServiceCommand,
   type ServingSettings,
-} from "./spec.js";
-export { forMaster } from "./tls.js";
-export { tlsFiles } from "./tls-files.js";
-export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.js";
-export { oneOf, users } from "./values.js";
-export type { Resolved } from "./variables.js";
-export { readFlagOrEnv } from "./variables.js";
-export { VERSION } from "./version.js";
+} from "./spec.ts";
+export { forMaster } from "./tls.ts";
+export { tlsFiles } from "./tls-files.ts";
+export { listCertificateWarnings, throwIfTlsRestrictionsDiffer } from "./tls-restrictions.ts";
+export { oneOf, users } from "./values.ts";
+export type { Resolved } from "./variables.ts";
+export { readFlagOrEnv } from "./variables.ts";
+export { VERSION } from "./version.ts";

@@ -1,11 +1,11 @@
-import type { AutoCompaction } from "../../store/etcd/member/index.js";
-import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX, SHUTDOWN_DELAY_MS_MAX } from "../limits/index.js";
-import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audit-webhook.js";
-import { BACKUP_KEYS, type BackupSettings, parseBackupSettings } from "./backups.js";
-import { AUTO_COMPACTION, compactionOf } from "./compaction.js";
-import * as flag from "./flag-forms.js";
-import { defaultsOf, type EtcdFlag, type FlagForm, key, needed, type Settings, section, sections } from "./key.js";
-import * as value from "./values.js";
+import type { AutoCompaction } from "../../store/etcd/member/index.ts";
+import { CONTAINER_NODES_MAX, HOLLOW_NODES_MAX, SHUTDOWN_DELAY_MS_MAX } from "../limits/index.ts";
+import { AUDIT_WEBHOOK, type AuditWebhookSettings, auditWebhookOf } from "./audit-webhook.ts";
+import { BACKUP_KEYS, type BackupSettings, parseBackupSettings } from "./backups.ts";
+import { AUTO_COMPACTION, compactionOf } from "./compaction.ts";
+import * as flag from "./flag-forms.ts";
+import { defaultsOf, type EtcdFlag, type FlagForm, key, needed, type Settings, section, sections } from "./key.ts";
+import * as value from "./values.ts";
 
 /**
  * Every key of a cluster's file, once. From these rows come the settings' types, the reader of the file, the flags of `trimast etcd`,

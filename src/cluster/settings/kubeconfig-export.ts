@@ -1,4 +1,4 @@
-import { shellQuote } from "../../lib/base/words/index.js";
+import { shellQuote } from "../../lib/base/words/index.ts";
 
 /** Returns a shell command that makes `kubectl` use this file. On Windows it is for PowerShell. */
 export const kubeconfigExportCommand = (file: string, platform: string = process.platform): string =>

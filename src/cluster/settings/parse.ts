@@ -1,8 +1,8 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { readYaml, type YamlFile } from "../../lib/base/yaml/index.js";
-import { isSecure, type TlsSettings } from "../../lib/host/index.js";
-import { ConfigError } from "./error.js";
-import { type Keys, key, type Part, section, type Values } from "./key.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { readYaml, type YamlFile } from "../../lib/base/yaml/index.ts";
+import { isSecure, type TlsSettings } from "../../lib/host/index.ts";
+import { ConfigError } from "./error.ts";
+import { type Keys, key, type Part, section, type Values } from "./key.ts";
 import {
   CLUSTER_WIDE_SETTINGS,
   DEFAULT_STORE,
@@ -14,11 +14,11 @@ import {
   SPEC_KEY_DEFINITIONS,
   type STORE,
   type StoreSettings,
-} from "./keys.js";
-import { readSection } from "./read.js";
-import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
-import { forMaster, tlsSettings } from "./tls.js";
-import { withScheme } from "./values.js";
+} from "./keys.ts";
+import { readSection } from "./read.ts";
+import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.ts";
+import { forMaster, tlsSettings } from "./tls.ts";
+import { withScheme } from "./values.ts";
 
 /**
  * Reads a cluster's file. `keys.ts` checks single values; this file checks their combinations. If `defaultMasters` is given, the file need

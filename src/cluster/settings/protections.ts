@@ -1,6 +1,6 @@
-import { isSecure, type TlsSide } from "../../lib/host/index.js";
-import { SettingsRefused } from "./error.js";
-import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.js";
+import { isSecure, type TlsSide } from "../../lib/host/index.ts";
+import { SettingsRefused } from "./error.ts";
+import type { ClusterSpec, MasterSpec, ServingSettings } from "./spec.ts";
 
 // A protection is a security setting, such as TLS, encryption at rest or the audit log. A restart or restore with other settings could
 // weaken one by accident. This module therefore compares the cluster's previous settings with the next ones. What happens to a weakening

@@ -1,5 +1,5 @@
 import { isScalar, isSeq, type Node, type YAMLMap, type Scalar as YamlScalar } from "yaml";
-import { errorAt, expectKeys, expectMapping, type YamlFile } from "../../lib/base/yaml/index.js";
+import { errorAt, expectKeys, expectMapping, type YamlFile } from "../../lib/base/yaml/index.ts";
 import {
   InvalidValue,
   type Key,
@@ -10,7 +10,7 @@ import {
   type Section,
   type SectionList,
   type Written,
-} from "./key.js";
+} from "./key.ts";
 
 export interface Reading extends YamlFile {
   /** Its path, against which relative paths in it are resolved. */

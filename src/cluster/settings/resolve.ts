@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ResolvedAddresses, resolveRestartAddresses } from "./addresses.js";
-import { buildDefaultLayer, newClusterDefaults } from "./default-layer.js";
-import { SettingsRefused } from "./error.js";
-import { nameInFile } from "./keys.js";
+import { type ResolvedAddresses, resolveRestartAddresses } from "./addresses.ts";
+import { buildDefaultLayer, newClusterDefaults } from "./default-layer.ts";
+import { SettingsRefused } from "./error.ts";
+import { nameInFile } from "./keys.ts";
 import {
   filterLayer,
   findStoredOrigin,
@@ -15,10 +15,10 @@ import {
   type SettingsLayer,
   specToLayer,
   storedSpecToLayer,
-} from "./layers.js";
-import type { SpecSources } from "./sources.js";
-import type { ClusterSpec, MasterSpec } from "./spec.js";
-import { checkChangesSinceLastStart, ignoredAddressWarnings, masterCountWarnings, unusedSettingWarnings } from "./warnings.js";
+} from "./layers.ts";
+import type { SpecSources } from "./sources.ts";
+import type { ClusterSpec, MasterSpec } from "./spec.ts";
+import { checkChangesSinceLastStart, ignoredAddressWarnings, masterCountWarnings, unusedSettingWarnings } from "./warnings.ts";
 
 // Computes the settings with which a cluster starts (its spec). `trimast up` uses this to start a whole cluster, and `trimast master`
 // to start one master (control-plane process).

@@ -1,5 +1,5 @@
-import type { JsonSchema, Key, Keys } from "./key.js";
-import { FILE } from "./keys.js";
+import type { JsonSchema, Key, Keys } from "./key.ts";
+import { FILE } from "./keys.ts";
 
 // Only `npm run docs` loads this file. Programs read their keys with `read.ts`.
 

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import { FileNotText, readText } from "../../lib/host/text/index.js";
-import { ConfigError } from "./error.js";
-import { DEFAULT_STORE } from "./keys.js";
-import type { FileSettings } from "./parse.js";
-import type { ClusterSpec, MasterSpec } from "./spec.js";
+import { FileNotText, readText } from "../../lib/host/text/index.ts";
+import { ConfigError } from "./error.ts";
+import { DEFAULT_STORE } from "./keys.ts";
+import type { FileSettings } from "./parse.ts";
+import type { ClusterSpec, MasterSpec } from "./spec.ts";
 
 export const SHIPPED = { 1: "one-master.yaml", 3: "three-masters.yaml", 5: "five-masters.yaml" } as const;
 export type MastersCount = keyof typeof SHIPPED;
@@ -48,13 +48,13 @@ export function resolveConfigPath(path: string): string {
 /** Reads a configuration file; the YAML reader is loaded only here. */
 export async function readClusterConfig(file: string, defaultMasters?: readonly MasterSpec[]): Promise<ClusterSpec> {
   const text = readConfigText(file);
-  return (await import("./parse.js")).parseClusterConfig(text, file, defaultMasters);
+  return (await import("./parse.ts")).parseClusterConfig(text, file, defaultMasters);
 }
 
 /** Reads a configuration that names no masters. Relative paths in it are resolved beside `place`. */
 export async function readSettingsFile(file: string, place = file): Promise<FileSettings> {
   const text = readConfigText(file);
-  return (await import("./parse.js")).parseSettings(text, { file, place });
+  return (await import("./parse.ts")).parseSettings(text, { file, place });
 }
 
 function readConfigText(file: string): string {

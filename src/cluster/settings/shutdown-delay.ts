@@ -1,7 +1,7 @@
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { LOAD_BALANCER_DELAY_MS } from "../limits/index.js";
-import { isLoopback } from "./loopback.js";
-import type { ClusterSpec } from "./spec.js";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { LOAD_BALANCER_DELAY_MS } from "../limits/index.ts";
+import { isLoopback } from "./loopback.ts";
+import type { ClusterSpec } from "./spec.ts";
 
 /**
  * Returns the shutdown delay, or its default if the shared address may be a load balancer's. Only a master can rule that out, by finding

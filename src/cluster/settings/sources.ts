@@ -1,5 +1,5 @@
-import type { Provenance, SettingsLayer } from "./layers.js";
-import type { ClusterSpec } from "./spec.js";
+import type { Provenance, SettingsLayer } from "./layers.ts";
+import type { ClusterSpec } from "./spec.ts";
 
 /** The inputs from which `resolveSpec` computes the settings of a cluster that is starting. */
 export interface SpecSources {

@@ -1,4 +1,4 @@
-import type { TlsFiles } from "../../lib/host/index.js";
+import type { TlsFiles } from "../../lib/host/index.ts";
 
 /** Without what is off or empty: these settings are kept as JSON, and compared. `values` may hold more, such as `auto`. */
 export function tlsFiles(values: Omit<TlsFiles, "kind">): TlsFiles {

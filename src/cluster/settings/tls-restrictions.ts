@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import type { TlsSide } from "../../lib/host/index.js";
-import { SettingsRefused } from "./error.js";
-import type { ClusterSpec } from "./spec.js";
+import type { TlsSide } from "../../lib/host/index.ts";
+import { SettingsRefused } from "./error.ts";
+import type { ClusterSpec } from "./spec.ts";
 
 /** The TLS settings that restrict connections, keyed by their names in the configuration file. A falsy value means no restriction. */
 type Restrictions = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
-import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
-import { defaultsOf, type Part, type Values } from "./key.js";
-import { type TLS, TLS_CLIENT, type TLS_PEER } from "./keys.js";
-import { tlsFiles } from "./tls-files.js";
+import type { TlsSettings, TlsSide } from "../../lib/host/index.ts";
+import { defaultsOf, type Part, type Values } from "./key.ts";
+import { type TLS, TLS_CLIENT, type TLS_PEER } from "./keys.ts";
+import { tlsFiles } from "./tls-files.ts";
 
 /** Stands for the master's name in a path: one file for all masters. */
 const NAME = "{name}";

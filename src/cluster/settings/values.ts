@@ -1,14 +1,14 @@
 import { isIP } from "node:net";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
-import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.js";
-import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
-import { ROLES, type Role, refuseRoles } from "./components.js";
-import { parseDuration } from "./duration.js";
-import { InvalidValue, type JsonSchema, type Scalar, type ValueType } from "./key.js";
-import { isLoopback } from "./loopback.js";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { parseIp, unmappedBytes } from "../../lib/base/ip/index.ts";
+import { CIPHER_SUITES, type TlsVersion } from "../../lib/host/index.ts";
+import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.ts";
+import { ROLES, type Role, refuseRoles } from "./components.ts";
+import { parseDuration } from "./duration.ts";
+import { InvalidValue, type JsonSchema, type Scalar, type ValueType } from "./key.ts";
+import { isLoopback } from "./loopback.ts";
 
 /** A type with one value. A number or a boolean is read as its usual spelling, unless the type is `literal`. */
 const single = <T>(schema: JsonSchema, read: (text: string, file: string) => T | InvalidValue): ValueType<T> => ({

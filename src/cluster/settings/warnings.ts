@@ -1,13 +1,13 @@
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { hasSecurePeers } from "./addresses.js";
-import { COMPONENTS } from "./components.js";
-import { changedKeys } from "./effective.js";
-import { nameInFile } from "./keys.js";
-import { type LayerKey, type PortMode, type SettingsLayer, specToLayer } from "./layers.js";
-import { isLoopback } from "./loopback.js";
-import { checkWeakenedSettings } from "./protections.js";
-import type { SpecSources } from "./sources.js";
-import type { ClusterSpec } from "./spec.js";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { hasSecurePeers } from "./addresses.ts";
+import { COMPONENTS } from "./components.ts";
+import { changedKeys } from "./effective.ts";
+import { nameInFile } from "./keys.ts";
+import { type LayerKey, type PortMode, type SettingsLayer, specToLayer } from "./layers.ts";
+import { isLoopback } from "./loopback.ts";
+import { checkWeakenedSettings } from "./protections.ts";
+import type { SpecSources } from "./sources.ts";
+import type { ClusterSpec } from "./spec.ts";
 
 // When a cluster starts, its flags, configuration file and stored settings are merged into a spec. These functions return warnings
 // for the cases in which that spec may surprise the user.

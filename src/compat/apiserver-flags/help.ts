@@ -1,4 +1,4 @@
-import { FLAGS, type FlagDefinition } from "./table.js";
+import { FLAGS, type FlagDefinition } from "./table.ts";
 
 // Generates the output of `trimast kube-apiserver --help` from the table of flags, with one section for each level of support.
 

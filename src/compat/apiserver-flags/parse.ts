@@ -1,8 +1,8 @@
-import { parseGoDuration } from "../../cluster/settings/index.js";
-import { parseIp } from "../../lib/base/ip/index.js";
-import { FlagError } from "./error.js";
-import { evaluateGate, type ToggleResult } from "./gates.js";
-import { FLAGS, type FlagDefinition, type FlagType } from "./table.js";
+import { parseGoDuration } from "../../cluster/settings/index.ts";
+import { parseIp } from "../../lib/base/ip/index.ts";
+import { FlagError } from "./error.ts";
+import { evaluateGate, type ToggleResult } from "./gates.ts";
+import { FLAGS, type FlagDefinition, type FlagType } from "./table.ts";
 
 // Parses the command line of `trimast kube-apiserver` as Go's pflag does. `FLAGS` lists every flag of kube-apiserver, and says
 // whether Trimast supports, ignores or rejects it.

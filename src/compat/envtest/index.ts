@@ -1,1 +1,1 @@
-export { writeLaunchers } from "./launchers.js";
+export { writeLaunchers } from "./launchers.ts";

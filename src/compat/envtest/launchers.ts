@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { scriptQuote } from "../../lib/base/words/index.js";
-import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
+import { scriptQuote } from "../../lib/base/words/index.ts";
+import { OperationError, type Report, type Warning } from "../../operations/base/index.ts";
 
 // Implements `trimast envtest`. controller-runtime's envtest starts the programs `etcd` and `kube-apiserver` from the
 // directory KUBEBUILDER_ASSETS. This file writes shell scripts (launchers) with those names, which start Trimast

@@ -1,4 +1,4 @@
-import type { FlagKind } from "../../cluster/settings/index.js";
+import type { FlagKind } from "../../cluster/settings/index.ts";
 
 /** A flag that etcd has and this store needs no setting for. */
 export interface Accepted {

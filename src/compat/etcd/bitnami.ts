@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { readSecretFile } from "../../lib/host/text/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { type Env, type EtcdSettings, flagKind } from "./flags.js";
-import type { StartContext } from "./initial-cluster.js";
-import { dataDirOf } from "./member-config.js";
+import { readSecretFile } from "../../lib/host/text/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { type Env, type EtcdSettings, flagKind } from "./flags.ts";
+import type { StartContext } from "./initial-cluster.ts";
+import { dataDirOf } from "./member-config.ts";
 
 // Bitnami's image runs a script before etcd, which has variables and defaults of its own. If only the image of a compose file is swapped,
 // that script is gone. This module keeps such a member from starting empty, unreachable or unprotected.

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
-import { endpointOf, type Log } from "../../lib/host/index.js";
-import { clientTrustOptions } from "../../lib/host/trust/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { isTrue, listOf } from "./flags.js";
-import { urlsOfRecords } from "./srv-records.js";
+import { endpointOf, type Log } from "../../lib/host/index.ts";
+import { clientTrustOptions } from "../../lib/host/trust/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { isTrue, listOf } from "./flags.ts";
+import { urlsOfRecords } from "./srv-records.ts";
 
 /** Where a cluster serves clients: what `_etcd-client-ssl._tcp.DOMAIN` and `_etcd-client._tcp.DOMAIN` name, or else --endpoints. Anybody may
  *  answer for a name, so only those count whose certificates are the domain's, unless --insecure-discovery. */

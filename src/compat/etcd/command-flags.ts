@@ -1,6 +1,6 @@
-import type { FlagKind } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { checkKind } from "./flags.js";
+import type { FlagKind } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { checkKind } from "./flags.ts";
 
 /** Arguments of etcd's own commands `gateway start` and `grpc-proxy start`: flags may stand on either side of `start`, and lists may be given
  *  in several flags. */

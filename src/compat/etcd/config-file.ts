@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
-import { nearest } from "../../lib/base/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { readAsEarlierReleases } from "./earlier-readings.js";
-import { FORMER_NAMES, keyOfFlag, NESTED_KEYS, PROTECTIONS } from "./file-keys.js";
-import { etcdSettings, flagKind, isTrue, type Note, type ParsedEtcd, type UnknownSetting } from "./flags.js";
-import { DEFAULT_CLUSTER } from "./initial-cluster.js";
-import { DEFAULT_CLIENT } from "./member-config.js";
-import { SECURITY_SECTIONS } from "./tls.js";
+import { nearest } from "../../lib/base/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { readAsEarlierReleases } from "./earlier-readings.ts";
+import { FORMER_NAMES, keyOfFlag, NESTED_KEYS, PROTECTIONS } from "./file-keys.ts";
+import { etcdSettings, flagKind, isTrue, type Note, type ParsedEtcd, type UnknownSetting } from "./flags.ts";
+import { DEFAULT_CLUSTER } from "./initial-cluster.ts";
+import { DEFAULT_CLIENT } from "./member-config.ts";
+import { SECURITY_SECTIONS } from "./tls.ts";
 
 /** A value of the file, with the keys that lead to it. */
 interface Entry {
@@ -71,7 +71,7 @@ export async function readConfigFile(file: string): Promise<ParsedEtcd> {
 
 async function parseFile(file: string) {
   if (!existsSync(file)) throw fileError(file, "no such file", "correct the path in --config-file or ETCD_CONFIG_FILE");
-  const { listAliasedPaths, listOverridden, readYaml } = await import("../../lib/base/yaml/index.js");
+  const { listAliasedPaths, listOverridden, readYaml } = await import("../../lib/base/yaml/index.ts");
   const text = readText(file);
   const withoutEmptyDocument = text.replace(/\n---\s*$/, "\n");
   const read = readYaml(withoutEmptyDocument, { uniqueKeys: false, merge: true, goSyntax: true });

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, linkSync, mkdirSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
-import { isInImage } from "../../cluster/control/index.js";
+import { isInImage } from "../../cluster/control/index.ts";
 import {
   adviseSetAside,
   CONVERSION_FOLDER,
@@ -21,15 +21,15 @@ import {
   syncDirectory,
   syncTree,
   writePlaceholder,
-} from "../../cluster/directory/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { importEtcd, isEtcdRunning, readRestoredMembers } from "../../operations/member-data/index.js";
-import { ETCD_LOG_FILE, listEtcdFiles, listEtcdLog, listEtcdState } from "./etcd-files.js";
-import type { EtcdMemberConfig } from "./member-config.js";
-import { linkWalDirectory } from "./wal-directory.js";
+} from "../../cluster/directory/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { importEtcd, isEtcdRunning, readRestoredMembers } from "../../operations/member-data/index.ts";
+import { ETCD_LOG_FILE, listEtcdFiles, listEtcdLog, listEtcdState } from "./etcd-files.ts";
+import type { EtcdMemberConfig } from "./member-config.ts";
+import { linkWalDirectory } from "./wal-directory.ts";
 
 // Converts a directory that `etcdutl snapshot restore` has made, in place. Each step is durable before the next begins:
 //

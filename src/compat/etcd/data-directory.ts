@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { listUnrelatedFiles, MEMBER_FOLDER } from "../../cluster/directory/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { throwIfForeignData } from "../../operations/start/index.js";
-import type { EtcdMemberConfig } from "./member-config.js";
+import { listUnrelatedFiles, MEMBER_FOLDER } from "../../cluster/directory/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { throwIfForeignData } from "../../operations/start/index.ts";
+import type { EtcdMemberConfig } from "./member-config.ts";
 
 /** The store renames and deletes in `wal` and `backend`. The other names mark data of etcd or of a whole cluster. */
 const IN_THE_WAY = /^(wal|backend|member|converting|proxy|started|cluster\.json)($|[\\/])/;

@@ -1,4 +1,4 @@
-import type { FlagKind } from "../../cluster/settings/index.js";
+import type { FlagKind } from "../../cluster/settings/index.ts";
 
 /** How the members of a new cluster find each other through a name service, or through another etcd. */
 export const DISCOVERY = {

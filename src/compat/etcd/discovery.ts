@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseGoDuration } from "../../cluster/settings/index.js";
-import { hexId, utf8, utf8Text } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { compareAddresses } from "../../lib/host/node/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
-import { type EtcdSettings, listOf } from "./flags.js";
-import { advertisedPeerUrls, nameOf } from "./initial-cluster.js";
-import { urlsOfRecords } from "./srv-records.js";
-import { remoteTlsOf } from "./tls.js";
+import { parseGoDuration } from "../../cluster/settings/index.ts";
+import { hexId, utf8, utf8Text } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { compareAddresses } from "../../lib/host/node/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.ts";
+import { type EtcdSettings, listOf } from "./flags.ts";
+import { advertisedPeerUrls, nameOf } from "./initial-cluster.ts";
+import { urlsOfRecords } from "./srv-records.ts";
+import { remoteTlsOf } from "./tls.ts";
 
 /** Where a new cluster's members learn of each other instead of from --initial-cluster. The answer is the settings with that flag filled in. */
 export async function discoverCluster(settings: EtcdSettings, log: Log): Promise<EtcdSettings> {
@@ -64,8 +64,8 @@ interface Registry {
 }
 /** Members write themselves below the cluster's token; the first so many, as its size says, are the cluster. */
 async function fromEtcd(settings: EtcdSettings, { token, endpoints }: Registry, log: Log): Promise<EtcdSettings> {
-  const { RemoteEtcd } = await import("../../store/etcd/rpc/client/index.js");
-  const { memberIdOf } = await import("../../master/process/index.js");
+  const { RemoteEtcd } = await import("../../store/etcd/rpc/client/index.ts");
+  const { memberIdOf } = await import("../../master/process/index.ts");
   const urls = advertisedPeerUrls(settings);
   const own = `${REGISTRY}/${token}/members/${hexId(memberIdOf(urls, token))}`;
   const api = new RemoteEtcd({ endpoints, ...securityOf(settings) });

@@ -1,12 +1,12 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { findFreePath, findStoreFolder, hasTrimastWal, isMemberData, listFolder } from "../../cluster/directory/index.js";
-import { DEFAULT_STORE, STORE, shellQuote } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { earlierDataDirOf } from "./earlier-readings.js";
-import { type EtcdSettings, type ParsedEtcd, readFlags } from "./flags.js";
-import { advertisedPeerUrls, nameOf, parseMembers, type StartContext } from "./initial-cluster.js";
-import { dataDirOf } from "./member-config.js";
+import { findFreePath, findStoreFolder, hasTrimastWal, isMemberData, listFolder } from "../../cluster/directory/index.ts";
+import { DEFAULT_STORE, STORE, shellQuote } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { earlierDataDirOf } from "./earlier-readings.ts";
+import { type EtcdSettings, type ParsedEtcd, readFlags } from "./flags.ts";
+import { advertisedPeerUrls, nameOf, parseMembers, type StartContext } from "./initial-cluster.ts";
+import { dataDirOf } from "./member-config.ts";
 
 /**
  * Keeps a member from starting empty while its data is in the directory that an earlier release chose for the same settings.
@@ -54,8 +54,8 @@ async function belongsToPeer(
   { settings, reading }: { readonly settings: EtcdSettings; readonly reading: EtcdSettings },
   context: StartContext,
 ): Promise<boolean> {
-  const { readStoredIds } = await import("../../operations/member-data/index.js");
-  const { memberIdOf } = await import("../../master/process/index.js");
+  const { readStoredIds } = await import("../../operations/member-data/index.ts");
+  const { memberIdOf } = await import("../../master/process/index.ts");
   const stored = await readStoredIds(directory);
   const { token = DEFAULT_STORE.token } = readFlags(STORE, settings);
   // The earlier release may have ignored this member's URLs too, and run it with the default, which a peer may have now.

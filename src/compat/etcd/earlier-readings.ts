@@ -1,11 +1,11 @@
-import type { EtcdSettings } from "./flags.js";
+import type { EtcdSettings } from "./flags.ts";
 
 // Says which data directory earlier releases chose for the same settings. `test/promises/etcd-settings.test.ts` compares this with
 // their programs. Extend it whenever a change could give existing settings another directory.
 
 /** Releases before 0.7.0 ignored YAML merges and keys with capitals. Those before 0.4.0 did not end a line at a CR without LF. */
 export async function readAsEarlierReleases(text: string): Promise<readonly EtcdSettings[]> {
-  const { readYaml } = await import("../../lib/base/yaml/index.js");
+  const { readYaml } = await import("../../lib/base/yaml/index.ts");
   return [false, true].flatMap((keepsLoneCr) => {
     const read = readYaml(text, { keepsLoneCr });
     if (read.kind === "error") return [];

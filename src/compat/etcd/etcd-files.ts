@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { hasPlaceholder, isIgnoredFile, listFolder, nestedStoreFolder } from "../../cluster/directory/index.js";
+import { hasPlaceholder, isIgnoredFile, listFolder, nestedStoreFolder } from "../../cluster/directory/index.ts";
 
 /** This matches the segments of etcd's log, and the one that etcd allocates in advance. */
 export const ETCD_LOG_FILE = /^([0-9a-f]{16}-[0-9a-f]{16}\.wal|[01]\.tmp)$/;

@@ -1,6 +1,6 @@
-import { OperationError } from "../../operations/base/index.js";
-import { ACCEPTED } from "./accepted.js";
-import { type EtcdSettings, isTrue, listOf, type Note, noEffectNote } from "./flags.js";
+import { OperationError } from "../../operations/base/index.ts";
+import { ACCEPTED } from "./accepted.ts";
+import { type EtcdSettings, isTrue, listOf, type Note, noEffectNote } from "./flags.ts";
 
 /** A gate stands for the flag that older etcd releases have for it. One without a flag has no effect, and `instead` says what happens. */
 type Gate = { readonly flag: string } | { readonly instead: string };

@@ -1,4 +1,4 @@
-import { SECURITY_SECTIONS } from "./tls.js";
+import { SECURITY_SECTIONS } from "./tls.ts";
 
 /** Maps the dotted path of each nested key of etcd's configuration file to its flag. Keys at the top level are named like their flags. */
 export const NESTED_KEYS: ReadonlyMap<string, string> = new Map([

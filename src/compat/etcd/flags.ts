@@ -10,13 +10,13 @@ import {
   TLS,
   TLS_CLIENT,
   TLS_PEER,
-} from "../../cluster/settings/index.js";
-import { parseDuration } from "../../kube/meta/index.js";
-import { nearest } from "../../lib/base/index.js";
-import type { LogFields } from "../../lib/host/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { ACCEPTED, OBSOLETE, REFUSED } from "./accepted.js";
-import { DISCOVERY } from "./discovery-flags.js";
+} from "../../cluster/settings/index.ts";
+import { parseDuration } from "../../kube/meta/index.ts";
+import { nearest } from "../../lib/base/index.ts";
+import type { LogFields } from "../../lib/host/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { ACCEPTED, OBSOLETE, REFUSED } from "./accepted.ts";
+import { DISCOVERY } from "./discovery-flags.ts";
 
 type Flags = Readonly<Record<string, FlagKind>>;
 

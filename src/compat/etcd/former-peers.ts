@@ -1,10 +1,10 @@
-import { advise } from "../../cluster/settings/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import { hasStarted, StartRefused } from "../../store/etcd/decision/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
-import type { EtcdSettings } from "./flags.js";
-import type { EtcdMemberConfig } from "./member-config.js";
+import { advise } from "../../cluster/settings/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { hasStarted, StartRefused } from "../../store/etcd/decision/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
+import type { EtcdSettings } from "./flags.ts";
+import type { EtcdMemberConfig } from "./member-config.ts";
 
 // The first member of a cluster that has grown still has flags that name only itself. If it loses its data, it knows no peer to query, and
 // bootstraps the cluster again. Its former peers still dial it, so it waits for them before it serves clients.

@@ -1,13 +1,13 @@
 import { connect, createServer, type Socket } from "node:net";
-import { parseGoDuration } from "../../cluster/settings/index.js";
-import { addressOf, endpointOf, type Log } from "../../lib/host/index.js";
-import { IPV4_WILDCARD, joinSockets } from "../../lib/host/node/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { clientEndpoints } from "./client-records.js";
-import { commandFlags } from "./command-flags.js";
-import { etcdLog } from "./log.js";
-import { serviceManager } from "./service-manager.js";
-import { logIpv4Only } from "./wildcards.js";
+import { parseGoDuration } from "../../cluster/settings/index.ts";
+import { addressOf, endpointOf, type Log } from "../../lib/host/index.ts";
+import { IPV4_WILDCARD, joinSockets } from "../../lib/host/node/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { clientEndpoints } from "./client-records.ts";
+import { commandFlags } from "./command-flags.ts";
+import { etcdLog } from "./log.ts";
+import { serviceManager } from "./service-manager.ts";
+import { logIpv4Only } from "./wildcards.ts";
 
 export const FLAGS = {
   "listen-addr": "string",

@@ -1,16 +1,16 @@
 import { X509Certificate } from "node:crypto";
 import { resolve } from "node:path";
-import { DEFAULT_STORE, parseGoDuration } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { clientEndpoints } from "./client-records.js";
-import { commandFlags } from "./command-flags.js";
-import { listOf } from "./flags.js";
-import { etcdLog } from "./log.js";
-import { servingOf } from "./member-config.js";
-import { serviceManager } from "./service-manager.js";
-import { remoteTlsOf, tlsOf } from "./tls.js";
-import { normalizeUrl } from "./urls.js";
-import { widenWildcards } from "./wildcards.js";
+import { DEFAULT_STORE, parseGoDuration } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { clientEndpoints } from "./client-records.ts";
+import { commandFlags } from "./command-flags.ts";
+import { listOf } from "./flags.ts";
+import { etcdLog } from "./log.ts";
+import { servingOf } from "./member-config.ts";
+import { serviceManager } from "./service-manager.ts";
+import { remoteTlsOf, tlsOf } from "./tls.ts";
+import { normalizeUrl } from "./urls.ts";
+import { widenWildcards } from "./wildcards.ts";
 
 /** Those that the member has too are read as it reads them. */
 export const FLAGS = {
@@ -69,7 +69,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const tls = tlsOf(new Map([...flags, ["cipher-suites", flags.get("listen-cipher-suites") ?? ""]]));
   const address = flags.get("listen-addr") ?? "127.0.0.1:23790";
   const metrics = flags.get("metrics-addr") ?? "";
-  const { startProxy } = await import("../grpc-proxy/index.js");
+  const { startProxy } = await import("../grpc-proxy/index.ts");
   const remoteTls = remoteOf(flags);
   const advertise = flags.get("advertise-client-url") ?? "127.0.0.1:23790";
   // As in etcd, the flag may have any text.

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MasterSpec } from "../../cluster/settings/index.js";
-import { isSecure, type Log } from "../../lib/host/index.js";
-import { compareAddresses } from "../../lib/host/node/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { type EtcdSettings, listOf } from "./flags.js";
-import { normalizeUrl, parseUrls } from "./urls.js";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { isSecure, type Log } from "../../lib/host/index.ts";
+import { compareAddresses } from "../../lib/host/node/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { type EtcdSettings, listOf } from "./flags.ts";
+import { normalizeUrl, parseUrls } from "./urls.ts";
 
 // Reads --initial-cluster. As in etcd, only a member's first start checks it. Later starts use it only to find peers.
 

@@ -8,10 +8,10 @@ import {
   readStartRecord,
   syncDirectory,
   writePlaceholder,
-} from "../../cluster/directory/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { linkWalDirectory, needsWalLink } from "./wal-directory.js";
+} from "../../cluster/directory/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { linkWalDirectory, needsWalLink } from "./wal-directory.ts";
 
 /** Creates the paths for which start scripts test, unless the directory already has the flat layout. */
 export async function prepareLayout(dataDir: string, walDir: string | undefined, log: Log): Promise<void> {

@@ -13,8 +13,8 @@ import {
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
-import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { OperationError } from "../../operations/base/index.js";
+import { isSpecialFile } from "../../lib/host/folders/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
 
 /** When a log file is put aside, and how many stay. 0: no limit. */
 export interface Rotation {

@@ -1,10 +1,10 @@
-import { escapeControls } from "../../lib/base/index.js";
-import type { Log, LogFields, LogLevel } from "../../lib/host/index.js";
-import { withSourceStacks } from "../../lib/host/node/index.js";
-import { writeLogLine } from "../../lib/host/start/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { type EtcdSettings, isTrue, listOf } from "./flags.js";
-import { logFile, type Rotation, rotationOf } from "./log-files.js";
+import { escapeControls } from "../../lib/base/index.ts";
+import type { Log, LogFields, LogLevel } from "../../lib/host/index.ts";
+import { withSourceStacks } from "../../lib/host/node/index.ts";
+import { writeLogLine } from "../../lib/host/start/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { type EtcdSettings, isTrue, listOf } from "./flags.ts";
+import { logFile, type Rotation, rotationOf } from "./log-files.ts";
 
 /** etcd's levels; the last three end the process there and are errors here. */
 const LEVELS: Readonly<Record<string, LogLevel>> = {

@@ -8,16 +8,16 @@ import {
   type ServingSettings,
   STORE,
   type StoreSettings,
-} from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { REFUSED } from "./accepted.js";
-import { withFeatureGates } from "./feature-gates.js";
-import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
-import { advertisedPeerUrls, DEFAULT_PEER, listInitialMasters, nameOf, type StartContext } from "./initial-cluster.js";
-import { checkCertificates, tlsOf, warnOfUncheckedCertificates } from "./tls.js";
-import { parseUrls } from "./urls.js";
+} from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { REFUSED } from "./accepted.ts";
+import { withFeatureGates } from "./feature-gates.ts";
+import { type EtcdSettings, isTrue, readFlags } from "./flags.ts";
+import { advertisedPeerUrls, DEFAULT_PEER, listInitialMasters, nameOf, type StartContext } from "./initial-cluster.ts";
+import { checkCertificates, tlsOf, warnOfUncheckedCertificates } from "./tls.ts";
+import { parseUrls } from "./urls.ts";
 
 /** The configuration of one member, derived from etcd's flags and environment variables. */
 export interface EtcdMemberConfig {

@@ -1,7 +1,7 @@
-import type { Log } from "../../lib/host/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
-import { haveSameUrls } from "./initial-cluster.js";
-import type { EtcdMemberConfig } from "./member-config.js";
+import type { Log } from "../../lib/host/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
+import { haveSameUrls } from "./initial-cluster.ts";
+import type { EtcdMemberConfig } from "./member-config.ts";
 
 /** Stale flags are harmless. But if the data was restored or imported for other members, this line is the only sign of the cause. */
 export function warnOfOtherMembers(stored: readonly Member[], { cluster }: EtcdMemberConfig, log: Log): void {

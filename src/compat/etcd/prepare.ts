@@ -7,20 +7,20 @@ import {
   throwIfBothLayouts,
   throwIfCopiedPlaceholder,
   throwIfRestoreUnfinished,
-} from "../../cluster/directory/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { checkBitnamiSetup, readRootPassword } from "./bitnami.js";
-import { checkNewDirectory } from "./data-directory.js";
-import { discoverCluster } from "./discovery.js";
-import { checkEarlierDirectories } from "./earlier-directory.js";
-import { listEtcdFiles } from "./etcd-files.js";
-import type { Env, ParsedEtcd } from "./flags.js";
-import { mayHaveFormerPeers } from "./former-peers.js";
-import { adoptListedUrls } from "./initial-cluster.js";
-import { prepareLayout } from "./layout.js";
-import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.js";
-import { throwIfMembersUnclear } from "./unclear-members.js";
-import { widenMemberWildcards } from "./wildcards.js";
+} from "../../cluster/directory/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { checkBitnamiSetup, readRootPassword } from "./bitnami.ts";
+import { checkNewDirectory } from "./data-directory.ts";
+import { discoverCluster } from "./discovery.ts";
+import { checkEarlierDirectories } from "./earlier-directory.ts";
+import { listEtcdFiles } from "./etcd-files.ts";
+import type { Env, ParsedEtcd } from "./flags.ts";
+import { mayHaveFormerPeers } from "./former-peers.ts";
+import { adoptListedUrls } from "./initial-cluster.ts";
+import { prepareLayout } from "./layout.ts";
+import { buildMemberConfig, dataDirOf, type EtcdMemberConfig } from "./member-config.ts";
+import { throwIfMembersUnclear } from "./unclear-members.ts";
+import { widenMemberWildcards } from "./wildcards.ts";
 
 /**
  * Prepares to start `trimast etcd`, which runs one store member with etcd's flags. Builds the member's configuration,
@@ -47,7 +47,7 @@ export async function prepareMember(parsed: ParsedEtcd, log: Log, env: Env = {})
   const memberConfig = buildMemberConfig(await adoptListedUrls(settings, context), context);
   if (!hasData) checkNewDirectory(memberConfig, log);
 
-  if (needsConversion) await (await import("./conversion.js")).convertRestoredDirectory({ ...memberConfig, walDir, log });
+  if (needsConversion) await (await import("./conversion.ts")).convertRestoredDirectory({ ...memberConfig, walDir, log });
   await prepareLayout(dataDir, walDir, log);
   const { cluster, name } = memberConfig;
   const masters = await Promise.all(cluster.masters.map((master) => (master.name === name ? widenMemberWildcards(master, log) : master)));

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Log } from "../../lib/host/index.js";
-import { type AuthApi, type CallContext, EtcdError } from "../../store/etcd/api/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
+import type { Log } from "../../lib/host/index.ts";
+import { type AuthApi, type CallContext, EtcdError } from "../../store/etcd/api/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
 
 const ROOT = "root";
 const ATTEMPT_MS_MAX = 10_000;

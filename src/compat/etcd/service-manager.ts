@@ -1,6 +1,6 @@
 import { accessSync, constants, writeSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { startChild } from "../../lib/host/programs/index.js";
+import { startChild } from "../../lib/host/programs/index.ts";
 
 /** What systemd is told of a service of `Type=notify`, and podman of a container: `READY=1`, `STOPPING=1`, `WATCHDOG=1`. */
 export type TellServiceManager = (state: "READY=1" | "STOPPING=1" | "WATCHDOG=1") => void;

@@ -1,6 +1,6 @@
-import { OperationError } from "../../operations/base/index.js";
-import { keyOfFlag } from "./file-keys.js";
-import { type Env, flagKind, parseEtcdArgs } from "./flags.js";
+import { OperationError } from "../../operations/base/index.ts";
+import { keyOfFlag } from "./file-keys.ts";
+import { type Env, flagKind, parseEtcdArgs } from "./flags.ts";
 
 // Settings are checked under the names of their flags. If they came from a file or from variables, errors use those names instead.
 

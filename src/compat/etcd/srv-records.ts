@@ -1,5 +1,5 @@
 import { resolveSrv } from "node:dns/promises";
-import type { Log } from "../../lib/host/index.js";
+import type { Log } from "../../lib/host/index.ts";
 
 /** What the SRV records `_SERVICE-ssl._tcp.DOMAIN` and `_SERVICE._tcp.DOMAIN` name, with the domain of --discovery-srv. --discovery-srv-name tells
  *  several clusters of one domain apart. */

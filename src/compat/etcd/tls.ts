@@ -1,8 +1,8 @@
-import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.js";
-import { isSecure, type Log, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { readTls } from "../../operations/store-tls/index.js";
-import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
+import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.ts";
+import { isSecure, type Log, type TlsSettings, type TlsSide } from "../../lib/host/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { readTls } from "../../operations/store-tls/index.ts";
+import { type EtcdSettings, isTrue, readFlags } from "./flags.ts";
 
 type SideValues = Partial<Settings<typeof TLS_PEER>>;
 const SIDES = { client: TLS_CLIENT, peer: TLS_PEER } as const;

@@ -1,6 +1,6 @@
 import { distance } from "fastest-levenshtein";
-import { OperationError } from "../../operations/base/index.js";
-import type { ParsedEtcd } from "./flags.js";
+import { OperationError } from "../../operations/base/index.ts";
+import type { ParsedEtcd } from "./flags.ts";
 
 const MEMBER_SOURCES = ["initial-cluster", "discovery-srv", "discovery-endpoints", "discovery-token"];
 /** More edits would match the variables that Kubernetes sets for a Service, such as ETCD_DISCOVERY_PORT. */

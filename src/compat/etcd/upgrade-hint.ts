@@ -1,5 +1,5 @@
-import type { MasterStatus } from "../../cluster/control/index.js";
-import type { Log } from "../../lib/host/index.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
+import type { Log } from "../../lib/host/index.ts";
 
 /** The first check waits this long too, so that a member can first apply a cluster version change that it missed while it was down. */
 const CHECK_EVERY_MS = 5_000;

@@ -1,4 +1,4 @@
-import { OperationError } from "../../operations/base/index.js";
+import { OperationError } from "../../operations/base/index.ts";
 
 /** Returns the URL in the spelling from which IDs are derived, or undefined if it is invalid. */
 export function normalizeUrl(text: string): string | undefined {

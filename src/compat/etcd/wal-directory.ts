@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, rmdirSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { hasMemberData, listFolder, syncDirectory } from "../../cluster/directory/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
+import { hasMemberData, listFolder, syncDirectory } from "../../cluster/directory/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
 
 const SIBLING_LOG = join("..", "wal");
 

@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
-import type { MasterSpec } from "../../cluster/settings/index.js";
-import { endpointOf, type Log, type TlsSide } from "../../lib/host/index.js";
-import { canAddIpv6, IPV4_WILDCARD } from "../../lib/host/node/index.js";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { endpointOf, type Log, type TlsSide } from "../../lib/host/index.ts";
+import { canAddIpv6, IPV4_WILDCARD } from "../../lib/host/node/index.ts";
 
 // etcd serves IPv6 on 0.0.0.0 too. Releases up to 0.7.0 did not, so a store may be behind a firewall that filters only IPv4. A port
 // therefore gets IPv6 only if it is advertised there, or if its clients need a certificate. Passwords do not count, because they can be

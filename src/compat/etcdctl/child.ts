@@ -1,6 +1,6 @@
-import { findCommand, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
-import type { Invocation } from "./invocation.js";
-import { type ByteString, decodeText } from "./syntax/byte-string.js";
+import { findCommand, startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
+import type { Invocation } from "./invocation.ts";
+import { type ByteString, decodeText } from "./syntax/byte-string.ts";
 
 /** Go reports -1 for a program that a signal has ended. */
 const SIGNALLED = 255;

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { backoffMs } from "../../lib/base/index.js";
-import { type CallContext, GRPC, isUnavailable, outcomeOf, RemoteError } from "../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import type { ClientMethod } from "../../store/etcd/rpc/stub/index.js";
-import { CommandFailure, EXIT, messageOf } from "./failure.js";
-import { isTimeout } from "./keep-alive.js";
-import { RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN } from "./limits.js";
+import { backoffMs } from "../../lib/base/index.ts";
+import { type CallContext, GRPC, isUnavailable, outcomeOf, RemoteError } from "../../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import type { ClientMethod } from "../../store/etcd/rpc/stub/index.ts";
+import { CommandFailure, EXIT, messageOf } from "./failure.ts";
+import { isTimeout } from "./keep-alive.ts";
+import { RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN } from "./limits.ts";
 
 export interface ClientSettings {
   readonly token: string | undefined;

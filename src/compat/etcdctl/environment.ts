@@ -1,5 +1,5 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
 
 export interface LocalCluster {
   readonly endpoints: readonly string[];

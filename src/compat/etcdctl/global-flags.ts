@@ -1,7 +1,7 @@
-import type { Environment } from "./environment.js";
-import { CommandFailure, EXIT } from "./failure.js";
-import { type ByteString, encodeText } from "./syntax/byte-string.js";
-import { type FlagTable, type ParsedLine, toggle } from "./syntax/flags.js";
+import type { Environment } from "./environment.ts";
+import { CommandFailure, EXIT } from "./failure.ts";
+import { type ByteString, encodeText } from "./syntax/byte-string.ts";
+import { type FlagTable, type ParsedLine, toggle } from "./syntax/flags.ts";
 
 export const GLOBAL_FLAGS: FlagTable = {
   endpoints: { type: "list", default: "127.0.0.1:2379", help: "client addresses, separated by commas" },

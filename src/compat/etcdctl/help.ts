@@ -1,5 +1,5 @@
-import type { Command } from "./invocation.js";
-import type { FlagTable } from "./syntax/flags.js";
+import type { Command } from "./invocation.ts";
+import type { FlagTable } from "./syntax/flags.ts";
 
 function formatColumns(rows: readonly (readonly [string, string])[]): string {
   const width = Math.max(...rows.map(([left]) => left.length));

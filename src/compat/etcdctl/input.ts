@@ -1,7 +1,7 @@
-import { type Bytes, latin1, NO_BYTES } from "../../lib/base/index.js";
-import { invalidInput } from "./failure.js";
-import { INPUT_BYTES_MAX } from "./limits.js";
-import type { ByteString } from "./syntax/byte-string.js";
+import { type Bytes, latin1, NO_BYTES } from "../../lib/base/index.ts";
+import { invalidInput } from "./failure.ts";
+import { INPUT_BYTES_MAX } from "./limits.ts";
+import type { ByteString } from "./syntax/byte-string.ts";
 
 const LINE_FEED = 10;
 const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;

@@ -1,15 +1,15 @@
-import type { Credentials } from "../../store/etcd/api/index.js";
-import { Client } from "./client.js";
-import type { Environment } from "./environment.js";
-import { badArgs, CommandFailure, EXIT, failWith } from "./failure.js";
-import { applyVariables, GLOBAL_FLAGS, variableOf } from "./global-flags.js";
-import { Input } from "./input.js";
-import { REQUEST_BYTES_MAX } from "./limits.js";
-import { Output } from "./print/output.js";
-import { Printer, type Report } from "./print/printer.js";
-import { type ByteString, decodeText, displayText, encodeText } from "./syntax/byte-string.js";
-import type { FlagTable, ParsedLine } from "./syntax/flags.js";
-import { resolveTarget, type Target } from "./target.js";
+import type { Credentials } from "../../store/etcd/api/index.ts";
+import { Client } from "./client.ts";
+import type { Environment } from "./environment.ts";
+import { badArgs, CommandFailure, EXIT, failWith } from "./failure.ts";
+import { applyVariables, GLOBAL_FLAGS, variableOf } from "./global-flags.ts";
+import { Input } from "./input.ts";
+import { REQUEST_BYTES_MAX } from "./limits.ts";
+import { Output } from "./print/output.ts";
+import { Printer, type Report } from "./print/printer.ts";
+import { type ByteString, decodeText, displayText, encodeText } from "./syntax/byte-string.ts";
+import type { FlagTable, ParsedLine } from "./syntax/flags.ts";
+import { resolveTarget, type Target } from "./target.ts";
 
 export interface Command {
   /** The arguments, as the help shows them. */

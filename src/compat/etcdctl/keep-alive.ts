@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { backoffMs, type LeaseId } from "../../lib/base/index.js";
-import { type CallContext, EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
-import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { RENEWAL_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN, TIMER_MS_MAX } from "./limits.js";
+import { backoffMs, type LeaseId } from "../../lib/base/index.ts";
+import { type CallContext, EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.ts";
+import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import { RENEWAL_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, RETRY_PAUSE_MS_MIN, TIMER_MS_MAX } from "./limits.ts";
 
 export type Renewal = Awaited<ReturnType<RemoteEtcd["leaseKeepAlive"]>>;
 

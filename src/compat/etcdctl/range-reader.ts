@@ -1,6 +1,6 @@
-import { KeyValue } from "../../lib/wire/gen/etcd-kv.js";
-import { KVService, type RangeResponse, ResponseHeader } from "../../lib/wire/gen/etcd-rpc.js";
-import { Reader, readSigned } from "../../lib/wire/index.js";
+import { KeyValue } from "../../lib/wire/gen/etcd-kv.ts";
+import { KVService, type RangeResponse, ResponseHeader } from "../../lib/wire/gen/etcd-rpc.ts";
+import { Reader, readSigned } from "../../lib/wire/index.ts";
 
 /** A range response whose pairs may be decoded only while they are iterated. */
 export interface LazyRange extends Omit<RangeResponse, "kvs"> {

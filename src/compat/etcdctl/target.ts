@@ -2,14 +2,14 @@
 import { resolveSrv } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
-import { fromLatin1 } from "../../lib/base/index.js";
-import { selectUsableEndpoints } from "../../lib/host/index.js";
-import type { RemoteOptions, RemoteTls } from "../../store/etcd/rpc/client/index.js";
-import type { Environment, LocalCluster } from "./environment.js";
-import { badArgs, CommandFailure, EXIT, messageOf } from "./failure.js";
-import { FLOW_CONTROL_WINDOW_BYTES, PING_INTERVAL_MS_MIN, TIMER_MS_MAX } from "./limits.js";
-import { decodeText, trimSpace } from "./syntax/byte-string.js";
-import type { ParsedLine } from "./syntax/flags.js";
+import { fromLatin1 } from "../../lib/base/index.ts";
+import { selectUsableEndpoints } from "../../lib/host/index.ts";
+import type { RemoteOptions, RemoteTls } from "../../store/etcd/rpc/client/index.ts";
+import type { Environment, LocalCluster } from "./environment.ts";
+import { badArgs, CommandFailure, EXIT, messageOf } from "./failure.ts";
+import { FLOW_CONTROL_WINDOW_BYTES, PING_INTERVAL_MS_MIN, TIMER_MS_MAX } from "./limits.ts";
+import { decodeText, trimSpace } from "./syntax/byte-string.ts";
+import type { ParsedLine } from "./syntax/flags.ts";
 
 export interface Target extends LocalCluster {
   /** True if the endpoints were not given, but belong to the local cluster. */

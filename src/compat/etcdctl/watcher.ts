@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
-import type { CallContext, KeyRange, WatchCreateRequest, WatchResponse } from "../../store/etcd/api/index.js";
-import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import type { CallContext, KeyRange, WatchCreateRequest, WatchResponse } from "../../store/etcd/api/index.ts";
+import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
 
 export interface Watcher {
   /** The iteration throws if the stream fails for good. The watch ends when the iteration does. */

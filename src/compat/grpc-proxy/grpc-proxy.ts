@@ -2,11 +2,11 @@ import { get as getHttp } from "node:http";
 import { get as getHttps } from "node:https";
 import { hostname } from "node:os";
 import { text } from "node:stream/consumers";
-import { DEFAULT_STORE, type MasterSpec, type ServingSettings } from "../../cluster/settings/index.js";
-import { EXPOSITION_TYPE, memberId, utf8 } from "../../lib/base/index.js";
-import { endpointOf, isSecure, type Log, type TlsSettings } from "../../lib/host/index.js";
-import { clientTrustOptions } from "../../lib/host/trust/index.js";
-import { logExceededLimits } from "../../lib/wire/socket/index.js";
+import { DEFAULT_STORE, type MasterSpec, type ServingSettings } from "../../cluster/settings/index.ts";
+import { EXPOSITION_TYPE, memberId, utf8 } from "../../lib/base/index.ts";
+import { endpointOf, isSecure, type Log, type TlsSettings } from "../../lib/host/index.ts";
+import { clientTrustOptions } from "../../lib/host/trust/index.ts";
+import { logExceededLimits } from "../../lib/wire/socket/index.ts";
 import {
   type HandleHttp,
   type HttpResponse,
@@ -14,10 +14,10 @@ import {
   notFound,
   openClientPorts,
   toServerOptions,
-} from "../../master/process/index.js";
-import { type CallContext, type EtcdApi, EtcdError, rangeRequest } from "../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions, type RemoteTls } from "../../store/etcd/rpc/client/index.js";
-import { etcdMethods, GRPC_OVERHEAD_BYTES, statusOf } from "../../store/etcd/rpc/index.js";
+} from "../../master/process/index.ts";
+import { type CallContext, type EtcdApi, EtcdError, rangeRequest } from "../../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions, type RemoteTls } from "../../store/etcd/rpc/client/index.ts";
+import { etcdMethods, GRPC_OVERHEAD_BYTES, statusOf } from "../../store/etcd/rpc/index.ts";
 
 export interface ProxyOptions {
   /** Endpoints of the cluster behind the proxy. */

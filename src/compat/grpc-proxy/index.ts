@@ -1,1 +1,1 @@
-export { type ProxyOptions, startProxy } from "./grpc-proxy.js";
+export { type ProxyOptions, startProxy } from "./grpc-proxy.ts";

@@ -5,12 +5,12 @@ import {
   type StaticToken,
   type TokenSettings,
   tokenAlgorithmOf,
-} from "../../control-plane/apiserver/index.js";
-import { readKubeconfig } from "../../kube/client/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { certificatePems } from "../../lib/pki/codec/index.js";
-import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
-import { readCertificates, readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.js";
+} from "../../control-plane/apiserver/index.ts";
+import { readKubeconfig } from "../../kube/client/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { certificatePems } from "../../lib/pki/codec/index.ts";
+import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.ts";
+import { readCertificates, readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.ts";
 
 // Converts the authentication flags of `trimast kube-apiserver`, which are those of kube-apiserver, into the API
 // server's options. Each function throws FlagError for an invalid flag or file.

@@ -1,15 +1,15 @@
 import { posix } from "node:path";
-import { parseTracing } from "../../control-plane/apiserver/index.js";
-import { selectUsableEndpoints } from "../../lib/host/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { type ApiHost, type Files, readFiles } from "../../master/process/api/index.js";
-import type { ApiConfig } from "../../master/process/api-assembly/index.js";
-import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { buildAuthentication } from "./authentication.js";
-import { buildAdmission, buildAuditor, buildAuthorizers } from "./policy.js";
-import { checkGatesAndApis } from "./runtime-config.js";
-import { prepareServingCertificate, readAddresses, readNodePortRange, readServiceCidrs, readTlsProtocol } from "./serving.js";
-import { readCertificates, readFileFlag, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.js";
+import { parseTracing } from "../../control-plane/apiserver/index.ts";
+import { selectUsableEndpoints } from "../../lib/host/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { type ApiHost, type Files, readFiles } from "../../master/process/api/index.ts";
+import type { ApiConfig } from "../../master/process/api-assembly/index.ts";
+import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.ts";
+import { buildAuthentication } from "./authentication.ts";
+import { buildAdmission, buildAuditor, buildAuthorizers } from "./policy.ts";
+import { checkGatesAndApis } from "./runtime-config.ts";
+import { prepareServingCertificate, readAddresses, readNodePortRange, readServiceCidrs, readTlsProtocol } from "./serving.ts";
+import { readCertificates, readFileFlag, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.ts";
 
 // Converts the flags of `trimast kube-apiserver`, which are those of kube-apiserver, into the options of the API server and of its
 // etcd client. Each function throws FlagError for an invalid flag or file.

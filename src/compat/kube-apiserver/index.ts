@@ -1,1 +1,1 @@
-export { serveKubeApiserver } from "./serve.js";
+export { serveKubeApiserver } from "./serve.ts";

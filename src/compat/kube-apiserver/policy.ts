@@ -7,13 +7,13 @@ import {
   type ConfiguredAuthorizer,
   PLUGIN_NAMES,
   parsePolicy,
-} from "../../control-plane/apiserver/index.js";
-import { readKubeconfig } from "../../kube/client/index.js";
-import type { Host } from "../../lib/host/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { readAdmissionConfig } from "../../master/process/api/index.js";
-import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
-import { readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.js";
+} from "../../control-plane/apiserver/index.ts";
+import { readKubeconfig } from "../../kube/client/index.ts";
+import type { Host } from "../../lib/host/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { readAdmissionConfig } from "../../master/process/api/index.ts";
+import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.ts";
+import { readChoice, readFileFlag, readNumberInRange, withFlagErrorContext } from "./values.ts";
 
 // Converts the authorization, admission and audit flags of `trimast kube-apiserver`, which are those of kube-apiserver,
 // into the API server's options. Each function throws FlagError for an invalid flag or file.

@@ -1,6 +1,6 @@
-import { builtinRows } from "../../control-plane/apiserver/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.js";
+import { builtinRows } from "../../control-plane/apiserver/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { type Flags, findUnsupported, findUnsupportedGates, readBoolean, type ToggleResult } from "../apiserver-flags/index.ts";
 
 // Checks kube-apiserver's flags --runtime-config and --feature-gates. Trimast serves all stable APIs of Kubernetes 1.36 with the
 // default gates, and cannot switch any of them on or off.

@@ -1,14 +1,14 @@
-import { DRAIN_MS_MAX } from "../../cluster/limits/index.js";
-import { type ApiServerOptions, prefixedStore, type RunningApiServer } from "../../control-plane/apiserver/index.js";
-import { RESOURCES, type ServiceCIDR } from "../../kube/api/index.js";
-import { DelayedTask, type Disposers, type Log, pause, resolvesWithin, startOrUnwind } from "../../lib/host/index.js";
-import { canAddIpv6, createNodeClock, createNodeLog, createNodeRandom, IPV4_WILDCARD } from "../../lib/host/node/index.js";
-import { type ApiHost, connectStore } from "../../master/process/api/index.js";
-import { assembleApi } from "../../master/process/api-assembly/index.js";
-import type { Flags } from "../apiserver-flags/index.js";
-import { configureServer, readEtcdPrefix, readStoreOptions } from "./configure.js";
-import { prepareStandaloneControllers, privilegedClient } from "./standalone.js";
-import { type KeyPair, readChoice, readNumberInRange } from "./values.js";
+import { DRAIN_MS_MAX } from "../../cluster/limits/index.ts";
+import { type ApiServerOptions, prefixedStore, type RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import { RESOURCES, type ServiceCIDR } from "../../kube/api/index.ts";
+import { DelayedTask, type Disposers, type Log, pause, resolvesWithin, startOrUnwind } from "../../lib/host/index.ts";
+import { canAddIpv6, createNodeClock, createNodeLog, createNodeRandom, IPV4_WILDCARD } from "../../lib/host/node/index.ts";
+import { type ApiHost, connectStore } from "../../master/process/api/index.ts";
+import { assembleApi } from "../../master/process/api-assembly/index.ts";
+import type { Flags } from "../apiserver-flags/index.ts";
+import { configureServer, readEtcdPrefix, readStoreOptions } from "./configure.ts";
+import { prepareStandaloneControllers, privilegedClient } from "./standalone.ts";
+import { type KeyPair, readChoice, readNumberInRange } from "./values.ts";
 
 // Starts the API server of `trimast kube-apiserver`, which takes kube-apiserver's flags and uses a remote etcd or
 // Trimast store. It validates all flags and files first, and then connects to the store and serves.

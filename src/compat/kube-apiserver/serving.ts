@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { replaceFile } from "../../cluster/directory/index.js";
-import { type Advertised, type ApiServerOptions, apiAddressIn } from "../../control-plane/apiserver/index.js";
-import { formatIp, isV6, masked, parseCidr } from "../../lib/base/ip/index.js";
-import { CIPHER_SUITES, opensslCiphers } from "../../lib/host/index.js";
-import { hostPort } from "../../lib/http/index.js";
-import { selfSigned } from "../../lib/pki/index.js";
-import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/api/index.js";
-import { FlagError, type Flags } from "../apiserver-flags/index.js";
-import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.js";
+import { replaceFile } from "../../cluster/directory/index.ts";
+import { type Advertised, type ApiServerOptions, apiAddressIn } from "../../control-plane/apiserver/index.ts";
+import { formatIp, isV6, masked, parseCidr } from "../../lib/base/ip/index.ts";
+import { CIPHER_SUITES, opensslCiphers } from "../../lib/host/index.ts";
+import { hostPort } from "../../lib/http/index.ts";
+import { selfSigned } from "../../lib/pki/index.ts";
+import { apiServerIdentity, chooseAdvertisedAddress } from "../../master/process/api/index.ts";
+import { FlagError, type Flags } from "../apiserver-flags/index.ts";
+import { type KeyPair, readChoice, readKeyPairFiles, readKeyPairFlags, readNumberInRange, withFlagErrorContext } from "./values.ts";
 
 // Reads the flags of `trimast kube-apiserver` that concern serving: addresses, Service ranges and TLS. They are kube-apiserver's own
 // flags. Each function throws FlagError for an invalid value.

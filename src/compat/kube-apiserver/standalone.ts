@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
-import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
-import { runControllers, STANDALONE_CONTROLLERS } from "../../control-plane/controllers/index.js";
-import { type LoopbackHandle, loopbackTransport, loopbackUser, RestClient } from "../../kube/client/index.js";
-import type { Clock, Host } from "../../lib/host/index.js";
-import { FlagError } from "../apiserver-flags/index.js";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import { runControllers, STANDALONE_CONTROLLERS } from "../../control-plane/controllers/index.ts";
+import { type LoopbackHandle, loopbackTransport, loopbackUser, RestClient } from "../../kube/client/index.ts";
+import type { Clock, Host } from "../../lib/host/index.ts";
+import { FlagError } from "../apiserver-flags/index.ts";
 
 // `trimast kube-apiserver` normally runs without a controller manager, as under envtest. The variable
 // TRIMAST_CONTROLLERS can list a few controllers, such as the garbage collector, which this file then runs in the API

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { readText } from "../../lib/host/text/index.js";
-import { certificatePems } from "../../lib/pki/codec/index.js";
-import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
+import { readText } from "../../lib/host/text/index.ts";
+import { certificatePems } from "../../lib/pki/codec/index.ts";
+import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.ts";
 
 // These helpers read and validate flag values of `trimast kube-apiserver`. They throw a FlagError that mentions the
 // flag.

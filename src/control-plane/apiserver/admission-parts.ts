@@ -1,9 +1,9 @@
-import { internalError } from "../../kube/meta/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { AdmissionSettings, AsksImages, AsksRight, AsksSigners } from "./admission/index.js";
-import { Reviewer } from "./authorization/index.js";
-import { type ApiRequest, type ApiResponse, type Authorizer, decide, systemRequest } from "./chain/index.js";
-import type { NamedCredentials, ServerAt } from "./webhooks/index.js";
+import { internalError } from "../../kube/meta/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { AdmissionSettings, AsksImages, AsksRight, AsksSigners } from "./admission/index.ts";
+import { Reviewer } from "./authorization/index.ts";
+import { type ApiRequest, type ApiResponse, type Authorizer, decide, systemRequest } from "./chain/index.ts";
+import type { NamedCredentials, ServerAt } from "./webhooks/index.ts";
 
 /** Which admission plugins run, how, and where the server is that is asked about images. */
 export interface Admission {

@@ -1,4 +1,4 @@
-import type { Clock, Log } from "../../lib/host/index.js";
+import type { Clock, Log } from "../../lib/host/index.ts";
 import {
   type AuthenticationConfig,
   AuthenticationConfigError,
@@ -6,12 +6,12 @@ import {
   frontProxyHeaders,
   issuedBy,
   OidcTokens,
-} from "./authentication/index.js";
-import { type TokenReviewer, WebhookTokens } from "./authorization/index.js";
-import { type ApiRequest, type ApiResponse, type Authenticator, certificates, loopback } from "./chain/index.js";
-import { rejectRemovedNodes } from "./nodes/index.js";
-import type { ObjectReader } from "./resources/index.js";
-import type { Cacher } from "./storage/index.js";
+} from "./authentication/index.ts";
+import { type TokenReviewer, WebhookTokens } from "./authorization/index.ts";
+import { type ApiRequest, type ApiResponse, type Authenticator, certificates, loopback } from "./chain/index.ts";
+import { rejectRemovedNodes } from "./nodes/index.ts";
+import type { ObjectReader } from "./resources/index.ts";
+import type { Cacher } from "./storage/index.ts";
 import {
   bootstrapTokens,
   forApiServerAudience,
@@ -23,7 +23,7 @@ import {
   TokenSources,
   USUAL_TERMS,
   usesMarker,
-} from "./tokens/index.js";
+} from "./tokens/index.ts";
 
 /** Holds the options that kube-apiserver's flags set. Without them, the API authenticates like one that kubeadm has set up. */
 export interface AuthenticationChoices {

@@ -1,9 +1,9 @@
-import type { Clock, Log, Soon } from "../../lib/host/index.js";
-import { AuthenticationConfigError } from "./authentication/index.js";
-import { type AuthorizerConfig, WebhookAuthorizer, WebhookMeasures } from "./authorization/index.js";
-import { type Attributes, type Authorizer, type Decision, decide, masters, type Rules } from "./chain/index.js";
-import type { User } from "./resources/index.js";
-import type { ServerAt } from "./webhooks/index.js";
+import type { Clock, Log, Soon } from "../../lib/host/index.ts";
+import { AuthenticationConfigError } from "./authentication/index.ts";
+import { type AuthorizerConfig, WebhookAuthorizer, WebhookMeasures } from "./authorization/index.ts";
+import { type Attributes, type Authorizer, type Decision, decide, masters, type Rules } from "./chain/index.ts";
+import type { User } from "./resources/index.ts";
+import type { ServerAt } from "./webhooks/index.ts";
 
 /** An authorizer of the configuration; a webhook with the way to it. */
 export type FileAuthorizer =

@@ -1,12 +1,12 @@
-import type { Family } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { AdmissionPlugin } from "./admission/index.js";
-import { webhookPlugins } from "./admission/webhooks/index.js";
-import type { Admission } from "./admission-parts.js";
-import type { Authorizer } from "./chain/index.js";
-import { policyPlugins } from "./policies/index.js";
-import type { ObjectReader, ResourceTable } from "./resources/index.js";
-import type { Webhooks } from "./webhooks/index.js";
+import type { Family } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { AdmissionPlugin } from "./admission/index.ts";
+import { webhookPlugins } from "./admission/webhooks/index.ts";
+import type { Admission } from "./admission-parts.ts";
+import type { Authorizer } from "./chain/index.ts";
+import { policyPlugins } from "./policies/index.ts";
+import type { ObjectReader, ResourceTable } from "./resources/index.ts";
+import type { Webhooks } from "./webhooks/index.ts";
 
 interface ConfiguredParts {
   readonly reader: ObjectReader;

@@ -1,9 +1,9 @@
-import { type Json, type KubeObject, parseJson } from "../../kube/meta/index.js";
-import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.js";
-import { utf8, utf8Text } from "../../lib/base/index.js";
-import { type ApiResponse, JSON_TYPE } from "./chain/index.js";
-import type { PathHandler } from "./server.js";
-import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.js";
+import { type Json, type KubeObject, parseJson } from "../../kube/meta/index.ts";
+import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.ts";
+import { utf8, utf8Text } from "../../lib/base/index.ts";
+import { type ApiResponse, JSON_TYPE } from "./chain/index.ts";
+import type { PathHandler } from "./server.ts";
+import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.ts";
 
 /** Discovery documents are made as JSON. This returns them in the format that the client reads, or throws 406. */
 export const inClientsFormat =

@@ -1,7 +1,7 @@
-import { CounterVec, type Family, gauge } from "../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log, type Soon } from "../../lib/host/index.js";
-import { hashOf } from "./encryption/index.js";
-import { type ApiServerIdentity, leaseNameOf } from "./identity/index.js";
+import { CounterVec, type Family, gauge } from "../../lib/base/index.ts";
+import { type Clock, DelayedTask, type Log, type Soon } from "../../lib/host/index.ts";
+import { hashOf } from "./encryption/index.ts";
+import { type ApiServerIdentity, leaseNameOf } from "./identity/index.ts";
 
 /** Between two looks at a file. Ours; kube-apiserver looks once a minute, and when the kernel tells of a change. */
 const LOOK_MS = 2_000;

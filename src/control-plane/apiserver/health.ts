@@ -1,5 +1,5 @@
-import { type ApiResponse, type RequestInfo, textResponse } from "./chain/index.js";
-import type { PathHandler } from "./server.js";
+import { type ApiResponse, type RequestInfo, textResponse } from "./chain/index.ts";
+import type { PathHandler } from "./server.ts";
 
 /** The facts that health checks use. */
 export interface HealthFacts {

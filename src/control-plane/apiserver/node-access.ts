@@ -1,13 +1,13 @@
-import type { Soon } from "../../lib/host/index.js";
-import type { AdmissionPlugin } from "./admission/index.js";
-import { roleOfNodes } from "./bootstrap/index.js";
-import { type Attributes, type Authorizer, decide } from "./chain/index.js";
-import { createBoundPodsLookup, nodeAuthorizer, nodeRestriction } from "./nodes/index.js";
-import { allowsResource, rulesIn } from "./rbac/index.js";
-import { getStorageCodec } from "./registry/index.js";
-import { isForImages } from "./registry-clients.js";
-import type { ObjectReader, ResourceRow, ResourceTable, User } from "./resources/index.js";
-import type { Cacher } from "./storage/index.js";
+import type { Soon } from "../../lib/host/index.ts";
+import type { AdmissionPlugin } from "./admission/index.ts";
+import { roleOfNodes } from "./bootstrap/index.ts";
+import { type Attributes, type Authorizer, decide } from "./chain/index.ts";
+import { createBoundPodsLookup, nodeAuthorizer, nodeRestriction } from "./nodes/index.ts";
+import { allowsResource, rulesIn } from "./rbac/index.ts";
+import { getStorageCodec } from "./registry/index.ts";
+import { isForImages } from "./registry-clients.ts";
+import type { ObjectReader, ResourceRow, ResourceTable, User } from "./resources/index.ts";
+import type { Cacher } from "./storage/index.ts";
 
 /** Nodes run whatever pods name, and pull it from here. */
 const isImageRead = ({ path, verb }: Attributes): boolean => isForImages(path) && (verb === "get" || verb === "head");

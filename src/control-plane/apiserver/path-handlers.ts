@@ -1,17 +1,17 @@
-import { type Family, gauge } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { processFamilies } from "../../lib/host/process/index.js";
-import { Discovery, type RemoteGroups } from "./discovery/index.js";
-import { inClientsFormat } from "./document-form.js";
-import { type Fairness, fairnessPages } from "./flowcontrol/index.js";
-import { healthPaths } from "./health.js";
-import type { RequestMetrics } from "./metrics/index.js";
-import { OpenApi, type RemoteDocuments } from "./openapi/index.js";
-import { buildLabels, type Issuer, indexPath, issuerPaths, metricsPath, versionPath } from "./paths.js";
-import type { ResourceTable } from "./resources/index.js";
-import type { PathHandler } from "./server.js";
-import { healthMetrics, statusPages } from "./status-pages.js";
-import type { Cacher, ObjectStore } from "./storage/index.js";
+import { type Family, gauge } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { processFamilies } from "../../lib/host/process/index.ts";
+import { Discovery, type RemoteGroups } from "./discovery/index.ts";
+import { inClientsFormat } from "./document-form.ts";
+import { type Fairness, fairnessPages } from "./flowcontrol/index.ts";
+import { healthPaths } from "./health.ts";
+import type { RequestMetrics } from "./metrics/index.ts";
+import { OpenApi, type RemoteDocuments } from "./openapi/index.ts";
+import { buildLabels, type Issuer, indexPath, issuerPaths, metricsPath, versionPath } from "./paths.ts";
+import type { ResourceTable } from "./resources/index.ts";
+import type { PathHandler } from "./server.ts";
+import { healthMetrics, statusPages } from "./status-pages.ts";
+import type { Cacher, ObjectStore } from "./storage/index.ts";
 
 interface PathFacts {
   readonly store: ObjectStore;

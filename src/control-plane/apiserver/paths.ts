@@ -1,9 +1,9 @@
-import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import { EXPOSITION_TYPE, type Family, familiesText, type Labels } from "../../lib/base/index.js";
-import { type ApiResponse, bytesResponse, JSON_TYPE, jsonText } from "./chain/index.js";
-import { HEALTH_CHECKS } from "./health.js";
-import type { ResourceTable } from "./resources/index.js";
-import type { PathHandler } from "./server.js";
+import { encodeJson, KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { EXPOSITION_TYPE, type Family, familiesText, type Labels } from "../../lib/base/index.ts";
+import { type ApiResponse, bytesResponse, JSON_TYPE, jsonText } from "./chain/index.ts";
+import { HEALTH_CHECKS } from "./health.ts";
+import type { ResourceTable } from "./resources/index.ts";
+import type { PathHandler } from "./server.ts";
 
 /** The issuer of service account tokens, for clients that verify them. */
 export interface Issuer {

@@ -1,6 +1,6 @@
-import type { Json, KubeObject, StatusError } from "../../kube/meta/index.js";
-import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.js";
-import { utf8 } from "../../lib/base/index.js";
+import type { Json, KubeObject, StatusError } from "../../kube/meta/index.ts";
+import { encodeProtobuf, encodeYaml } from "../../kube/schema/index.ts";
+import { utf8 } from "../../lib/base/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -9,8 +9,8 @@ import {
   type Headers,
   type RequestInfo,
   wantsPretty,
-} from "./chain/index.js";
-import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.js";
+} from "./chain/index.ts";
+import { findKindSchema, MEDIA_TYPES, negotiate } from "./verbs/index.ts";
 
 /** A refusal in the form that the client reads: programs that ask for YAML parse errors as YAML too. */
 export function buildErrorResponse(request: ApiRequest, info: RequestInfo, error: StatusError, headers: Headers = new Map()): ApiResponse {

@@ -1,5 +1,5 @@
-import { encodeJson, utf8 } from "../../lib/base/index.js";
-import { type ApiRequest, type ApiResponse, requestWith } from "./chain/index.js";
+import { encodeJson, utf8 } from "../../lib/base/index.ts";
+import { type ApiRequest, type ApiResponse, requestWith } from "./chain/index.ts";
 
 /** The distribution API of images. */
 const PATH = /^\/v2(?:[/?]|$)/;

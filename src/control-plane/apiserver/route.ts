@@ -1,7 +1,7 @@
-import { badRequest, failure, methodNotSupported, notFound, type StatusError, serverNotFound } from "../../kube/meta/index.js";
-import { type Clock, unlessAborted } from "../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, NO_PAGE, type RequestInfo, type RequestWork } from "./chain/index.js";
-import type { Found, PartSubresource, User } from "./resources/index.js";
+import { badRequest, failure, methodNotSupported, notFound, type StatusError, serverNotFound } from "../../kube/meta/index.ts";
+import { type Clock, unlessAborted } from "../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, NO_PAGE, type RequestInfo, type RequestWork } from "./chain/index.ts";
+import type { Found, PartSubresource, User } from "./resources/index.ts";
 import {
   type Api,
   createVerb,
@@ -14,7 +14,7 @@ import {
   updateVerb,
   warningHeaders,
   watchVerb,
-} from "./verbs/index.js";
+} from "./verbs/index.ts";
 
 /** Carries out subresources and kinds that are no reading and writing of objects (reviews, bindings, tokens, streams). */
 export type ActionHandler = (x: Exchange) => Promise<ApiResponse> | undefined;

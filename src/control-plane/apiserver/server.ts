@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { internalError, StatusError } from "../../kube/meta/index.js";
-import { carriesSecrets, HIDDEN, withheldMessage } from "../../kube/secrets/index.js";
-import type { Log } from "../../lib/host/index.js";
+import { internalError, StatusError } from "../../kube/meta/index.ts";
+import { carriesSecrets, HIDDEN, withheldMessage } from "../../kube/secrets/index.ts";
+import type { Log } from "../../lib/host/index.ts";
 import {
   ANONYMOUS,
   type ApiRequest,
@@ -20,19 +20,19 @@ import {
   requestInfo,
   Terminated,
   whenEnded,
-} from "./chain/index.js";
-import { Fairness, type SchemaFlows } from "./flowcontrol/index.js";
-import type { Answered } from "./metrics/index.js";
-import { allowsPath } from "./rbac/index.js";
-import { buildErrorResponse } from "./refused.js";
-import type { User } from "./resources/index.js";
-import { RefusedWithWarnings } from "./route.js";
-import { Passage, STAGES, type StageParts } from "./stages.js";
-import type { StartGate } from "./start-gate.js";
-import { translateStoreError, withUnknownOutcome } from "./store-error.js";
-import { asExpired, warningHeaders } from "./verbs/index.js";
+} from "./chain/index.ts";
+import { Fairness, type SchemaFlows } from "./flowcontrol/index.ts";
+import type { Answered } from "./metrics/index.ts";
+import { allowsPath } from "./rbac/index.ts";
+import { buildErrorResponse } from "./refused.ts";
+import type { User } from "./resources/index.ts";
+import { RefusedWithWarnings } from "./route.ts";
+import { Passage, STAGES, type StageParts } from "./stages.ts";
+import type { StartGate } from "./start-gate.ts";
+import { translateStoreError, withUnknownOutcome } from "./store-error.ts";
+import { asExpired, warningHeaders } from "./verbs/index.ts";
 
-export type { PathHandler } from "./stages.js";
+export type { PathHandler } from "./stages.ts";
 
 interface ServerOptions extends Omit<StageParts, "fairness"> {
   /** Absent: of its own, with the levels that every cluster has. */

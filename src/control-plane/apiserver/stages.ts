@@ -1,6 +1,6 @@
-import { StatusError, unauthorized } from "../../kube/meta/index.js";
-import { type Clock, type Soon, whenAvailable } from "../../lib/host/index.js";
-import { type AuditParts, Trail } from "./audit/index.js";
+import { StatusError, unauthorized } from "../../kube/meta/index.ts";
+import { type Clock, type Soon, whenAvailable } from "../../lib/host/index.ts";
+import { type AuditParts, Trail } from "./audit/index.ts";
 import {
   ANONYMOUS,
   type ApiRequest,
@@ -19,11 +19,11 @@ import {
   type RequestInfo,
   type RequestWork,
   refusal,
-} from "./chain/index.js";
-import type { Fairness, SchemaFlows } from "./flowcontrol/index.js";
-import { buildErrorResponse } from "./refused.js";
-import type { User } from "./resources/index.js";
-import { methodNotAllowed, type RouteParts, toResource } from "./route.js";
+} from "./chain/index.ts";
+import type { Fairness, SchemaFlows } from "./flowcontrol/index.ts";
+import { buildErrorResponse } from "./refused.ts";
+import type { User } from "./resources/index.ts";
+import { methodNotAllowed, type RouteParts, toResource } from "./route.ts";
 
 /** Serves paths that are not resources: discovery, OpenAPI, health, version. Returns undefined for other paths. */
 export type PathHandler = (

@@ -1,5 +1,5 @@
-import { failure } from "../../kube/meta/index.js";
-import type { Clock, Timer } from "../../lib/host/index.js";
+import { failure } from "../../kube/meta/index.ts";
+import type { Clock, Timer } from "../../lib/host/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -8,9 +8,9 @@ import {
   parseRequestTimeoutMs,
   type RequestInfo,
   SYSTEM_MASTERS_GROUP,
-} from "./chain/index.js";
-import { isHealthPath } from "./health.js";
-import { buildErrorResponse } from "./refused.js";
+} from "./chain/index.ts";
+import { isHealthPath } from "./health.ts";
+import { buildErrorResponse } from "./refused.ts";
 
 /** While requests are waiting, the health of the local store member is checked this often. */
 const HEALTH_POLL_MS = 100;

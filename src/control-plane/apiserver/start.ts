@@ -1,11 +1,11 @@
-import type { Injector } from "../../faults/injector/index.js";
-import type { Family } from "../../lib/base/index.js";
-import { type Clock, type Identifiers, type Log, pause, resolvesWithin } from "../../lib/host/index.js";
-import { type Dial, HttpClient } from "../../lib/http/index.js";
-import { isUnavailable } from "../../store/etcd/api/index.js";
-import { actionFor } from "./actions/index.js";
-import { AdmissionChain, admissionPlugins } from "./admission/index.js";
-import { type Admission, admissionParts } from "./admission-parts.js";
+import type { Injector } from "../../faults/injector/index.ts";
+import type { Family } from "../../lib/base/index.ts";
+import { type Clock, type Identifiers, type Log, pause, resolvesWithin } from "../../lib/host/index.ts";
+import { type Dial, HttpClient } from "../../lib/http/index.ts";
+import { isUnavailable } from "../../store/etcd/api/index.ts";
+import { actionFor } from "./actions/index.ts";
+import { AdmissionChain, admissionPlugins } from "./admission/index.ts";
+import { type Admission, admissionParts } from "./admission-parts.ts";
 import {
   Aggregator,
   aggregatorParts,
@@ -14,13 +14,13 @@ import {
   Registrar,
   TrustKeeper,
   trustData,
-} from "./aggregation/index.js";
-import type { AuditParts } from "./audit/index.js";
-import type { AuthenticationConfig } from "./authentication/index.js";
-import { type AuthenticationChoices, authenticating } from "./authenticators.js";
-import type { TokenReviewer } from "./authorization/index.js";
-import { type ConfiguredAuthorizer, type FileAuthorizer, orderedAuthorizers } from "./authorizers.js";
-import { type Advertised, ApiAddresses, type BootstrapFacts, bootstrap, builtInApiServices, ObjectKeeper } from "./bootstrap/index.js";
+} from "./aggregation/index.ts";
+import type { AuditParts } from "./audit/index.ts";
+import type { AuthenticationConfig } from "./authentication/index.ts";
+import { type AuthenticationChoices, authenticating } from "./authenticators.ts";
+import type { TokenReviewer } from "./authorization/index.ts";
+import { type ConfiguredAuthorizer, type FileAuthorizer, orderedAuthorizers } from "./authorizers.ts";
+import { type Advertised, ApiAddresses, type BootstrapFacts, bootstrap, builtInApiServices, ObjectKeeper } from "./bootstrap/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -30,26 +30,26 @@ import {
   healthPaths as healthAuthorizer,
   type RequestInfo,
   refusal,
-} from "./chain/index.js";
-import { configuredAdmission } from "./configured.js";
-import { CRD_RESOURCE, CrdTracker, createTerminatingCrdPlugin, customRules, definitionRow, webhookConverters } from "./custom/index.js";
-import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
-import { FaultInterceptor, mapKeyPrefixesToResources, resolveResourceName } from "./faults/index.js";
-import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
-import { type ApiServerIdentity, IdentityLease, leaseNameOf } from "./identity/index.js";
-import { type AllowedPages, type ListenAt, type Listener, type ListenerOptions, listen } from "./listener/index.js";
-import { RecentAnswers, type RecentRequests, RequestMetrics } from "./metrics/index.js";
-import { nodeAccess } from "./node-access.js";
-import { pathHandlers } from "./path-handlers.js";
-import { claimRights, escalationCheck, RbacAuthorizer } from "./rbac/index.js";
-import { cachedReader, quotaCharger, Registry, randomSuffix, SYSTEM_IDENTIFIERS, unknownVersion } from "./registry/index.js";
-import { withPasswords } from "./registry-clients.js";
-import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.js";
-import { ApiServer, type PathHandler } from "./server.js";
-import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
-import { StartGate } from "./start-gate.js";
-import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.js";
-import { StepAsideGate } from "./step-aside-gate.js";
+} from "./chain/index.ts";
+import { configuredAdmission } from "./configured.ts";
+import { CRD_RESOURCE, CrdTracker, createTerminatingCrdPlugin, customRules, definitionRow, webhookConverters } from "./custom/index.ts";
+import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.ts";
+import { FaultInterceptor, mapKeyPrefixesToResources, resolveResourceName } from "./faults/index.ts";
+import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.ts";
+import { type ApiServerIdentity, IdentityLease, leaseNameOf } from "./identity/index.ts";
+import { type AllowedPages, type ListenAt, type Listener, type ListenerOptions, listen } from "./listener/index.ts";
+import { RecentAnswers, type RecentRequests, RequestMetrics } from "./metrics/index.ts";
+import { nodeAccess } from "./node-access.ts";
+import { pathHandlers } from "./path-handlers.ts";
+import { claimRights, escalationCheck, RbacAuthorizer } from "./rbac/index.ts";
+import { cachedReader, quotaCharger, Registry, randomSuffix, SYSTEM_IDENTIFIERS, unknownVersion } from "./registry/index.ts";
+import { withPasswords } from "./registry-clients.ts";
+import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.ts";
+import { ApiServer, type PathHandler } from "./server.ts";
+import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.ts";
+import { StartGate } from "./start-gate.ts";
+import { createStepAsideControl, registerListener, type StepAsideControl } from "./step-aside-control.ts";
+import { StepAsideGate } from "./step-aside-gate.ts";
 import {
   Cacher,
   Compactor,
@@ -58,12 +58,12 @@ import {
   ObjectStore,
   RevisionCompacted,
   type StoreCalls,
-} from "./storage/index.js";
-import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
-import { ISSUER, TokenTracking } from "./tokens/index.js";
-import { Tracer, type TracingConfig } from "./tracing/index.js";
-import { type Api, fieldOwnership } from "./verbs/index.js";
-import { WebhookClient, type Webhooks } from "./webhooks/index.js";
+} from "./storage/index.ts";
+import { type NodeTls, Outgoings, streamAction } from "./streams/index.ts";
+import { ISSUER, TokenTracking } from "./tokens/index.ts";
+import { Tracer, type TracingConfig } from "./tracing/index.ts";
+import { type Api, fieldOwnership } from "./verbs/index.ts";
+import { WebhookClient, type Webhooks } from "./webhooks/index.ts";
 
 export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, AuthenticationChoices {
   /** PEM of the authority of users' certificates. */

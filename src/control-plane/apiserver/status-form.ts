@@ -1,5 +1,5 @@
-import { failure } from "../../kube/meta/index.js";
-import { type Clause, clauses } from "./verbs/index.js";
+import { failure } from "../../kube/meta/index.ts";
+import { type Clause, clauses } from "./verbs/index.ts";
 
 /** The form in which /statusz and /flagz answer: text for people, or an object for programs. */
 export type StatusForm =

@@ -1,11 +1,11 @@
-import { type JsonObject, KUBERNETES_RELEASE, secondsText } from "../../kube/meta/index.js";
-import { encodeYaml } from "../../kube/schema/index.js";
-import { CounterVec, EXPOSITION_TYPE, familiesText, gauge, type Labels } from "../../lib/base/index.js";
-import { type ApiRequest, type ApiResponse, bytesResponse, jsonText, textResponse } from "./chain/index.js";
-import { type HealthFacts, healthChecks } from "./health.js";
-import { buildLabels } from "./paths.js";
-import type { PathHandler } from "./server.js";
-import { statusForm } from "./status-form.js";
+import { type JsonObject, KUBERNETES_RELEASE, secondsText } from "../../kube/meta/index.ts";
+import { encodeYaml } from "../../kube/schema/index.ts";
+import { CounterVec, EXPOSITION_TYPE, familiesText, gauge, type Labels } from "../../lib/base/index.ts";
+import { type ApiRequest, type ApiResponse, bytesResponse, jsonText, textResponse } from "./chain/index.ts";
+import { type HealthFacts, healthChecks } from "./health.ts";
+import { buildLabels } from "./paths.ts";
+import type { PathHandler } from "./server.ts";
+import { statusForm } from "./status-form.ts";
 
 const NAME = "kube-apiserver";
 const WARNING =

@@ -1,6 +1,6 @@
-import type { ApiAddresses } from "./bootstrap/index.js";
-import type { Listener } from "./listener/index.js";
-import type { StepAsideGate } from "./step-aside-gate.js";
+import type { ApiAddresses } from "./bootstrap/index.ts";
+import type { Listener } from "./listener/index.ts";
+import type { StepAsideGate } from "./step-aside-gate.ts";
 
 /**
  * Drains an API server: the server steps aside, which means that it stops serving so that its clients move to another API server. The

@@ -1,6 +1,6 @@
-import { failure, type StatusError, tooManyRequests } from "../../kube/meta/index.js";
-import { Slots } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import { failure, type StatusError, tooManyRequests } from "../../kube/meta/index.ts";
+import { Slots } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -12,10 +12,10 @@ import {
   type RequestWork,
   requestInfo,
   whenEnded,
-} from "./chain/index.js";
-import { buildErrorResponse } from "./refused.js";
-import { withUnknownOutcome } from "./store-error.js";
-import { flag } from "./streams/index.js";
+} from "./chain/index.ts";
+import { buildErrorResponse } from "./refused.ts";
+import { withUnknownOutcome } from "./store-error.ts";
+import { flag } from "./streams/index.ts";
 
 /** This header makes Trimast's clients retry on another API server immediately. It is only set for requests that stored nothing. */
 const RETRY_ELSEWHERE_HEADERS = new Map([["trimast-aside", "true"]]);

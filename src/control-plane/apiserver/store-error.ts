@@ -1,5 +1,5 @@
-import { failure, internalError, StatusError, timeout } from "../../kube/meta/index.js";
-import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
+import { failure, internalError, StatusError, timeout } from "../../kube/meta/index.ts";
+import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.ts";
 
 const TRANSIENT_CODES = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost", "leaderChanged", "stopped"];
 const TOO_MANY_REQUESTS = 429;

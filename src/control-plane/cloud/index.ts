@@ -1,9 +1,9 @@
-import { type ControllersOptions, type RunningControllers, runControllers } from "../controllers/index.js";
-import { cloudLifecycleRow } from "./lifecycle/reconcile.js";
-import { cloudNodeRow } from "./nodes/reconcile.js";
-import { cloudRouteRow } from "./routes/reconcile.js";
-import { cloudServiceRow } from "./services/reconcile.js";
-import type { CloudProvider } from "./types.js";
+import { type ControllersOptions, type RunningControllers, runControllers } from "../controllers/index.ts";
+import { cloudLifecycleRow } from "./lifecycle/reconcile.ts";
+import { cloudNodeRow } from "./nodes/reconcile.ts";
+import { cloudRouteRow } from "./routes/reconcile.ts";
+import { cloudServiceRow } from "./services/reconcile.ts";
+import type { CloudProvider } from "./types.ts";
 
 /** Not Kubernetes' name: a cloud's own manager stands for that one, and both may lead. */
 const LEASE = "trimast-cloud-controller-manager";
@@ -19,5 +19,5 @@ export function startCloudControllers(provider: CloudProvider, options: Controll
   return runControllers(rows, { ...options, election: { ...options.election, name: LEASE } });
 }
 
-export { balancerAddressController, ingressAddressController, watchNodeAddons } from "./addresses/reconcile.js";
-export { type HollowAddressesOptions, startHollowAddresses } from "./hollow/index.js";
+export { balancerAddressController, ingressAddressController, watchNodeAddons } from "./addresses/reconcile.ts";
+export { type HollowAddressesOptions, startHollowAddresses } from "./hollow/index.ts";

@@ -1,4 +1,4 @@
-import type { LoadBalancerIngress, Node, NodeAddress, Service } from "../../kube/api/index.js";
+import type { LoadBalancerIngress, Node, NodeAddress, Service } from "../../kube/api/index.ts";
 
 /** What a cluster's machines, networks and balancers come from. A part that a provider lacks has no loop. */
 export interface CloudProvider {

@@ -1,12 +1,12 @@
-import { bootstrapSignerRow } from "./bootstrapsigner/reconcile.js";
-import { type ControllersOptions, type RunningControllers, runControllers } from "./framework/manager.js";
-import { CONTROLLERS } from "./table.js";
+import { bootstrapSignerRow } from "./bootstrapsigner/reconcile.ts";
+import { type ControllersOptions, type RunningControllers, runControllers } from "./framework/manager.ts";
+import { CONTROLLERS } from "./table.ts";
 
-export { type ControllersOptions, type RunningControllers, runControllers } from "./framework/manager.js";
-export type { CertificateSigner, ControllerDefinition } from "./framework/types.js";
-export { STANDALONE_CONTROLLERS } from "./standalone/table.js";
+export { type ControllersOptions, type RunningControllers, runControllers } from "./framework/manager.ts";
+export type { CertificateSigner, ControllerDefinition } from "./framework/types.ts";
+export { STANDALONE_CONTROLLERS } from "./standalone/table.ts";
 
 /** Stands for election and runs all controllers while it leads. */
 export const startControllers = (options: ControllersOptions): RunningControllers =>
   runControllers(options.controllers?.signContent === undefined ? CONTROLLERS : [...CONTROLLERS, bootstrapSignerRow], options);
-export type { MasterNames } from "./framework/types.js";
+export type { MasterNames } from "./framework/types.ts";

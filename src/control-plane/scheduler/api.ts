@@ -1,4 +1,4 @@
-import { type Pod, RESOURCES } from "../../kube/api/index.js";
+import { type Pod, RESOURCES } from "../../kube/api/index.ts";
 import {
   type ApiObject,
   type GroupEventRecorder,
@@ -6,13 +6,13 @@ import {
   isNotFound,
   type RestClient,
   timeText,
-} from "../../kube/client/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { isOver, type PodInfo, podInfo } from "./cycle/index.js";
-import type { Extender } from "./extender.js";
-import { NOTE_MAX } from "./limits.js";
-import { asKube } from "./objects.js";
-import type { VolumeBinder, VolumeWait, VolumeWrites } from "./volume-binder.js";
+} from "../../kube/client/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { isOver, type PodInfo, podInfo } from "./cycle/index.ts";
+import type { Extender } from "./extender.ts";
+import { NOTE_MAX } from "./limits.ts";
+import { asKube } from "./objects.ts";
+import type { VolumeBinder, VolumeWait, VolumeWrites } from "./volume-binder.ts";
 
 interface SchedulerApiOptions {
   readonly client: RestClient;

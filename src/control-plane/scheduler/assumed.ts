@@ -1,4 +1,4 @@
-import type { ApiObject, Lister } from "../../kube/client/index.js";
+import type { ApiObject, Lister } from "../../kube/client/index.ts";
 
 /**
  * Objects as a write of this scheduler will leave them. One counts until an informer shows a later version: then that is the truth, whether the

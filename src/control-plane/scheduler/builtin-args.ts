@@ -1,8 +1,8 @@
-import type { Json } from "../../kube/meta/index.js";
-import { pushAll } from "../../lib/base/index.js";
-import { durationMs, HEAD, notesOn, SchedulerConfigError, Section } from "./config-read.js";
-import type { PreemptionLimits } from "./cycle/index.js";
-import { BIND_VOLUMES_MS, SEARCH_DEVICES_MS_MAX } from "./limits.js";
+import type { Json } from "../../kube/meta/index.ts";
+import { pushAll } from "../../lib/base/index.ts";
+import { durationMs, HEAD, notesOn, SchedulerConfigError, Section } from "./config-read.ts";
+import type { PreemptionLimits } from "./cycle/index.ts";
+import { BIND_VOLUMES_MS, SEARCH_DEVICES_MS_MAX } from "./limits.ts";
 
 /** Arguments of plugins whose function is built into the scheduler, not into a scheduling cycle. */
 export interface BuiltinArgs {

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, parseDuration } from "../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject, parseDuration } from "../../kube/meta/index.ts";
 
 /** A configuration that cannot be used: where, what, and what to write. */
 export class SchedulerConfigError extends Error {

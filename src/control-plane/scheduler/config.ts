@@ -1,12 +1,12 @@
 import { dirname } from "node:path";
-import type { Json } from "../../kube/meta/index.js";
-import { parseStrictYaml } from "../../kube/schema/index.js";
-import { pushAll } from "../../lib/base/index.js";
-import { BUILTIN_ARGS, type BuiltinArgs, DEFAULT_BUILTIN_ARGS } from "./builtin-args.js";
-import { notesOn, SchedulerConfigError, Section } from "./config-read.js";
-import { type CycleOptions, type CyclePlugin, DEFAULT_PLUGINS, type WeightedPlugin } from "./cycle/index.js";
-import { EXTENDER_KEYS, type ExtenderSettings, extenderSettings } from "./extender-settings.js";
-import { FACTORIES, FIT, fitPlugin } from "./plugin-args.js";
+import type { Json } from "../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../kube/schema/index.ts";
+import { pushAll } from "../../lib/base/index.ts";
+import { BUILTIN_ARGS, type BuiltinArgs, DEFAULT_BUILTIN_ARGS } from "./builtin-args.ts";
+import { notesOn, SchedulerConfigError, Section } from "./config-read.ts";
+import { type CycleOptions, type CyclePlugin, DEFAULT_PLUGINS, type WeightedPlugin } from "./cycle/index.ts";
+import { EXTENDER_KEYS, type ExtenderSettings, extenderSettings } from "./extender-settings.ts";
+import { FACTORIES, FIT, fitPlugin } from "./plugin-args.ts";
 
 /** What depends on the profile. */
 export interface Profile extends BuiltinArgs, Pick<CycleOptions, "plugins" | "percentageOfNodes"> {

@@ -1,12 +1,12 @@
-import { type DeviceClass, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.js";
-import { type InformerFactory, isConflict, isNotFound, type RestClient, timeText } from "../../kube/client/index.js";
-import { CLAIM_IN_USE } from "../../kube/meta/index.js";
-import type { Random } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import { DEFAULT_SCHEDULER } from "./config.js";
-import type { PodInfo, Preparation, Release, Reservation } from "./cycle/index.js";
-import type { DeviceMetrics, WaitResult } from "./device-metrics.js";
+import { type DeviceClass, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.ts";
+import { type InformerFactory, isConflict, isNotFound, type RestClient, timeText } from "../../kube/client/index.ts";
+import { CLAIM_IN_USE } from "../../kube/meta/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { DEFAULT_SCHEDULER } from "./config.ts";
+import type { PodInfo, Preparation, Release, Reservation } from "./cycle/index.ts";
+import type { DeviceMetrics, WaitResult } from "./device-metrics.ts";
 import {
   DeviceFinder,
   type DeviceObjects,
@@ -15,9 +15,9 @@ import {
   isOverdue,
   isReserve,
   readinessOf,
-} from "./devices/index.js";
-import { DEVICES_POLL_MS, RESERVE_TRIES_MAX } from "./limits.js";
-import { uuidFrom } from "./uuid.js";
+} from "./devices/index.ts";
+import { DEVICES_POLL_MS, RESERVE_TRIES_MAX } from "./limits.ts";
+import { uuidFrom } from "./uuid.ts";
 
 interface DeviceBinderOptions {
   readonly client: RestClient;

@@ -1,5 +1,5 @@
-import type { ResourceClaim } from "../../kube/api/index.js";
-import { counters, doubling, type Family, HistogramVec } from "../../lib/base/index.js";
+import type { ResourceClaim } from "../../kube/api/index.ts";
+import { counters, doubling, type Family, HistogramVec } from "../../lib/base/index.ts";
 
 /** Upper bounds. Source: kube-scheduler's histogram. */
 const WAIT_SECONDS = doubling(0.1, 14);

@@ -1,15 +1,15 @@
-import { type Pod, RESOURCES } from "../../kube/api/index.js";
-import { type ApiObject, InformerFactory, type RestClient } from "../../kube/client/index.js";
-import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { DEFAULT_PROFILES, type Profiles } from "./config.js";
-import { type Explanation, explain, podInfo } from "./cycle/index.js";
-import { DeviceBinder } from "./device-binder.js";
-import { DeviceMetrics } from "./device-metrics.js";
-import { BIND_DEVICES_MS } from "./limits.js";
-import { asKube } from "./objects.js";
-import { Tracker } from "./tracker.js";
-import { VolumeBinder } from "./volume-binder.js";
+import { type Pod, RESOURCES } from "../../kube/api/index.ts";
+import { type ApiObject, InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { DEFAULT_PROFILES, type Profiles } from "./config.ts";
+import { type Explanation, explain, podInfo } from "./cycle/index.ts";
+import { DeviceBinder } from "./device-binder.ts";
+import { DeviceMetrics } from "./device-metrics.ts";
+import { BIND_DEVICES_MS } from "./limits.ts";
+import { asKube } from "./objects.ts";
+import { Tracker } from "./tracker.ts";
+import { VolumeBinder } from "./volume-binder.ts";
 
 export interface ExplainOptions {
   readonly client: RestClient;

@@ -18,8 +18,8 @@ import {
   search,
   slotsOf,
   startFilters,
-} from "./cycle/index.js";
-import type { Extender } from "./extender.js";
+} from "./cycle/index.ts";
+import type { Extender } from "./extender.ts";
 
 const EXTENDER = "Extender";
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { ClientTls } from "../../lib/http/index.js";
-import { durationMs, SchedulerConfigError, type Section } from "./config-read.js";
-import { EXTENDER_TIMEOUT_MS } from "./limits.js";
+import type { ClientTls } from "../../lib/http/index.ts";
+import { durationMs, SchedulerConfigError, type Section } from "./config-read.ts";
+import { EXTENDER_TIMEOUT_MS } from "./limits.ts";
 
 /** A scheduler extender, called over HTTP. */
 export interface ExtenderSettings {

@@ -1,9 +1,9 @@
-import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../kube/meta/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { answerText, type ClientTls, HttpClient, type Target } from "../../lib/http/index.js";
-import { type Candidate, candidateOf, type NodeInfo, type PodInfo, resourcesNamed } from "./cycle/index.js";
-import type { ExtenderSettings } from "./extender-settings.js";
-import { EXTENDER_ANSWER_BYTES_MAX, EXTENDER_SCORE_MAX } from "./limits.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../kube/meta/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { answerText, type ClientTls, HttpClient, type Target } from "../../lib/http/index.ts";
+import { type Candidate, candidateOf, type NodeInfo, type PodInfo, resourcesNamed } from "./cycle/index.ts";
+import type { ExtenderSettings } from "./extender-settings.ts";
+import { EXTENDER_ANSWER_BYTES_MAX, EXTENDER_SCORE_MAX } from "./limits.ts";
 
 /** What an extender said of nodes that passed all filters. */
 interface ExtenderVerdict {

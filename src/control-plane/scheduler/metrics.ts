@@ -1,5 +1,5 @@
-import { counter, counters, doubling, type Family, gauge, Histogram, HistogramVec, histograms } from "../../lib/base/index.js";
-import type { SchedulingQueue } from "./queue.js";
+import { counter, counters, doubling, type Family, gauge, Histogram, HistogramVec, histograms } from "../../lib/base/index.ts";
+import type { SchedulingQueue } from "./queue.ts";
 
 /** Upper bounds. Source: kube-scheduler's histograms. */
 const ATTEMPT_SECONDS = doubling(0.001, 15);

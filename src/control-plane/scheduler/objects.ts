@@ -1,10 +1,10 @@
-import { RESOURCES, type Service, type VolumeAttachment } from "../../kube/api/index.js";
-import { type ApiObject, controllerOf, type InformerFactory, type Lister } from "../../kube/client/index.js";
-import { encodeJson, type KubeObject, type LabelSelector } from "../../kube/meta/index.js";
-import { type BudgetShape, type ClusterObjects, type Labels, type PodInfo, selectorOf } from "./cycle/index.js";
-import type { DeviceFinder } from "./devices/index.js";
-import type { StorageKind } from "./hints/index.js";
-import type { VolumeBinder } from "./volume-binder.js";
+import { RESOURCES, type Service, type VolumeAttachment } from "../../kube/api/index.ts";
+import { type ApiObject, controllerOf, type InformerFactory, type Lister } from "../../kube/client/index.ts";
+import { encodeJson, type KubeObject, type LabelSelector } from "../../kube/meta/index.ts";
+import { type BudgetShape, type ClusterObjects, type Labels, type PodInfo, selectorOf } from "./cycle/index.ts";
+import type { DeviceFinder } from "./devices/index.ts";
+import type { StorageKind } from "./hints/index.ts";
+import type { VolumeBinder } from "./volume-binder.ts";
 
 export const asKube = (object: ApiObject): KubeObject => object as unknown as KubeObject;
 const found = (object: ApiObject | undefined): KubeObject | undefined => (object === undefined ? undefined : asKube(object));

@@ -1,5 +1,5 @@
-import type { Json } from "../../kube/meta/index.js";
-import { HEAD, SchedulerConfigError, Section } from "./config-read.js";
+import type { Json } from "../../kube/meta/index.ts";
+import { HEAD, SchedulerConfigError, Section } from "./config-read.ts";
 import {
   balancedAllocation,
   type CyclePlugin,
@@ -10,7 +10,7 @@ import {
   podTopologySpread,
   type ResourceWeight,
   type ScoringStrategy,
-} from "./cycle/index.js";
+} from "./cycle/index.ts";
 
 /** Makes a plugin from the arguments of a profile's pluginConfig. `ignored`: resources that extenders account for. */
 type PluginFactory = (args: Json, path: string, ignored: readonly string[]) => CyclePlugin;

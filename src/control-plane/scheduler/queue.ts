@@ -1,7 +1,7 @@
-import { backoffMs, Heap } from "../../lib/base/index.js";
-import type { Clock, Timer } from "../../lib/host/index.js";
-import type { PodInfo } from "./cycle/index.js";
-import { type ClusterEvent, type HintContext, mayHelp } from "./hints/index.js";
+import { backoffMs, Heap } from "../../lib/base/index.ts";
+import type { Clock, Timer } from "../../lib/host/index.ts";
+import type { PodInfo } from "./cycle/index.ts";
+import { type ClusterEvent, type HintContext, mayHelp } from "./hints/index.ts";
 import {
   BACKOFF_INITIAL_MS,
   BACKOFF_MAX_MS,
@@ -9,7 +9,7 @@ import {
   STALE_PLACES_MAX,
   UNSCHEDULABLE_FLUSH_MS,
   UNSCHEDULABLE_MAX_MS,
-} from "./limits.js";
+} from "./limits.ts";
 
 /** A pod that waits for a node. */
 export interface QueuedPod {

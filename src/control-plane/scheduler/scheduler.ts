@@ -1,8 +1,8 @@
-import type { InformerFactory } from "../../kube/client/index.js";
-import type { Family, Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import type { SchedulerApi } from "./api.js";
-import { DEFAULT_SCHEDULER, type Profile, type Profiles } from "./config.js";
+import type { InformerFactory } from "../../kube/client/index.ts";
+import type { Family, Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import type { SchedulerApi } from "./api.ts";
+import { DEFAULT_SCHEDULER, type Profile, type Profiles } from "./config.ts";
 import {
   type CycleOptions,
   type Diagnosis,
@@ -18,16 +18,16 @@ import {
   preemptionCandidates,
   rejectionsByName,
   schedule,
-} from "./cycle/index.js";
-import type { DeviceBinder } from "./device-binder.js";
-import { preemptWith, scheduleWith } from "./extended-cycle.js";
-import { Extender } from "./extender.js";
-import { BIND_VOLUMES_MS, CYCLES_TURN_MS, WRITES_MAX } from "./limits.js";
-import type { Result, SchedulerMetrics } from "./metrics.js";
-import { Preemptions } from "./preemptions.js";
-import { type QueuedPod, SchedulingQueue } from "./queue.js";
-import { Tracker } from "./tracker.js";
-import type { VolumeBinder, VolumeWrites } from "./volume-binder.js";
+} from "./cycle/index.ts";
+import type { DeviceBinder } from "./device-binder.ts";
+import { preemptWith, scheduleWith } from "./extended-cycle.ts";
+import { Extender } from "./extender.ts";
+import { BIND_VOLUMES_MS, CYCLES_TURN_MS, WRITES_MAX } from "./limits.ts";
+import type { Result, SchedulerMetrics } from "./metrics.ts";
+import { Preemptions } from "./preemptions.ts";
+import { type QueuedPod, SchedulingQueue } from "./queue.ts";
+import { Tracker } from "./tracker.ts";
+import type { VolumeBinder, VolumeWrites } from "./volume-binder.ts";
 
 interface SchedulerOptions {
   readonly informers: InformerFactory;

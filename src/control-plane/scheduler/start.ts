@@ -1,10 +1,10 @@
-import { type ElectionOptions, InformerFactory, LeaseElection, type RestClient, SeriesEventRecorder } from "../../kube/client/index.js";
-import type { Family, Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { DEFAULT_PROFILES, DEFAULT_SCHEDULER, type Profiles } from "./config.js";
-import { DeviceMetrics } from "./device-metrics.js";
-import { SchedulerMetrics } from "./metrics.js";
-import { prepareTerm, type Term } from "./term.js";
+import { type ElectionOptions, InformerFactory, LeaseElection, type RestClient, SeriesEventRecorder } from "../../kube/client/index.ts";
+import type { Family, Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { DEFAULT_PROFILES, DEFAULT_SCHEDULER, type Profiles } from "./config.ts";
+import { DeviceMetrics } from "./device-metrics.ts";
+import { SchedulerMetrics } from "./metrics.ts";
+import { prepareTerm, type Term } from "./term.ts";
 
 export interface SchedulerStart {
   /** As system:kube-scheduler. */

@@ -1,14 +1,14 @@
-import type { Fence, GroupEventRecorder, InformerFactory, RestClient } from "../../kube/client/index.js";
-import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { SchedulerApi } from "./api.js";
-import type { Profiles } from "./config.js";
-import { DeviceBinder } from "./device-binder.js";
-import type { DeviceMetrics } from "./device-metrics.js";
-import { BIND_DEVICES_MS } from "./limits.js";
-import type { SchedulerMetrics } from "./metrics.js";
-import { Scheduler } from "./scheduler.js";
-import { VolumeBinder } from "./volume-binder.js";
+import type { Fence, GroupEventRecorder, InformerFactory, RestClient } from "../../kube/client/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { SchedulerApi } from "./api.ts";
+import type { Profiles } from "./config.ts";
+import { DeviceBinder } from "./device-binder.ts";
+import type { DeviceMetrics } from "./device-metrics.ts";
+import { BIND_DEVICES_MS } from "./limits.ts";
+import type { SchedulerMetrics } from "./metrics.ts";
+import { Scheduler } from "./scheduler.ts";
+import { VolumeBinder } from "./volume-binder.ts";
 
 /** The parts that outlive a term. None of them holds a decision. */
 interface LastingParts {

@@ -1,11 +1,11 @@
-import { type DeviceClass, type PodStatus, RESOURCES, type ResourceClaim } from "../../kube/api/index.js";
-import type { ApiObject, Handlers, InformerFactory, Resource } from "../../kube/client/index.js";
-import { equalJson, type Json, type KubeObject } from "../../kube/meta/index.js";
-import { Cluster, isOver, type PodInfo, podInfo } from "./cycle/index.js";
-import type { DeviceFinder } from "./devices/index.js";
-import { aspectsOf, type ClusterEvent, type StorageKind } from "./hints/index.js";
-import { asKube, clusterObjects, STORAGE } from "./objects.js";
-import type { VolumeBinder } from "./volume-binder.js";
+import { type DeviceClass, type PodStatus, RESOURCES, type ResourceClaim } from "../../kube/api/index.ts";
+import type { ApiObject, Handlers, InformerFactory, Resource } from "../../kube/client/index.ts";
+import { equalJson, type Json, type KubeObject } from "../../kube/meta/index.ts";
+import { Cluster, isOver, type PodInfo, podInfo } from "./cycle/index.ts";
+import type { DeviceFinder } from "./devices/index.ts";
+import { aspectsOf, type ClusterEvent, type StorageKind } from "./hints/index.ts";
+import { asKube, clusterObjects, STORAGE } from "./objects.ts";
+import type { VolumeBinder } from "./volume-binder.ts";
 
 interface TrackerParts {
   readonly informers: InformerFactory;

@@ -1,4 +1,4 @@
-import type { Random } from "../../lib/base/index.js";
+import type { Random } from "../../lib/base/index.ts";
 
 /** A UUID of version 4 from the scheduler's own random numbers, so that a simulation repeats it. */
 export function uuidFrom(random: Random): string {

@@ -1,10 +1,10 @@
-import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "../../kube/api/index.js";
-import type { InformerFactory, Lister, RestClient } from "../../kube/client/index.js";
-import { boundVolume, SELECTED_NODE, unboundVolume } from "../../kube/volumes/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import { Assumed } from "./assumed.js";
-import { type BeforeBinding, checkBinding, type NodeInfo, type Preparation, type ShownVolumes } from "./cycle/index.js";
+import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "../../kube/api/index.ts";
+import type { InformerFactory, Lister, RestClient } from "../../kube/client/index.ts";
+import { boundVolume, SELECTED_NODE, unboundVolume } from "../../kube/volumes/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { Assumed } from "./assumed.ts";
+import { type BeforeBinding, checkBinding, type NodeInfo, type Preparation, type ShownVolumes } from "./cycle/index.ts";
 
 const CLAIM_POLL_MS = 100;
 const claimKey = ({ namespace, claim }: BeforeBinding): string => `${namespace}/${claim}`;

@@ -1,6 +1,6 @@
 import { constants, gunzipSync, gzipSync } from "node:zlib";
-import { asBuffer, type Bytes } from "../../lib/base/index.js";
-import { BLOCK_BYTES_MAX } from "./limits.js";
+import { asBuffer, type Bytes } from "../../lib/base/index.ts";
+import { BLOCK_BYTES_MAX } from "./limits.ts";
 
 /**
  * A block is a gzip member, so that `gunzip` reads the whole file. An extra field in its header (RFC 1952 2.3.1.1) has the member's length: the

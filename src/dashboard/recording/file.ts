@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import type { ReadAt } from "./reader.js";
+import type { ReadAt } from "./reader.ts";
 
 /** A recording on disk; it is never read whole. */
 export function openRecording(file: string): { readonly read: ReadAt; close(): void } {

@@ -1,5 +1,5 @@
-import { isStoredSecret } from "../../kube/secrets/index.js";
-import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
+import { isStoredSecret } from "../../kube/secrets/index.ts";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.ts";
 import {
   type CallContext,
   type EtcdApi,
@@ -7,10 +7,10 @@ import {
   rangeRequest,
   type WatchEvent,
   type WatchResponse,
-} from "../../store/etcd/api/index.js";
-import { AGAIN_MS, BEGINNINGS_MAX, PAGE_KEYS, VALUE_BYTES_MAX } from "./limits.js";
-import type { Recorded } from "./records.js";
-import { withoutValues, withRedactedMessages } from "./secrets.js";
+} from "../../store/etcd/api/index.ts";
+import { AGAIN_MS, BEGINNINGS_MAX, PAGE_KEYS, VALUE_BYTES_MAX } from "./limits.ts";
+import type { Recorded } from "./records.ts";
+import { withoutValues, withRedactedMessages } from "./secrets.ts";
 
 export interface HistoryParts {
   readonly etcd: EtcdApi;

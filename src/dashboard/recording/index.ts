@@ -1,5 +1,5 @@
-export { openRecording } from "./file.js";
-export { HistoryRecorder } from "./history.js";
-export { type Ending, fromBytes, type ReadAt, RecordingUnreadable, readRecording } from "./reader.js";
-export type { ChangeRecord, KeyRecord, Recorded, Start } from "./records.js";
-export { RecordingWriter } from "./writer.js";
+export { openRecording } from "./file.ts";
+export { HistoryRecorder } from "./history.ts";
+export { type Ending, fromBytes, type ReadAt, RecordingUnreadable, readRecording } from "./reader.ts";
+export type { ChangeRecord, KeyRecord, Recorded, Start } from "./records.ts";
+export { RecordingWriter } from "./writer.ts";

@@ -1,9 +1,9 @@
 import { Packr } from "msgpackr";
-import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
-import { BLOCK_HEAD_BYTES, blockBytes, readBlock } from "./blocks.js";
-import { FORMAT_VERSION } from "./limits.js";
-import { type Recorded, recordOf, type Start } from "./records.js";
-import { isBounded } from "./scan.js";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.ts";
+import { BLOCK_HEAD_BYTES, blockBytes, readBlock } from "./blocks.ts";
+import { FORMAT_VERSION } from "./limits.ts";
+import { type Recorded, recordOf, type Start } from "./records.ts";
+import { isBounded } from "./scan.ts";
 
 /** The file is no recording, or of a newer format. */
 export class RecordingUnreadable extends Error {

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../lib/base/index.js";
-import { VALUES_MAX } from "./limits.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { VALUES_MAX } from "./limits.ts";
 
 /** Bytes behind the first one, by the first one: of a number, or of the length of what follows. 0xc0 is the first. */
 const NUMBER_BYTES: Readonly<Record<number, number>> = {

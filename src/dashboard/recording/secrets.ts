@@ -1,5 +1,5 @@
-import { SecretValues } from "../../kube/secrets/index.js";
-import { asBuffer, type Bytes, encodeJson, isRecord, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
+import { SecretValues } from "../../kube/secrets/index.ts";
+import { asBuffer, type Bytes, encodeJson, isRecord, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

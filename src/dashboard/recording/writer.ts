@@ -1,8 +1,8 @@
 import { Packr } from "msgpackr";
-import { type Bytes, concatBytes } from "../../lib/base/index.js";
-import { writeBlock } from "./blocks.js";
-import { BLOCK_BYTES, FORMAT_VERSION } from "./limits.js";
-import type { Recorded, Start } from "./records.js";
+import { type Bytes, concatBytes } from "../../lib/base/index.ts";
+import { writeBlock } from "./blocks.ts";
+import { BLOCK_BYTES, FORMAT_VERSION } from "./limits.ts";
+import type { Recorded, Start } from "./records.ts";
 
 /** Plain MessagePack without extensions: maps, texts, numbers and bytes. */
 const PACKR = new Packr({ useRecords: false, variableMapSize: true });

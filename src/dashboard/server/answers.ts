@@ -1,5 +1,5 @@
-import { encodeJson, utf8 } from "../../lib/base/index.js";
-import type { HttpResponse } from "../../lib/http/types.js";
+import { encodeJson, utf8 } from "../../lib/base/index.ts";
+import type { HttpResponse } from "../../lib/http/types.ts";
 
 /** Browsers may neither guess another type, nor show the page in a frame of another one, nor keep what belongs to a session. */
 const ALWAYS: readonly (readonly [string, string])[] = [

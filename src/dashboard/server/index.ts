@@ -1,3 +1,3 @@
-export type { Access, EndedSessions } from "./door/index.js";
-export type { Source, Sources } from "./feeds/index.js";
-export { Dashboard, type DashboardParts } from "./server.js";
+export type { Access, EndedSessions } from "./door/index.ts";
+export type { Source, Sources } from "./feeds/index.ts";
+export { Dashboard, type DashboardParts } from "./server.ts";

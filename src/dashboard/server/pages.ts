@@ -1,6 +1,6 @@
 import { extname } from "node:path";
-import type { HttpResponse } from "../../lib/http/types.js";
-import { answer } from "./answers.js";
+import type { HttpResponse } from "../../lib/http/types.ts";
+import { answer } from "./answers.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",

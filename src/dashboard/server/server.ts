@@ -1,11 +1,11 @@
-import type { ApiRequest, ApiResponse } from "../../control-plane/apiserver/index.js";
-import type { HttpResponse, IncomingRequest } from "../../lib/http/types.js";
-import { judgePage } from "../../lib/wire/http/index.js";
-import { jsonAnswer, refusal } from "./answers.js";
-import { Door, type DoorParts } from "./door/index.js";
-import { type FeedParts, Feeds } from "./feeds/index.js";
-import { Pages } from "./pages.js";
-import { endWithSession } from "./session-streams.js";
+import type { ApiRequest, ApiResponse } from "../../control-plane/apiserver/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../lib/http/types.ts";
+import { judgePage } from "../../lib/wire/http/index.ts";
+import { jsonAnswer, refusal } from "./answers.ts";
+import { Door, type DoorParts } from "./door/index.ts";
+import { type FeedParts, Feeds } from "./feeds/index.ts";
+import { Pages } from "./pages.ts";
+import { endWithSession } from "./session-streams.ts";
 
 export interface DashboardParts extends Omit<DoorParts, "ask">, Omit<FeedParts, "ask" | "accessOf"> {
   /** The files of the built page, by their relative paths. */

@@ -1,5 +1,5 @@
-import type { IncomingRequest, StreamResponse } from "../../lib/http/types.js";
-import { FEED_LIMITS } from "./feed/index.js";
+import type { IncomingRequest, StreamResponse } from "../../lib/http/types.ts";
+import { FEED_LIMITS } from "./feed/index.ts";
 
 /** Makes a feed, a watch or a terminal end when its session does, because the user signed out, or lost the credential or the right. */
 export function endWithSession(request: IncomingRequest, response: StreamResponse, isValid: () => Promise<boolean>): StreamResponse {

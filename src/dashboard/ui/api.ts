@@ -1,5 +1,5 @@
-import { bigintIfAltered, parseJson } from "../../lib/base/json/index.js";
-import { checkSession, headers } from "./session.js";
+import { bigintIfAltered, parseJson } from "../../lib/base/json/index.ts";
+import { checkSession, headers } from "./session.ts";
 
 /** A field that the API does not accept, and why. */
 export interface Cause {

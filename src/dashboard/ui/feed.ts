@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
-import { FEED_LIMITS, FEED_PROTOCOL, packed, type ToMaster, type ToPage, type Topic, type Topics, unpacked } from "../server/feed/index.js";
-import { checkSession, secret } from "./session.js";
+import { FEED_LIMITS, FEED_PROTOCOL, packed, type ToMaster, type ToPage, type Topic, type Topics, unpacked } from "../server/feed/index.ts";
+import { checkSession, secret } from "./session.ts";
 
 export interface Follower<T extends Topic> {
   readonly data: (data: Topics[T]["data"]) => void;

@@ -1,6 +1,6 @@
 import { render } from "preact";
-import { startSession } from "./session.js";
-import { Shell } from "./shell/shell.jsx";
+import { startSession } from "./session.ts";
+import { Shell } from "./shell/shell.tsx";
 import "./style.css";
 
 startSession();

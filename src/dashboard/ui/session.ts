@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { encodeJson } from "../../lib/base/json/index.js";
-import { discardDrafts } from "./parts/drafts.js";
-import { showNotice } from "./parts/notices.jsx";
+import { encodeJson } from "../../lib/base/json/index.ts";
+import { discardDrafts } from "./parts/drafts.ts";
+import { showNotice } from "./parts/notices.tsx";
 
 /** The half of the session that only this page knows; the browser sends the other one, a cookie, by itself. */
 const KEPT = "trimast-page";

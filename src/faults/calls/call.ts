@@ -1,4 +1,4 @@
-import type { Side } from "../table/index.js";
+import type { Side } from "../table/index.ts";
 
 /** Says whose connection this is. */
 export interface Party {

@@ -1,4 +1,4 @@
-import { type Call, CONNECTING, type Outcome, type Party, toPartyKey } from "./call.js";
+import { type Call, CONNECTING, type Outcome, type Party, toPartyKey } from "./call.ts";
 
 /** An ordinary handshake is no call, so that the counts agree with a client's own. */
 const RECORDED_WAIT_MS_MIN = 500;

@@ -1,8 +1,8 @@
-import { PREFACE } from "../../lib/wire/http2/index.js";
-import type { Call } from "./call.js";
-import { Http1Follower } from "./http1.js";
-import { Http2Follower } from "./http2.js";
-import { type CallContext, OpenCalls, type ProtocolFollower } from "./open-calls.js";
+import { PREFACE } from "../../lib/wire/http2/index.ts";
+import type { Call } from "./call.ts";
+import { Http1Follower } from "./http1.ts";
+import { Http2Follower } from "./http2.ts";
+import { type CallContext, OpenCalls, type ProtocolFollower } from "./open-calls.ts";
 
 /** The preface of HTTP/2 begins with "PRI", which no HTTP/1.1 request does, so three bytes identify the protocol. */
 const DECIDING_BYTES = 3;

@@ -1,4 +1,4 @@
-import { FLAG, FRAME, FRAME_HEADER_BYTES, type HeaderList, HpackDecoder } from "../../lib/wire/http2/index.js";
+import { FLAG, FRAME, FRAME_HEADER_BYTES, type HeaderList, HpackDecoder } from "../../lib/wire/http2/index.ts";
 
 /** These limits exceed those of the masters, so that the relay can follow whatever a master accepts or sends. */
 const HEADER_BYTES_MAX = 4 * 1024 * 1024;

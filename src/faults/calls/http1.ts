@@ -1,7 +1,7 @@
-import { latin1 } from "../../lib/base/index.js";
-import { BodyReader } from "../../lib/wire/http1/index.js";
-import { classifyRequest, isHttpFailure } from "./methods.js";
-import type { OpenCall, OpenCalls, ProtocolFollower } from "./open-calls.js";
+import { latin1 } from "../../lib/base/index.ts";
+import { BodyReader } from "../../lib/wire/http1/index.ts";
+import { classifyRequest, isHttpFailure } from "./methods.ts";
+import type { OpenCall, OpenCalls, ProtocolFollower } from "./open-calls.ts";
 
 const HEAD_CHARS_MAX = 2 * 1024 * 1024;
 const LINE_FEED = 10;

@@ -1,8 +1,8 @@
-import { type HeaderList, PREFACE } from "../../lib/wire/http2/index.js";
-import type { Outcome } from "./call.js";
-import { FrameReader } from "./frames.js";
-import { type CallKind, classifyRequest, isGrpcFailure, isHttpFailure } from "./methods.js";
-import type { OpenCall, OpenCalls, ProtocolFollower } from "./open-calls.js";
+import { type HeaderList, PREFACE } from "../../lib/wire/http2/index.ts";
+import type { Outcome } from "./call.ts";
+import { FrameReader } from "./frames.ts";
+import { type CallKind, classifyRequest, isGrpcFailure, isHttpFailure } from "./methods.ts";
+import type { OpenCall, OpenCalls, ProtocolFollower } from "./open-calls.ts";
 
 const MESSAGE_PREFIX_BYTES = 5;
 const HTTP_FINAL_STATUS_MIN = 200;

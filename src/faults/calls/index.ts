@@ -8,6 +8,6 @@ export {
   toCallerKey,
   toPartyKey,
   waitOf,
-} from "./call.js";
-export { type Attempt, ConnectionWaits } from "./connecting.js";
-export { ConnectionFollower } from "./connection.js";
+} from "./call.ts";
+export { type Attempt, ConnectionWaits } from "./connecting.ts";
+export { ConnectionFollower } from "./connection.ts";

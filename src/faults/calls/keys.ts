@@ -1,5 +1,5 @@
-import { latin1, utf8Text } from "../../lib/base/index.js";
-import { KEY_BYTES_MAX } from "../table/index.js";
+import { latin1, utf8Text } from "../../lib/base/index.ts";
+import { KEY_BYTES_MAX } from "../table/index.ts";
 
 // Finds the first key of a request to the store. Only the beginning of the body is available, so a real decoder would reject it.
 

@@ -1,5 +1,5 @@
-import { PROBE_KEY, type Side } from "../table/index.js";
-import type { Call, Expectation } from "./call.js";
+import { PROBE_KEY, type Side } from "../table/index.ts";
+import type { Call, Expectation } from "./call.ts";
 
 const TEXT_CHARS_MAX = 120;
 /** DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL and UNAVAILABLE. */

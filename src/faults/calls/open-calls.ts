@@ -1,7 +1,7 @@
-import { NO_BYTES } from "../../lib/base/index.js";
-import type { Call, Outcome, Party } from "./call.js";
-import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "./keys.js";
-import { type CallKind, isProbe } from "./methods.js";
+import { NO_BYTES } from "../../lib/base/index.ts";
+import type { Call, Outcome, Party } from "./call.ts";
+import { BODY_BYTES_MAX, findStoreKey, nameStoreMethod } from "./keys.ts";
+import { type CallKind, isProbe } from "./methods.ts";
 
 export interface OpenCall {
   readonly kind: CallKind;

@@ -1,5 +1,5 @@
-import { assertDefined, type Random } from "../../lib/base/index.js";
-import type { ClientId } from "../findings/index.js";
+import { assertDefined, type Random } from "../../lib/base/index.ts";
+import type { ClientId } from "../findings/index.ts";
 
 // Defines the faults that a chaos test injects into masters (control-plane processes, each with one etcd-compatible
 // store member). An `Attack` is a kind of fault together with a way to choose its victims. `nemesis.ts` performs them

@@ -1,5 +1,5 @@
-import { type AcknowledgedChange, ChangeIndex } from "./change-index.js";
-import type { ChangesPage, RevisionRange } from "./changes.js";
+import { type AcknowledgedChange, ChangeIndex } from "./change-index.ts";
+import type { ChangesPage, RevisionRange } from "./changes.ts";
 
 // Detects lost writes during a chaos test, which kills, pauses and partitions masters (control-plane processes). The masters record each
 // write that they acknowledge to a client, with its revision. The audit counts such a write as lost in two cases:

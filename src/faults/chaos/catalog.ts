@@ -1,4 +1,4 @@
-import type { FaultPeriod } from "../findings/index.js";
+import type { FaultPeriod } from "../findings/index.ts";
 import {
   CHAOS_FAULTS,
   type ChaosFaultName,
@@ -8,15 +8,15 @@ import {
   getVerbDefinition,
   isServiceVerb,
   listChaosFaults,
-} from "../table/index.js";
-import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, silentAttack, slowAttack } from "./attacks.js";
-import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.js";
-import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.js";
-import type { FaultRecord } from "./nemesis.js";
-import { createRollingRestart, createStopAttack } from "./planned-attacks.js";
-import { createServiceAttack } from "./service-attacks.js";
-import type { Stage } from "./stage.js";
-import { chooseNamedVictims, describeVictims } from "./victims.js";
+} from "../table/index.ts";
+import { type Attack, killAttack, MINORITY_ATTACKS, partitionAttack, pauseAttack, silentAttack, slowAttack } from "./attacks.ts";
+import { COMPACTION, createClientAttack, LEASE_LOSS, LOST_RESPONSE, OVERLOAD, WATCH_DROP } from "./client-attacks.ts";
+import { createFailoverAttack, createOutageAttack, type LongAttack } from "./long-attacks.ts";
+import type { FaultRecord } from "./nemesis.ts";
+import { createRollingRestart, createStopAttack } from "./planned-attacks.ts";
+import { createServiceAttack } from "./service-attacks.ts";
+import type { Stage } from "./stage.ts";
+import { chooseNamedVictims, describeVictims } from "./victims.ts";
 
 // Gives each name of `trimast run --chaos --faults`, which `../table/named.ts` lists, its attack.
 

@@ -1,5 +1,5 @@
-import { utf8 } from "../../lib/base/index.js";
-import { KEY_BYTES_MAX, type ObjectVersion, type Side } from "../table/index.js";
+import { utf8 } from "../../lib/base/index.ts";
+import { KEY_BYTES_MAX, type ObjectVersion, type Side } from "../table/index.ts";
 
 /** A change that a master (control-plane process) acknowledged to a client, as recorded in its request log. */
 export interface AcknowledgedChange extends ObjectVersion {

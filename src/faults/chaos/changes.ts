@@ -1,6 +1,6 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.js";
-import type { Change } from "./change-index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.ts";
+import type { Change } from "./change-index.ts";
 
 // Reads a range of revisions from a store member by watching all keys. Chaos tests compare this history with the writes
 // that were acknowledged to clients.

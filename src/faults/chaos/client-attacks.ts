@@ -1,8 +1,8 @@
-import { type ClientId, RETURN_MS, toClientKey, toFaultId } from "../findings/index.js";
-import { type ClientFault, isReplicaUser } from "../table/index.js";
-import { type FaultOutcome, toOutcome } from "./attacks.js";
-import type { LongAttack } from "./long-attacks.js";
-import { type Stage, Targets, waitFor } from "./stage.js";
+import { type ClientId, RETURN_MS, toClientKey, toFaultId } from "../findings/index.ts";
+import { type ClientFault, isReplicaUser } from "../table/index.ts";
+import { type FaultOutcome, toOutcome } from "./attacks.ts";
+import type { LongAttack } from "./long-attacks.ts";
+import { type Stage, Targets, waitFor } from "./stage.ts";
 
 // Defines the attacks that leave the masters running. Each is a script of faults from the table of client faults, and is played for
 // all of its clients at the same time.

@@ -1,5 +1,5 @@
-export { type Attack, type FaultOutcome, killAttack, type Masters, MINORITY_ATTACKS, shuffle } from "./attacks.js";
-export { type AuditResult, WriteAudit } from "./audit.js";
+export { type Attack, type FaultOutcome, killAttack, type Masters, MINORITY_ATTACKS, shuffle } from "./attacks.ts";
+export { type AuditResult, WriteAudit } from "./audit.ts";
 export {
   AIMED_FAULT_NAMES,
   createAttacks,
@@ -11,10 +11,10 @@ export {
   SHORT_FAULT_NAMES,
   toFaultPeriod,
   toFlagName,
-} from "./catalog.js";
-export { type AcknowledgedChange, type Change, ChangeIndex } from "./change-index.js";
-export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
-export { type Coverage, type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.js";
-export { findProcesses, HOLDER, ServiceCheck } from "./service-attacks.js";
-export type { ServiceProcess, Services, Stage } from "./stage.js";
-export { chooseNamedVictims, formatVictims, VICTIM_ROLES, VICTIM_SEPARATOR } from "./victims.js";
+} from "./catalog.ts";
+export { type AcknowledgedChange, type Change, ChangeIndex } from "./change-index.ts";
+export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.ts";
+export { type Coverage, type FaultRecord, faultsDuring, type Gap, Nemesis, type NemesisOptions } from "./nemesis.ts";
+export { findProcesses, HOLDER, ServiceCheck } from "./service-attacks.ts";
+export type { ServiceProcess, Services, Stage } from "./stage.ts";
+export { chooseNamedVictims, formatVictims, VICTIM_ROLES, VICTIM_SEPARATOR } from "./victims.ts";

@@ -8,10 +8,10 @@ import {
   type Use,
   WAKE_MS,
   type WaitCheck,
-} from "../findings/index.js";
-import type { Side } from "../table/index.js";
-import { type Attack, killAttack, partitionAttack, pauseAttack, toOutcome } from "./attacks.js";
-import { type Stage, Targets, waitFor } from "./stage.js";
+} from "../findings/index.ts";
+import type { Side } from "../table/index.ts";
+import { type Attack, killAttack, partitionAttack, pauseAttack, toOutcome } from "./attacks.ts";
+import { type Stage, Targets, waitFor } from "./stage.ts";
 
 // Makes the attacks on masters outlast a client's timers. Each is a short attack whose wait is replaced.
 

@@ -1,6 +1,6 @@
-import type { Random } from "../../lib/base/index.js";
-import type { Effect } from "../table/index.js";
-import { type Attack, type FaultOutcome, type Masters, shuffle } from "./attacks.js";
+import type { Random } from "../../lib/base/index.ts";
+import type { Effect } from "../table/index.ts";
+import { type Attack, type FaultOutcome, type Masters, shuffle } from "./attacks.ts";
 
 // Schedules the faults of a chaos test. As in Jepsen, the nemesis is the part of the test that injects faults while
 // clients use the cluster.

@@ -1,5 +1,5 @@
-import type { Attack, ChooseVictims } from "./attacks.js";
-import type { Stage } from "./stage.js";
+import type { Attack, ChooseVictims } from "./attacks.ts";
+import type { Stage } from "./stage.ts";
 
 // Defines the changes that operators make on purpose. A master then sends its clients away, and a correct client sees no failed call.
 

@@ -1,7 +1,7 @@
-import { type LockHolder, RETURN_MS, type Use, WAKE_MS } from "../findings/index.js";
-import { formatShortDuration, type ServiceVerb, toInstance, toProcessName } from "../table/index.js";
-import type { Attack, FaultOutcome } from "./attacks.js";
-import { type ServiceProcess, type Stage, Targets, waitFor } from "./stage.js";
+import { type LockHolder, RETURN_MS, type Use, WAKE_MS } from "../findings/index.ts";
+import { formatShortDuration, type ServiceVerb, toInstance, toProcessName } from "../table/index.ts";
+import type { Attack, FaultOutcome } from "./attacks.ts";
+import { type ServiceProcess, type Stage, Targets, waitFor } from "./stage.ts";
 
 // Defines the faults that hit one process of the application while all masters serve, such as "pause@worker" or "kill@holder".
 

@@ -1,5 +1,5 @@
-import type { ClientObserver } from "../findings/index.js";
-import type { ClientFault, ServiceVerb } from "../table/index.js";
+import type { ClientObserver } from "../findings/index.ts";
+import type { ClientFault, ServiceVerb } from "../table/index.ts";
 
 /** One process of the application, with an identity of its own. */
 export interface ServiceProcess {

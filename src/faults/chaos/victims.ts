@@ -1,8 +1,8 @@
-import { assertDefined } from "../../lib/base/index.js";
-import { toProcessName } from "../table/index.js";
-import type { AttackContext } from "./attacks.js";
-import type { FaultRecord } from "./nemesis.js";
-import type { Stage } from "./stage.js";
+import { assertDefined } from "../../lib/base/index.ts";
+import { toProcessName } from "../table/index.ts";
+import type { AttackContext } from "./attacks.ts";
+import type { FaultRecord } from "./nemesis.ts";
+import type { Stage } from "./stage.ts";
 
 // A fault can name its victims, as in "kill@leader" or "pause@m1+m3", so that a printed command plays the same fault again.
 

@@ -1,6 +1,6 @@
-import { type ClientEvent, type ClientsReport, type FaultView, isWriteError, type Side, type WatchView } from "../table/index.js";
-import { MisconductDetector } from "./conduct.js";
-import type { Misconduct } from "./misconduct.js";
+import { type ClientEvent, type ClientsReport, type FaultView, isWriteError, type Side, type WatchView } from "../table/index.ts";
+import { MisconductDetector } from "./conduct.ts";
+import type { Misconduct } from "./misconduct.ts";
 
 // Merges the reports of the masters (control-plane processes) about client activity into one summary for each user, which
 // the CLI and the dashboard show. A summary includes the client's misconduct: incorrect API use, such as retrying without backoff.

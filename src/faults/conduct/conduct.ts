@@ -1,9 +1,9 @@
-import type { ClientEvent } from "../table/index.js";
-import { BackoffJudge, RETRIES_MAX } from "./backoff.js";
-import { LeaderElectionCheck, type LeaseState } from "./leader-election.js";
-import { type EventOf, formatObjectPath, type Misconduct, type MisconductDetails } from "./misconduct.js";
-import { StaleWriteCheck } from "./stale-writes.js";
-import { WatchResumptionCheck } from "./watch-resumption.js";
+import type { ClientEvent } from "../table/index.ts";
+import { BackoffJudge, RETRIES_MAX } from "./backoff.ts";
+import { LeaderElectionCheck, type LeaseState } from "./leader-election.ts";
+import { type EventOf, formatObjectPath, type Misconduct, type MisconductDetails } from "./misconduct.ts";
+import { StaleWriteCheck } from "./stale-writes.ts";
+import { WatchResumptionCheck } from "./watch-resumption.ts";
 
 // Detects misconduct: common bugs of Kubernetes and etcd clients, such as overwriting a version that the client never read, or retrying
 // without backoff. The input is the journal in which the servers record each client's requests and the watch events sent to it.

@@ -1,4 +1,4 @@
-import { concernsLeaseOrEvent, type RequestAttributes, toRequestKey } from "../table/index.js";
+import { concernsLeaseOrEvent, type RequestAttributes, toRequestKey } from "../table/index.ts";
 
 // Decides whether a client wrote after it had lost its lock. `trimast try`, `trimast clients` and `trimast run --chaos` all use this
 // judge. They differ only in how they learn of a loss.

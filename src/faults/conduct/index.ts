@@ -1,6 +1,6 @@
-export { BackoffJudge, RETRIES_MAX } from "./backoff.js";
-export { type ClientsView, type ClientView, type MasterReport, mergeFaults, summarizeClients, summarizeMisconduct } from "./clients.js";
-export { MisconductDetector } from "./conduct.js";
-export { FencingJudge } from "./fencing.js";
-export type { Misconduct, MisconductRule } from "./misconduct.js";
-export { judgeResumption, type ResumptionKind } from "./resume-point.js";
+export { BackoffJudge, RETRIES_MAX } from "./backoff.ts";
+export { type ClientsView, type ClientView, type MasterReport, mergeFaults, summarizeClients, summarizeMisconduct } from "./clients.ts";
+export { MisconductDetector } from "./conduct.ts";
+export { FencingJudge } from "./fencing.ts";
+export type { Misconduct, MisconductRule } from "./misconduct.ts";
+export { judgeResumption, type ResumptionKind } from "./resume-point.ts";

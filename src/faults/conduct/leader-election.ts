@@ -1,6 +1,6 @@
-import { LEASES } from "../table/index.js";
-import { FencingJudge } from "./fencing.js";
-import { type EventOf, formatObjectPath, type MisconductDetails } from "./misconduct.js";
+import { LEASES } from "../table/index.ts";
+import { FencingJudge } from "./fencing.ts";
+import { type EventOf, formatObjectPath, type MisconductDetails } from "./misconduct.ts";
 
 /** The current `holderIdentity` of a Lease, the user that last wrote it, and when that holder acquired it. */
 export interface LeaseState {

@@ -1,4 +1,4 @@
-import type { ClientEvent } from "../table/index.js";
+import type { ClientEvent } from "../table/index.ts";
 
 /** The rules that a client can break. Each is named after the misconduct that it forbids. */
 export type MisconductRule =

@@ -1,5 +1,5 @@
-import type { ClientEvent, ObjectVersion } from "../table/index.js";
-import { type EventOf, formatObjectPath, type MisconductDetails } from "./misconduct.js";
+import type { ClientEvent, ObjectVersion } from "../table/index.ts";
+import { type EventOf, formatObjectPath, type MisconductDetails } from "./misconduct.ts";
 
 /** Tracks the object versions that one client has seen, and detects its unconditional updates and deletions of newer versions. */
 export class StaleWriteCheck {

@@ -1,6 +1,6 @@
-import { type ClientEvent, isSameResource } from "../table/index.js";
-import type { EventOf, MisconductDetails } from "./misconduct.js";
-import { judgeResumption } from "./resume-point.js";
+import { type ClientEvent, isSameResource } from "../table/index.ts";
+import type { EventOf, MisconductDetails } from "./misconduct.ts";
+import { judgeResumption } from "./resume-point.ts";
 
 type EndedWatch = EventOf<"watch ended">;
 type OpenedWatch = EventOf<"watch opened">;

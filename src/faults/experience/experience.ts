@@ -1,6 +1,6 @@
-import { type Call, type ConnectionEvent, type Party, toCallerKey, toPartyKey, waitOf } from "../calls/index.js";
-import { Marks, SLOW_CALL_MS } from "./marks.js";
-import { lengthOf, type Outage } from "./outages.js";
+import { type Call, type ConnectionEvent, type Party, toCallerKey, toPartyKey, waitOf } from "../calls/index.ts";
+import { Marks, SLOW_CALL_MS } from "./marks.ts";
+import { lengthOf, type Outage } from "./outages.ts";
 
 /** `healedMs` is Infinity until all masters serve again. */
 export interface FaultWindow {

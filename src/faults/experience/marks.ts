@@ -1,4 +1,4 @@
-import { type Call, type Outcome, type Party, toPartyKey, waitOf } from "../calls/index.js";
+import { type Call, type Outcome, type Party, toPartyKey, waitOf } from "../calls/index.ts";
 
 /** A call that waits this long is kept by itself, and counts as a disturbance of its client. */
 export const SLOW_CALL_MS = 500;

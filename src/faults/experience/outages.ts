@@ -1,4 +1,4 @@
-import { type Call, CONNECTING, toCallerKey, toPartyKey, waitOf } from "../calls/index.js";
+import { type Call, CONNECTING, toCallerKey, toPartyKey, waitOf } from "../calls/index.ts";
 
 // Finds the outages of clients. An outage is the time for which one call waited, or for which every call of one method below one key prefix
 // failed. Calls of other methods or prefixes do not end it, so heartbeats cannot hide it.

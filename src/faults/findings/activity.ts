@@ -1,6 +1,6 @@
-import { type Entry, type EntryOf, toWatchKey } from "./entries.js";
-import { type ClientId, toClientId, toClientKey } from "./finding.js";
-import { ACTIVE_MS, REGULAR_SECONDS_MIN, SPREAD_CALLS, SPREAD_SWITCHES } from "./limits.js";
+import { type Entry, type EntryOf, toWatchKey } from "./entries.ts";
+import { type ClientId, toClientId, toClientKey } from "./finding.ts";
+import { ACTIVE_MS, REGULAR_SECONDS_MIN, SPREAD_CALLS, SPREAD_SWITCHES } from "./limits.ts";
 
 /** One way in which a client depends on a master. Its calls, renewals and watches may each have their own connection. */
 export type Use = { readonly client: ClientId; readonly master: string } & (

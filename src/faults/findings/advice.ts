@@ -1,5 +1,5 @@
-import type { Finding } from "./finding.js";
-import { rowOf, type Setting } from "./kinds.js";
+import type { Finding } from "./finding.ts";
+import { rowOf, type Setting } from "./kinds.ts";
 
 type Words = Readonly<Record<Setting, string>>;
 

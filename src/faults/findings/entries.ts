@@ -1,6 +1,6 @@
-import type { ClientNote } from "../injector/index.js";
-import type { ClientEvent } from "../table/index.js";
-import { type Occurrence, toClientKey } from "./finding.js";
+import type { ClientNote } from "../injector/index.ts";
+import type { ClientEvent } from "../table/index.ts";
+import { type Occurrence, toClientKey } from "./finding.ts";
 
 /** A line of a journal. `source` names the journal, and `master` the master that wrote it. */
 export type Entry = (ClientEvent | ClientNote) & { readonly source: string; readonly master: string };

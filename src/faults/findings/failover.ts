@@ -1,10 +1,10 @@
-import { formatShortDuration, isReplicaUser } from "../table/index.js";
-import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.js";
-import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.js";
-import { formatClient, type Gap, type Occurrence } from "./finding.js";
-import type { FindingKind } from "./kinds.js";
-import { FAILOVER_PROOF_MS } from "./limits.js";
-import type { MasterState } from "./outages.js";
+import { formatShortDuration, isReplicaUser } from "../table/index.ts";
+import { type ClientActivity, toUseKey, toUseKind, type Use } from "./activity.ts";
+import { type Entry, type EntryOf, toScopeKey, toWatchKey } from "./entries.ts";
+import { formatClient, type Gap, type Occurrence } from "./finding.ts";
+import type { FindingKind } from "./kinds.ts";
+import { FAILOVER_PROOF_MS } from "./limits.ts";
+import type { MasterState } from "./outages.ts";
 
 // Judges whether clients leave a master that stays down, paused or cut off while a majority serves. A silent client may be idle, so a
 // failure needs evidence from the master's return: a watch that then gets its overdue events. How long calls waited is in `waits.ts`.

@@ -1,8 +1,8 @@
-import { FencingJudge } from "../conduct/index.js";
-import type { Entry, EntryOf, Report } from "./entries.js";
-import { toClientId, toClientKey } from "./finding.js";
-import type { HeldLease } from "./leases.js";
-import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.js";
+import { FencingJudge } from "../conduct/index.ts";
+import type { Entry, EntryOf, Report } from "./entries.ts";
+import { toClientId, toClientKey } from "./finding.ts";
+import type { HeldLease } from "./leases.ts";
+import { LEASE_GRACE_MS, PROTECTED_KEYS_MAX } from "./limits.ts";
 
 // This check reports expired locks to `FencingJudge`. In the store, a lock is a key that a transaction with a comparison
 // attached to a lease. In the API, it is a Lease with a holder. Masters cannot know what a lock protects, so this is only a warning.

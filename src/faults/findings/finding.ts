@@ -1,5 +1,5 @@
-import type { Side } from "../table/index.js";
-import type { FindingKind } from "./kinds.js";
+import type { Side } from "../table/index.ts";
+import type { FindingKind } from "./kinds.ts";
 
 /** Processes that share a user and a User-Agent count as one client. */
 export interface ClientId {

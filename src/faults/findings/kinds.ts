@@ -1,5 +1,5 @@
-import type { MisconductRule } from "../conduct/index.js";
-import type { Side } from "../table/index.js";
+import type { MisconductRule } from "../conduct/index.ts";
+import type { Side } from "../table/index.ts";
 
 // Lists every mistake that `trimast run --chaos` can find. One mistake has one kind, and the strength of the evidence only sets its level.
 

@@ -1,7 +1,7 @@
-import { toInstance } from "../table/index.js";
-import type { Entry, EntryOf, Report } from "./entries.js";
-import { type ClientId, toClientId, toClientKey } from "./finding.js";
-import { RETURN_MS } from "./limits.js";
+import { toInstance } from "../table/index.ts";
+import type { Entry, EntryOf, Report } from "./entries.ts";
+import { type ClientId, toClientId, toClientKey } from "./finding.ts";
+import { RETURN_MS } from "./limits.ts";
 
 // Follows the etcd leases that clients renew. The journals do not show when a lease expires, so the caller polls the store for that.
 

@@ -1,15 +1,15 @@
-import { type FaultKind, formatShortDuration, toInstance } from "../table/index.js";
-import { ClientActivity, toUseKey, type Use } from "./activity.js";
-import type { Entry, EntryOf, Report } from "./entries.js";
-import { FailoverCheck, type FailoverOptions } from "./failover.js";
-import { FencingCheck } from "./fencing.js";
-import { type ClientId, Findings, type Gap, toClientKey } from "./finding.js";
-import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.js";
-import { RETURN_MS, STALE_MS } from "./limits.js";
-import { PlanChanges } from "./plans.js";
-import { RetryChecks } from "./retries.js";
-import { type LockHolder, TakeoverCheck } from "./takeovers.js";
-import { type RelayUpdate, WaitCheck, type WaitOptions } from "./waits.js";
+import { type FaultKind, formatShortDuration, toInstance } from "../table/index.ts";
+import { ClientActivity, toUseKey, type Use } from "./activity.ts";
+import type { Entry, EntryOf, Report } from "./entries.ts";
+import { FailoverCheck, type FailoverOptions } from "./failover.ts";
+import { FencingCheck } from "./fencing.ts";
+import { type ClientId, Findings, type Gap, toClientKey } from "./finding.ts";
+import { type HeldLease, LeaseCheck, type LeaseFault, type StoreState } from "./leases.ts";
+import { RETURN_MS, STALE_MS } from "./limits.ts";
+import { PlanChanges } from "./plans.ts";
+import { RetryChecks } from "./retries.ts";
+import { type LockHolder, TakeoverCheck } from "./takeovers.ts";
+import { type RelayUpdate, WaitCheck, type WaitOptions } from "./waits.ts";
 
 /** Returns the ID under which a chaos run sets a fault for a client. The journals name it at each hit. */
 export const toFaultId = (kind: FaultKind, { side, user, agent = "" }: ClientId): string => `chaos ${kind} ${side} ${user} ${agent}`;

@@ -1,8 +1,8 @@
-import type { Call } from "../calls/index.js";
-import { lengthOf, type Outage } from "../experience/index.js";
-import { formatShortDuration } from "../table/index.js";
-import type { ClientId, Occurrence } from "./finding.js";
-import type { FindingKind } from "./kinds.js";
+import type { Call } from "../calls/index.ts";
+import { lengthOf, type Outage } from "../experience/index.ts";
+import { formatShortDuration } from "../table/index.ts";
+import type { ClientId, Occurrence } from "./finding.ts";
+import type { FindingKind } from "./kinds.ts";
 
 // Names the cause of an outage, and judges it against `--max-wait`.
 

@@ -1,6 +1,6 @@
-import { isReplicaUser, isSameResource, toInstance } from "../table/index.js";
-import type { Entry } from "./entries.js";
-import { type ClientId, toClientKey } from "./finding.js";
+import { isReplicaUser, isSameResource, toInstance } from "../table/index.ts";
+import type { Entry } from "./entries.ts";
+import { type ClientId, toClientKey } from "./finding.ts";
 
 // What a client wants cannot be read from its silence. One that does not reopen a watch may have resigned, finished a request, or begun to
 // poll. This file records the signs of such a change of plan.

@@ -1,8 +1,8 @@
-import { BackoffJudge, RETRIES_MAX } from "../conduct/index.js";
-import { formatShortDuration, toRequestKey } from "../table/index.js";
-import { type EntryOf, type Report, toScopeKey } from "./entries.js";
-import { toClientKey } from "./finding.js";
-import { ERROR_SPACING_MS, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.js";
+import { BackoffJudge, RETRIES_MAX } from "../conduct/index.ts";
+import { formatShortDuration, toRequestKey } from "../table/index.ts";
+import { type EntryOf, type Report, toScopeKey } from "./entries.ts";
+import { toClientKey } from "./finding.ts";
+import { ERROR_SPACING_MS, REFUSALS_MAX, REFUSALS_MS, RETRY_MS } from "./limits.ts";
 
 interface StoredWrite extends Pick<EntryOf<"stored">, "atMs"> {
   readonly path: string;

@@ -1,7 +1,7 @@
-import { formatShortDuration, isReplicaUser, isSameResource, toInstance } from "../table/index.js";
-import type { Entry, EntryOf, Report } from "./entries.js";
-import { type ClientId, toClientKey } from "./finding.js";
-import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.js";
+import { formatShortDuration, isReplicaUser, isSameResource, toInstance } from "../table/index.ts";
+import type { Entry, EntryOf, Report } from "./entries.ts";
+import { type ClientId, toClientKey } from "./finding.ts";
+import { LEASE_GRACE_MS, LOST_LOCKS_MAX } from "./limits.ts";
 
 // Detects a lock in the store that expired and was taken again while its former holder still believed in it. The work under a lock is
 // usually invisible to the masters, but a holder that releases the lock long after the takeover has probably worked until then.

@@ -1,9 +1,9 @@
-import { type Call, waitOf } from "../calls/index.js";
-import { lengthOf, type Outage } from "../experience/index.js";
-import { formatShortDuration, type Side } from "../table/index.js";
-import { type ClientId, type Occurrence, toClientKey } from "./finding.js";
-import { STALL_MS, STALLS_MIN, WAITED_OUT_SHARE, WAKE_MS } from "./limits.js";
-import { describeOutage, type MasterState } from "./outages.js";
+import { type Call, waitOf } from "../calls/index.ts";
+import { lengthOf, type Outage } from "../experience/index.ts";
+import { formatShortDuration, type Side } from "../table/index.ts";
+import { type ClientId, type Occurrence, toClientKey } from "./finding.ts";
+import { STALL_MS, STALLS_MIN, WAITED_OUT_SHARE, WAKE_MS } from "./limits.ts";
+import { describeOutage, type MasterState } from "./outages.ts";
 
 // Judges the outages of clients during one long fault, which leaves a majority serving. The evidence is the relay's record.
 

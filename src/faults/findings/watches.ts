@@ -1,7 +1,7 @@
-import { pluralize } from "../../lib/base/words/index.js";
-import type { Resumption } from "../resumption/index.js";
-import { formatClient, type Gap, type Occurrence } from "./finding.js";
-import { REPETITIONS_MIN } from "./limits.js";
+import { pluralize } from "../../lib/base/words/index.ts";
+import type { Resumption } from "../resumption/index.ts";
+import { formatClient, type Gap, type Occurrence } from "./finding.ts";
+import { REPETITIONS_MIN } from "./limits.ts";
 
 // Turns the verdicts on resumed watches into findings.
 

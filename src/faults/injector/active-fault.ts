@@ -1,6 +1,6 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { type ClientFault, type FaultView, getFaultDefinition, matchesRequest, maxHits, type RequestAttributes } from "../table/index.js";
-import type { FaultCounters } from "./counters.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { type ClientFault, type FaultView, getFaultDefinition, matchesRequest, maxHits, type RequestAttributes } from "../table/index.ts";
+import type { FaultCounters } from "./counters.ts";
 
 // Tracks one fault that is injected into a client's requests, such as writes that fail or a watch that stops delivering events, from
 // the moment at which it is set until it ends. The fault injector consults it for every matching request.

@@ -1,8 +1,8 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import type { Clock, Timer } from "../../lib/host/index.js";
-import type { EventDetails, ObjectVersion, RequestAttributes, WatchEnd, WatchSubject, WatchView } from "../table/index.js";
-import type { ActiveFault } from "./active-fault.js";
-import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { Clock, Timer } from "../../lib/host/index.ts";
+import type { EventDetails, ObjectVersion, RequestAttributes, WatchEnd, WatchSubject, WatchView } from "../table/index.ts";
+import type { ActiveFault } from "./active-fault.ts";
+import { BUFFERED_BYTES_MAX, OBJECTS_PER_EVENT_MAX } from "./limits.ts";
 
 // Applies injected faults to watches. Both the API server and the etcd-compatible store pass all events of a watch
 // through a `WatchGate`, which also records what the client was sent, so that tests can check it afterwards.

@@ -1,5 +1,5 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
 import {
   type ClientEvent,
   type ClientFault,
@@ -15,13 +15,13 @@ import {
   validateFault,
   type WatchStart,
   type WatchSubject,
-} from "../table/index.js";
-import { ActiveFault } from "./active-fault.js";
-import { type FaultCounters, LocalFaultCounters } from "./counters.js";
-import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
-import { Journal } from "./journal.js";
-import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.js";
-import type { NoteDetails } from "./notes.js";
+} from "../table/index.ts";
+import { ActiveFault } from "./active-fault.ts";
+import { type FaultCounters, LocalFaultCounters } from "./counters.ts";
+import { type GateHost, type WatchControls, WatchGate } from "./gate.ts";
+import { Journal } from "./journal.ts";
+import { FAULTS_MAX, REPORTED_WATCHES_MAX, SHARED_COUNTERS_POLL_MS } from "./limits.ts";
+import type { NoteDetails } from "./notes.ts";
 
 // Injects faults into the requests of chosen clients, to test how controllers cope with them. Each master (control-plane process) has
 // two servers: the Kubernetes API and the etcd-compatible store. Each server has one injector.

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from "../../lib/host/index.js";
-import { type ClientEvent, type ClientsReport, isClusterComponent } from "../table/index.js";
-import { JOURNAL_EVENTS_MAX, JOURNAL_OBJECTS_MAX, OBSERVE_MS } from "./limits.js";
+import type { Clock, Timer } from "../../lib/host/index.ts";
+import { type ClientEvent, type ClientsReport, isClusterComponent } from "../table/index.ts";
+import { JOURNAL_EVENTS_MAX, JOURNAL_OBJECTS_MAX, OBSERVE_MS } from "./limits.ts";
 
 /** Counts the objects that the client received (`shown`) or wrote (`changed`), as an estimate of the event's memory use. */
 function countObjects(event: ClientEvent): number {

@@ -1,4 +1,4 @@
-import type { ClientEvent, RequestAttributes } from "../table/index.js";
+import type { ClientEvent, RequestAttributes } from "../table/index.ts";
 
 // A note is a detail of a client's call that only `trimast run --chaos` needs. Unlike a `ClientEvent`, it goes to the journal files
 // alone, and never to a report or a listener.

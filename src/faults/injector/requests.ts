@@ -1,6 +1,6 @@
-import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
-import type { FaultCounters, SharedCountersLocation } from "./counters.js";
-import type { Injector } from "./injector.js";
+import type { ClientFault, ClientsReport, FaultView } from "../table/index.ts";
+import type { FaultCounters, SharedCountersLocation } from "./counters.ts";
+import type { Injector } from "./injector.ts";
 
 // Defines the messages that control a fault injector from another process or thread: setting a fault for a client,
 // ending one or all faults ("heal"), and fetching a report of client activity.

@@ -5,7 +5,7 @@ export {
   type RelayPreface,
   readInstancePorts,
   toInstanceAddresses,
-} from "./instances.js";
-export type { JournalEntry } from "./lines.js";
-export { JournalReader } from "./reader.js";
-export { JOURNALS_VARIABLE, startJournalFile } from "./writer.js";
+} from "./instances.ts";
+export type { JournalEntry } from "./lines.ts";
+export { JournalReader } from "./reader.ts";
+export { JOURNALS_VARIABLE, startJournalFile } from "./writer.ts";

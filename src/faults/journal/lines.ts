@@ -1,5 +1,5 @@
-import type { ClientNote } from "../injector/index.js";
-import type { ClientEvent, ResponseEvent } from "../table/index.js";
+import type { ClientNote } from "../injector/index.ts";
+import type { ClientEvent, ResponseEvent } from "../table/index.ts";
 
 // Defines the format of journal files. During `trimast run --chaos`, each master appends its clients' requests to such
 // files as JSON lines (`writer.ts`), and the command reads them (`reader.ts`).

@@ -1,8 +1,8 @@
 import { closeSync, openSync, readdirSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { getProcessRef, type ProcessRef, stateOf } from "../../lib/host/process/index.js";
-import type { JournalEntry, JournalLine } from "./lines.js";
-import { BROKEN_SUFFIX } from "./writer.js";
+import { getProcessRef, type ProcessRef, stateOf } from "../../lib/host/process/index.ts";
+import type { JournalEntry, JournalLine } from "./lines.ts";
+import { BROKEN_SUFFIX } from "./writer.ts";
 
 // Reads the journal files in which masters record their clients' requests during `trimast run --chaos`. Each file holds
 // JSON lines, and its name starts with the PID of the master that writes it.

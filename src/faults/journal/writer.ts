@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, openSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import type { Injector } from "../injector/index.js";
-import type { Side } from "../table/index.js";
-import type { JournalLine } from "./lines.js";
+import type { Injector } from "../injector/index.ts";
+import type { Side } from "../table/index.ts";
+import type { JournalLine } from "./lines.ts";
 
 // `trimast run --chaos` tests a program while it injects faults, which includes killing masters (control-plane processes). The API server
 // and the store of each master have an `Injector`, which sees all client requests and applies faults to them. This file saves what an

@@ -1,4 +1,4 @@
-import { COMMIT_TIMES_MAX } from "./limits.js";
+import { COMMIT_TIMES_MAX } from "./limits.ts";
 
 /**
  * Estimates when each revision of the store was committed. The fault tests use these times to decide whether a client missed

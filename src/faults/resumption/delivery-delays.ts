@@ -1,7 +1,7 @@
-import type { CommitTimes } from "./commit-times.js";
-import type { Read } from "./read-history.js";
-import { faultIndexesDuring } from "./termination.js";
-import type { EndedWatch, FaultSpan, LateEvent, Watch } from "./watch.js";
+import type { CommitTimes } from "./commit-times.ts";
+import type { Read } from "./read-history.ts";
+import { faultIndexesDuring } from "./termination.ts";
+import type { EndedWatch, FaultSpan, LateEvent, Watch } from "./watch.ts";
 
 // `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program watches the cluster.
 // For each of these faults, this file finds the longest delay: the time that a client had to wait for an event after its commit.

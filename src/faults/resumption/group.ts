@@ -1,6 +1,6 @@
-import { REFUSAL_MS, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.js";
-import { findBestPredecessor, isExactMatch } from "./ranking.js";
-import { type Read, ReadHistory } from "./read-history.js";
+import { REFUSAL_MS, REOPEN_WITHOUT_FAULT_MS, SUCCESSOR_AMBIGUITY_MS } from "./limits.ts";
+import { findBestPredecessor, isExactMatch } from "./ranking.ts";
+import { type Read, ReadHistory } from "./read-history.ts";
 import {
   type EndedWatch,
   type FaultSpan,
@@ -9,7 +9,7 @@ import {
   isRefused,
   type Watch,
   type WatchOpening,
-} from "./watch.js";
+} from "./watch.ts";
 
 // A chaos run injects faults into the servers, and checks in their logs that clients resume their watches correctly. A client resumes an
 // ended watch (the predecessor) by opening a new one (the successor). Neither the etcd nor the Kubernetes protocol links the two, so

@@ -1,6 +1,6 @@
-import { type ClientEvent, concernsLeaseOrEvent } from "../table/index.js";
-import type { MatchingEvents } from "./matching.js";
-import type { EndedWatch, WatchOpening } from "./watch.js";
+import { type ClientEvent, concernsLeaseOrEvent } from "../table/index.ts";
+import type { MatchingEvents } from "./matching.ts";
+import type { EndedWatch, WatchOpening } from "./watch.ts";
 
 const toClientKey = ({ side, user, agent }: ClientEvent): string => JSON.stringify([side, user, agent]);
 const toScopeKey = (opening: WatchOpening): string => JSON.stringify([toClientKey(opening), opening.resource, opening.selection]);

@@ -1,5 +1,5 @@
-export { delayOf } from "./delivery-delays.js";
-export { EventCounter, EventCounters, type EventsQuery, type MatchingEvents } from "./matching.js";
-export type { Verdict } from "./rules.js";
-export { needsReview, type PendingResumption, type Resumption, WatchResumptionTracker } from "./tracker.js";
-export type { FaultSpan, LateEvent } from "./watch.js";
+export { delayOf } from "./delivery-delays.ts";
+export { EventCounter, EventCounters, type EventsQuery, type MatchingEvents } from "./matching.ts";
+export type { Verdict } from "./rules.ts";
+export { needsReview, type PendingResumption, type Resumption, WatchResumptionTracker } from "./tracker.ts";
+export type { FaultSpan, LateEvent } from "./watch.ts";

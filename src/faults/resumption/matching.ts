@@ -5,10 +5,10 @@ import {
   parseFieldSelector,
   parseJson,
   parseLabelSelector,
-} from "../../kube/meta/index.js";
-import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js";
-import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
-import { hasKey, isSingleKey } from "./scope.js";
+} from "../../kube/meta/index.ts";
+import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.ts";
+import { KEY_BYTES_MAX, type Scope } from "../table/index.ts";
+import { hasKey, isSingleKey } from "./scope.ts";
 
 // Counts the events that a client skipped or received twice when it resumed a watch after an injected fault. For example, if a watch
 // ended at revision 10 and was resumed after revision 15, the client skipped those events of revisions 11 to 15 that match the watch's

@@ -1,4 +1,4 @@
-import type { EndedWatch, Watch } from "./watch.js";
+import type { EndedWatch, Watch } from "./watch.ts";
 
 // Guesses which ended watch (the predecessor) a new watch resumes. Neither the etcd nor the Kubernetes protocol links the two.
 //

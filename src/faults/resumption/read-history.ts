@@ -1,5 +1,5 @@
-import type { ReadCoverage } from "../table/index.js";
-import { READ_AFTER_OPEN_MS, RECENT_READS_MAX } from "./limits.js";
+import type { ReadCoverage } from "../table/index.ts";
+import { READ_AFTER_OPEN_MS, RECENT_READS_MAX } from "./limits.ts";
 
 /** A get, list or range request for the watched keys. It is partial if it may have returned only some of them. */
 export interface Read extends Pick<ReadCoverage, "revision" | "isPartial"> {

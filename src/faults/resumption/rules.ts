@@ -1,10 +1,10 @@
-import { judgeResumption, type ResumptionKind } from "../conduct/index.js";
-import type { CommitTimes } from "./commit-times.js";
-import type { ResumptionPair, WatchGroup } from "./group.js";
-import { OVERDUE_MS, READ_AFTER_OPEN_MS } from "./limits.js";
-import type { EventCount, MatchingEvents } from "./matching.js";
-import type { Read } from "./read-history.js";
-import { type EndedWatch, type FaultSpan, findReopenDeadlineMs } from "./watch.js";
+import { judgeResumption, type ResumptionKind } from "../conduct/index.ts";
+import type { CommitTimes } from "./commit-times.ts";
+import type { ResumptionPair, WatchGroup } from "./group.ts";
+import { OVERDUE_MS, READ_AFTER_OPEN_MS } from "./limits.ts";
+import type { EventCount, MatchingEvents } from "./matching.ts";
+import type { Read } from "./read-history.ts";
+import { type EndedWatch, type FaultSpan, findReopenDeadlineMs } from "./watch.ts";
 
 // `trimast run --chaos` runs the user's command against a cluster while it injects faults, such as killing or pausing a master
 // (control-plane process). This module decides whether the command's clients resumed their watches correctly after a fault had

@@ -1,4 +1,4 @@
-import type { Scope } from "../table/index.js";
+import type { Scope } from "../table/index.ts";
 
 // Compares the scopes of watches and reads. A scope is the key range from `start` up to but excluding `end`, with
 // optional label and field selectors. An undefined `end` means that the range is unbounded.

@@ -1,5 +1,5 @@
-import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS } from "./limits.js";
-import type { FaultSpan, Watch, WatchTermination } from "./watch.js";
+import { CLOSE_DELAY_MS, FAULT_AFTERMATH_MS } from "./limits.ts";
+import type { FaultSpan, Watch, WatchTermination } from "./watch.ts";
 
 // A chaos run kills, pauses and partitions masters (control-plane processes), one fault at a time. This file decides which of these
 // faults, if any, ended a client's watch. It also computes the earliest time at which the client may have reopened the watch, which is

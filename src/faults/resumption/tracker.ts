@@ -1,10 +1,10 @@
-import type { ClientEvent, ObjectVersion } from "../table/index.js";
-import { CommitTimes } from "./commit-times.js";
-import { DeliveryDelays } from "./delivery-delays.js";
-import type { ResumptionPair, WatchGroup } from "./group.js";
-import { WatchHabits } from "./habits.js";
-import { SCOPES_PER_USER_MAX } from "./limits.js";
-import type { EventsQuery, MatchingEvents } from "./matching.js";
+import type { ClientEvent, ObjectVersion } from "../table/index.ts";
+import { CommitTimes } from "./commit-times.ts";
+import { DeliveryDelays } from "./delivery-delays.ts";
+import type { ResumptionPair, WatchGroup } from "./group.ts";
+import { WatchHabits } from "./habits.ts";
+import { SCOPES_PER_USER_MAX } from "./limits.ts";
+import type { EventsQuery, MatchingEvents } from "./matching.ts";
 import {
   evaluateResumption,
   evaluateUnresumed,
@@ -13,9 +13,9 @@ import {
   notJudged,
   type PendingVerdict,
   type Verdict,
-} from "./rules.js";
-import { describeTermination, type ObservedEnd } from "./termination.js";
-import { UserGroups } from "./user-groups.js";
+} from "./rules.ts";
+import { describeTermination, type ObservedEnd } from "./termination.ts";
+import { UserGroups } from "./user-groups.ts";
 import {
   type EndedWatch,
   type FaultSpan,
@@ -24,7 +24,7 @@ import {
   type LateEvent,
   Watch,
   type WatchOpening,
-} from "./watch.js";
+} from "./watch.ts";
 
 // Checks that clients resume their watches correctly during `trimast run --chaos`, which runs the user's command while
 // it kills, pauses and partitions masters (control-plane processes). Each such disruption is a fault, and is identified

@@ -1,9 +1,9 @@
-import { encodeJson } from "../../lib/base/index.js";
-import type { ClientEvent, ReadCoverage, Scope } from "../table/index.js";
-import { WatchGroup } from "./group.js";
-import { SCOPES_PER_USER_MAX } from "./limits.js";
-import { covers, isSingleKey, overlaps } from "./scope.js";
-import type { EndedWatch, FaultSpan, WatchOpening } from "./watch.js";
+import { encodeJson } from "../../lib/base/index.ts";
+import type { ClientEvent, ReadCoverage, Scope } from "../table/index.ts";
+import { WatchGroup } from "./group.ts";
+import { SCOPES_PER_USER_MAX } from "./limits.ts";
+import { covers, isSingleKey, overlaps } from "./scope.ts";
+import type { EndedWatch, FaultSpan, WatchOpening } from "./watch.ts";
 
 // A chaos test checks in the servers' request logs that clients resume their watches correctly after a fault. A client resumes an ended
 // watch by opening a new one, the successor. The protocols do not link the two watches, so the check has to infer the pairs.

@@ -1,5 +1,5 @@
-import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REFUSAL_MS, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.js";
+import type { ClientEvent, WatchEnd } from "../table/index.ts";
+import { IDLE_PERIOD_MS_MIN, IDLE_PERIODS_MAX, REFUSAL_MS, REOPEN_TIMEOUT_AFTER_BACKOFF_MS, REOPEN_TIMEOUT_MS } from "./limits.ts";
 
 // `trimast run --chaos` kills, pauses and partitions masters (control-plane processes) while the user's program runs. If such a fault
 // ends a watch, the program must resume it by opening a new watch, the successor. A checker verifies that the successor starts at the

@@ -1,10 +1,10 @@
-import { type ClientEvent, concernsLeaseOrEvent, isSameResource } from "../table/index.js";
-import { type ComparisonRules, findDifferences } from "./compare.js";
-import { isBookkeeping } from "./fields.js";
-import type { Race } from "./races.js";
-import { learnRelations, type Relations } from "./relations.js";
-import { type Difference, idOf, type StepRecord, type WatchTarget, WHOLE_OBJECT } from "./types.js";
-import { VaryingFields } from "./varying-fields.js";
+import { type ClientEvent, concernsLeaseOrEvent, isSameResource } from "../table/index.ts";
+import { type ComparisonRules, findDifferences } from "./compare.ts";
+import { isBookkeeping } from "./fields.ts";
+import type { Race } from "./races.ts";
+import { learnRelations, type Relations } from "./relations.ts";
+import { type Difference, idOf, type StepRecord, type WatchTarget, WHOLE_OBJECT } from "./types.ts";
+import { VaryingFields } from "./varying-fields.ts";
 
 // Builds the baseline for `trimast try`, which tests a controller by injecting faults. The user's test steps first run several times
 // without faults, and a snapshot of all API objects and etcd keys is taken after each step. The state on which these runs agree is

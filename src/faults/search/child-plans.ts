@@ -1,8 +1,8 @@
-import { type Baseline, firstRunOf } from "./baseline.js";
-import { hasOwner, idsCreatedBy, parseBody } from "./children.js";
-import { podPlans } from "./pod-plans.js";
-import { isReadinessField } from "./readiness.js";
-import { type Action, type Difference, type Item, idOf, type Plan } from "./types.js";
+import { type Baseline, firstRunOf } from "./baseline.ts";
+import { hasOwner, idsCreatedBy, parseBody } from "./children.ts";
+import { podPlans } from "./pod-plans.ts";
+import { isReadinessField } from "./readiness.ts";
+import { type Action, type Difference, type Item, idOf, type Plan } from "./types.ts";
 
 // Generates the fault plans with which `trimast try` deletes or edits an object that the controller under test created (a child), to
 // check that the controller repairs it. The children are found in the baseline, a recording of the user's test steps without faults.

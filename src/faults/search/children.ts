@@ -1,8 +1,8 @@
-import type { ClientEvent } from "../table/index.js";
-import { selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
-import { parseItem } from "./fields.js";
-import { isReady } from "./readiness.js";
-import { type Item, idOf, isPlainKey, type Snapshot } from "./types.js";
+import type { ClientEvent } from "../table/index.ts";
+import { selectReconcileWrites, toSnapshotId, type Write } from "./baseline.ts";
+import { parseItem } from "./fields.ts";
+import { isReady } from "./readiness.ts";
+import { type Item, idOf, isPlainKey, type Snapshot } from "./types.ts";
 
 // Finds the objects and pods that the controller under test has created, given its recorded requests and a snapshot of the cluster.
 

@@ -1,6 +1,6 @@
-import { flattenFields, isBookkeeping, isStaleObservedGeneration, parseItem } from "./fields.js";
-import { isRolloutCounter, withoutOldPodTemplates } from "./rollout-history.js";
-import { type Difference, type Item, idOf, isPlainKey, type Snapshot, WHOLE_OBJECT } from "./types.js";
+import { flattenFields, isBookkeeping, isStaleObservedGeneration, parseItem } from "./fields.ts";
+import { isRolloutCounter, withoutOldPodTemplates } from "./rollout-history.ts";
+import { type Difference, type Item, idOf, isPlainKey, type Snapshot, WHOLE_OBJECT } from "./types.ts";
 
 // Compares two snapshots of the cluster for `trimast try`, which tests a controller by injecting faults: the expected state from a run
 // without faults, and the actual state after a fault. A snapshot's items are API objects and plain etcd keys.

@@ -1,5 +1,5 @@
-import { type Baseline, firstRunOf, selectReconcileWrites, toSnapshotId } from "./baseline.js";
-import { idOf, type Snapshot } from "./types.js";
+import { type Baseline, firstRunOf, selectReconcileWrites, toSnapshotId } from "./baseline.ts";
+import { idOf, type Snapshot } from "./types.ts";
 
 /** Returns, for each step of the first run without faults, the IDs of the objects and keys that the controller itself created. */
 export function listCreations(baseline: Baseline, initialState: Snapshot): readonly (readonly string[])[] {

@@ -1,6 +1,6 @@
-import type { ClientEvent } from "../table/index.js";
-import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.js";
-import { type Change, type Difference, type Finding, isPlainKey, WHOLE_OBJECT } from "./types.js";
+import type { ClientEvent } from "../table/index.ts";
+import { type Baseline, selectReconcileWrites, toSnapshotId } from "./baseline.ts";
+import { type Change, type Difference, type Finding, isPlainKey, WHOLE_OBJECT } from "./types.ts";
 
 // Detects data loss in `trimast try`, which tests a controller by injecting faults. A controller may delete an object by mistake and
 // recreate it, so that the end state looks correct. This check therefore compares its deletions with those of the baseline runs, which had

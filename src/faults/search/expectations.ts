@@ -1,6 +1,6 @@
-import type { ClientEvent } from "../table/index.js";
-import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf } from "./baseline.js";
-import { type Difference, isPlainKey, type Plan, type WatchTarget } from "./types.js";
+import type { ClientEvent } from "../table/index.ts";
+import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf } from "./baseline.ts";
+import { type Difference, isPlainKey, type Plan, type WatchTarget } from "./types.ts";
 
 // `trimast try` tests a controller by running the user's test steps, first without faults (the baseline), and then with a plan of faults.
 // After each step it takes a snapshot of all API objects and etcd keys, and notes the controller's open watches.

@@ -1,5 +1,5 @@
-import { type ClientEvent, concernsLeaseOrEvent, isWriteError, toRequestKey } from "../table/index.js";
-import type { Baseline, Write } from "./baseline.js";
+import { type ClientEvent, concernsLeaseOrEvent, isWriteError, toRequestKey } from "../table/index.ts";
+import type { Baseline, Write } from "./baseline.ts";
 
 // Tracks the failed writes of the controller that `trimast try` tests. A controller with a recent failure may be backing
 // off before a retry, so it must not be considered idle yet.

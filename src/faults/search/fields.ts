@@ -1,5 +1,5 @@
-import { encodeJson, isRecord, parseJson } from "../../lib/base/index.js";
-import { type Item, isPlainKey } from "./types.js";
+import { encodeJson, isRecord, parseJson } from "../../lib/base/index.ts";
+import { type Item, isPlainKey } from "./types.ts";
 
 // Flattens an item (an API object or a key of the store) into field paths and values, so that `trimast try` can compare
 // the states of two test runs. Values that differ between any two runs, such as timestamps, UIDs and IP addresses, are

@@ -6,23 +6,23 @@ export {
   isSameWatch,
   keyPrefixOf,
   selectReconcileWrites,
-} from "./baseline.js";
-export { isUnrepaired } from "./child-plans.js";
-export { findRunningPods, parseBody } from "./children.js";
-export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, formatLeasedKeysLabel, isExtraLeasedKey } from "./compare.js";
-export { listCreations } from "./creations.js";
-export { findExtraDeletions } from "./deletions.js";
-export { createOmissionCheck, requiredWatches } from "./expectations.js";
-export { findExpectedFailures, UnresolvedFailures } from "./failures.js";
-export { isBookkeeping, LEADER_ANNOTATION, parseItem } from "./fields.js";
-export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
-export * from "./kinds.js";
-export { expiresDuringDowntime, findGrantedLeases, type GrantedLease } from "./leases.js";
-export { checkLostUpdate } from "./lost-update.js";
-export { generatePlans } from "./plans.js";
-export { checkEarlyReadiness } from "./pod-plans.js";
-export type { Race } from "./races.js";
-export { findBrokenRelations } from "./relations.js";
-export * from "./types.js";
-export { listWatches } from "./watch-plans.js";
-export { OWN_EVENT_DELAY_MS } from "./write-plans.js";
+} from "./baseline.ts";
+export { isUnrepaired } from "./child-plans.ts";
+export { findRunningPods, parseBody } from "./children.ts";
+export { ABSENT, type ComparisonRules, findAllDifferences, findDifferences, formatLeasedKeysLabel, isExtraLeasedKey } from "./compare.ts";
+export { listCreations } from "./creations.ts";
+export { findExtraDeletions } from "./deletions.ts";
+export { createOmissionCheck, requiredWatches } from "./expectations.ts";
+export { findExpectedFailures, UnresolvedFailures } from "./failures.ts";
+export { isBookkeeping, LEADER_ANNOTATION, parseItem } from "./fields.ts";
+export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.ts";
+export * from "./kinds.ts";
+export { expiresDuringDowntime, findGrantedLeases, type GrantedLease } from "./leases.ts";
+export { checkLostUpdate } from "./lost-update.ts";
+export { generatePlans } from "./plans.ts";
+export { checkEarlyReadiness } from "./pod-plans.ts";
+export type { Race } from "./races.ts";
+export { findBrokenRelations } from "./relations.ts";
+export * from "./types.ts";
+export { listWatches } from "./watch-plans.ts";
+export { OWN_EVENT_DELAY_MS } from "./write-plans.ts";

@@ -1,7 +1,7 @@
-import { type Activation, compile, DYN_DECL, environment, evaluate, fromJson, type Program } from "../../kube/cel/index.js";
-import type { Json } from "../../kube/meta/index.js";
-import { parseItem } from "./fields.js";
-import { type Change, type Finding, type Item, idOf, type Snapshot } from "./types.js";
+import { type Activation, compile, DYN_DECL, environment, evaluate, fromJson, type Program } from "../../kube/cel/index.ts";
+import type { Json } from "../../kube/meta/index.ts";
+import { parseItem } from "./fields.ts";
+import { type Change, type Finding, type Item, idOf, type Snapshot } from "./types.ts";
 
 // Checks the user's invariants in `trimast try`, which tests a controller by injecting faults. An invariant is a CEL
 // expression over the cluster's objects and keys that must be true at every revision.

@@ -1,4 +1,4 @@
-import type { FaultKind, TRY_FAULTS } from "../table/index.js";
+import type { FaultKind, TRY_FAULTS } from "../table/index.ts";
 
 // Lists the kinds of plans that `trimast try` runs against the controller under test. A plan is one fault scenario, such
 // as killing the controller after its third write. Kinds are grouped into families, and users can select plans by the

@@ -1,5 +1,5 @@
-import type { ClientEvent } from "../table/index.js";
-import { ASSUMED_DOWNTIME_SECONDS } from "./types.js";
+import type { ClientEvent } from "../table/index.ts";
+import { ASSUMED_DOWNTIME_SECONDS } from "./types.ts";
 
 // `trimast try` tests a controller by injecting faults, and records the controller's requests. This module finds the controller's etcd
 // leases in those records, to decide which of them a fault may expire.

@@ -1,10 +1,10 @@
-import { LEASES } from "../table/index.js";
-import { type Baseline, firstRunOf } from "./baseline.js";
-import { parseItem } from "./fields.js";
-import { findGrantedLeases } from "./leases.js";
-import { ASSUMED_DOWNTIME_SECONDS, type Item, type Plan, STARTUP_STEP, type StepRecord } from "./types.js";
-import { findCreateDeletePairs, findStepsWithEvents, listWatches } from "./watch-plans.js";
-import { findWriteTargets, type WriteTarget } from "./write-plans.js";
+import { LEASES } from "../table/index.ts";
+import { type Baseline, firstRunOf } from "./baseline.ts";
+import { parseItem } from "./fields.ts";
+import { findGrantedLeases } from "./leases.ts";
+import { ASSUMED_DOWNTIME_SECONDS, type Item, type Plan, STARTUP_STEP, type StepRecord } from "./types.ts";
+import { findCreateDeletePairs, findStepsWithEvents, listWatches } from "./watch-plans.ts";
+import { findWriteTargets, type WriteTarget } from "./write-plans.ts";
 
 // Generates the fault plans with which `trimast try` stops, restarts or pauses the controller under test. They are derived from the
 // baseline, which records runs of the user's test steps without faults. Each run is an array with one record per step. A plan lists timed

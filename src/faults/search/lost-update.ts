@@ -1,7 +1,7 @@
-import { type ClientEvent, COMPETING_WRITER } from "../table/index.js";
-import { ABSENT } from "./compare.js";
-import { parseItem } from "./fields.js";
-import { type Change, type Difference, type Finding, type Item, idOf, isPlainKey } from "./types.js";
+import { type ClientEvent, COMPETING_WRITER } from "../table/index.ts";
+import { ABSENT } from "./compare.ts";
+import { parseItem } from "./fields.ts";
+import { type Change, type Difference, type Finding, type Item, idOf, isPlainKey } from "./types.ts";
 
 // Detects lost updates in `trimast try`, which tests a controller by injecting faults.
 //

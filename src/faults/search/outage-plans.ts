@@ -1,6 +1,6 @@
-import { type FaultKind, formatShortDuration, type Side } from "../table/index.js";
-import { type Baseline, firstRunOf } from "./baseline.js";
-import { injectBeforeStep, injectTemporarily, type Plan, STARTUP_STEP } from "./types.js";
+import { type FaultKind, formatShortDuration, type Side } from "../table/index.ts";
+import { type Baseline, firstRunOf } from "./baseline.ts";
+import { injectBeforeStep, injectTemporarily, type Plan, STARTUP_STEP } from "./types.ts";
 
 // Generates the fault plans with which `trimast try` cuts the controller under test off from a server: the Kubernetes API or the etcd
 // store. They are derived from the baseline, a recording of the user's test steps without faults.

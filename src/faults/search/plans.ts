@@ -1,15 +1,15 @@
-import { encodeJson } from "../../lib/base/index.js";
-import { type Baseline, firstRunOf, selectReconcileWrites } from "./baseline.js";
-import { childPlans } from "./child-plans.js";
-import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
-import { lifecyclePlans, secondReplicaPlans } from "./lifecycle-plans.js";
-import { createOutagePlans } from "./outage-plans.js";
-import { readPlans } from "./read-plans.js";
-import { recoveryPlans } from "./recovery-plans.js";
-import { storePlans } from "./store-plans.js";
-import type { Plan } from "./types.js";
-import { createWatchPlans } from "./watch-plans.js";
-import { createWritePlans } from "./write-plans.js";
+import { encodeJson } from "../../lib/base/index.ts";
+import { type Baseline, firstRunOf, selectReconcileWrites } from "./baseline.ts";
+import { childPlans } from "./child-plans.ts";
+import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.ts";
+import { lifecyclePlans, secondReplicaPlans } from "./lifecycle-plans.ts";
+import { createOutagePlans } from "./outage-plans.ts";
+import { readPlans } from "./read-plans.ts";
+import { recoveryPlans } from "./recovery-plans.ts";
+import { storePlans } from "./store-plans.ts";
+import type { Plan } from "./types.ts";
+import { createWatchPlans } from "./watch-plans.ts";
+import { createWritePlans } from "./write-plans.ts";
 
 // `trimast try` tests a controller by injecting faults. It first records the user's test steps without faults (the baseline), and then
 // repeats them once for each plan, such as "kill the controller after its third write". This file collects and orders the plans.

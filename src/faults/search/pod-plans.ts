@@ -1,8 +1,8 @@
-import type { ClientEvent } from "../table/index.js";
-import { type Baseline, firstRunOf, selectReconcileWrites, toSnapshotId } from "./baseline.js";
-import { findOwnerChain, findRunningPods, idsCreatedBy } from "./children.js";
-import { findReadyField, isReady, reportsAllPodsReady } from "./readiness.js";
-import { type Difference, type Finding, idOf, type Plan, type Snapshot, type StepRecord } from "./types.js";
+import type { ClientEvent } from "../table/index.ts";
+import { type Baseline, firstRunOf, selectReconcileWrites, toSnapshotId } from "./baseline.ts";
+import { findOwnerChain, findRunningPods, idsCreatedBy } from "./children.ts";
+import { findReadyField, isReady, reportsAllPodsReady } from "./readiness.ts";
+import { type Difference, type Finding, idOf, type Plan, type Snapshot, type StepRecord } from "./types.ts";
 
 // Generates the fault plans with which `trimast try` fails, evicts or delays the pods of the controller under test. The pods are found
 // in the baseline, a recording of the user's test steps without faults. The file also has the check for delayed pods: the controller must

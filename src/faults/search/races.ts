@@ -1,4 +1,4 @@
-import type { Difference } from "./types.js";
+import type { Difference } from "./types.ts";
 
 // Detects race conditions in the controller that `trimast try` tests, by comparing the end states of several runs
 // without faults.

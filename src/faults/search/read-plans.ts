@@ -1,7 +1,7 @@
-import { omitUndefined } from "../../lib/base/index.js";
-import { type ClientEvent, concernsLeaseOrEvent, formatShortDuration } from "../table/index.js";
-import { type Baseline, firstRunOf, isRandomKey, keyPrefixOf } from "./baseline.js";
-import { idOf, injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { type ClientEvent, concernsLeaseOrEvent, formatShortDuration } from "../table/index.ts";
+import { type Baseline, firstRunOf, isRandomKey, keyPrefixOf } from "./baseline.ts";
+import { idOf, injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.ts";
 
 // `trimast try` tests a controller by running the user's test steps, first several times without faults (the baseline runs) and then
 // once for each plan. A plan says which fault to inject at which step. The controller's startup counts as a step too.

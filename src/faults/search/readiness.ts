@@ -1,5 +1,5 @@
-import { flattenFields } from "./fields.js";
-import type { Item } from "./types.js";
+import { flattenFields } from "./fields.ts";
+import type { Item } from "./types.ts";
 
 // Recognizes whether an API object of any kind reports that it is ready.
 

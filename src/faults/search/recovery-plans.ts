@@ -1,7 +1,7 @@
-import type { Baseline } from "./baseline.js";
-import { downtimePlan, type FirstWrite, firstWritesPerStep } from "./lifecycle-plans.js";
-import { injectBeforeStep, type Plan, type WatchTarget } from "./types.js";
-import { createWatchFault, findStepsWithEvents, listWatches } from "./watch-plans.js";
+import type { Baseline } from "./baseline.ts";
+import { downtimePlan, type FirstWrite, firstWritesPerStep } from "./lifecycle-plans.ts";
+import { injectBeforeStep, type Plan, type WatchTarget } from "./types.ts";
+import { createWatchFault, findStepsWithEvents, listWatches } from "./watch-plans.ts";
 
 /**
  * Returns the plans with which `trimast try` injects a second fault while the controller under test recovers from the first. They are

@@ -1,6 +1,6 @@
-import { LEASES } from "../table/index.js";
-import { flattenFields, isBookkeeping, parseItem } from "./fields.js";
-import { type Difference, type Item, idOf, isPlainKey, type Snapshot, STARTUP_STEP, type StepRecord } from "./types.js";
+import { LEASES } from "../table/index.ts";
+import { flattenFields, isBookkeeping, parseItem } from "./fields.ts";
+import { type Difference, type Item, idOf, isPlainKey, type Snapshot, STARTUP_STEP, type StepRecord } from "./types.ts";
 
 // `trimast try` tests a controller by running the same test steps with and without injected faults, and comparing the
 // resulting objects. Random values, such as generated passwords, differ in every run and cannot be compared directly.

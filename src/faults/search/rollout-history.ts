@@ -1,8 +1,8 @@
 // `trimast try` compares the cluster's state after an injected fault with its state in a run without faults. This file
 // identifies data that only records how a state was reached, such as rollout counters. A fault may change that data
 // harmlessly, so the comparison ignores it. A `Snapshot` is a map that holds such a state, with one `Item` for each object.
-import { parseItem } from "./fields.js";
-import type { Item, Snapshot } from "./types.js";
+import { parseItem } from "./fields.ts";
+import type { Item, Snapshot } from "./types.ts";
 
 interface ObjectBody {
   readonly metadata?: { readonly ownerReferences?: readonly { readonly kind?: string }[] };

@@ -1,6 +1,6 @@
-import { type ClientEvent, formatShortDuration } from "../table/index.js";
-import { expiresDuringDowntime, findGrantedLeases } from "./leases.js";
-import { injectBeforeStep, injectTemporarily, type Plan, STARTUP_STEP, type StepRecord } from "./types.js";
+import { type ClientEvent, formatShortDuration } from "../table/index.ts";
+import { expiresDuringDowntime, findGrantedLeases } from "./leases.ts";
+import { injectBeforeStep, injectTemporarily, type Plan, STARTUP_STEP, type StepRecord } from "./types.ts";
 
 // Generates the fault plans of `trimast try` for a controller that uses the etcd API directly. They are derived from a recorded run of
 // the user's test steps without faults.

@@ -1,5 +1,5 @@
-import type { ClientEvent, ClientFault, Side } from "../table/index.js";
-import type { PlanKind } from "./kinds.js";
+import type { ClientEvent, ClientFault, Side } from "../table/index.ts";
+import type { PlanKind } from "./kinds.ts";
 
 // Defines the data types of `trimast try`, which tests a controller by injecting faults. The controller may use the Kubernetes API, the
 // etcd API ("the store"), or both. The user supplies test steps, which are shell commands. The test has three stages:

@@ -1,6 +1,6 @@
-import { ABSENT } from "./compare.js";
-import { findRaces, hasEnumValues, type Race } from "./races.js";
-import type { Difference } from "./types.js";
+import { ABSENT } from "./compare.ts";
+import { findRaces, hasEnumValues, type Race } from "./races.ts";
+import type { Difference } from "./types.ts";
 
 const toFieldKey = (object: string, path: string): string => `${object} ${path}`;
 const isAtOrBelow = (path: string, parent: string): boolean =>

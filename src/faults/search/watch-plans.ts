@@ -1,6 +1,6 @@
-import { type FaultKind, formatShortDuration, isSupportedOn, type ObjectVersion } from "../table/index.js";
-import { type Baseline, firstRunOf, isSameWatch } from "./baseline.js";
-import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP, type StepRecord, type WatchTarget } from "./types.js";
+import { type FaultKind, formatShortDuration, isSupportedOn, type ObjectVersion } from "../table/index.ts";
+import { type Baseline, firstRunOf, isSameWatch } from "./baseline.ts";
+import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP, type StepRecord, type WatchTarget } from "./types.ts";
 
 // Generates the fault plans with which `trimast try` breaks, silences or delays the watches of the controller under test. The watches
 // are taken from the baseline, which records several runs of the user's test steps without faults.

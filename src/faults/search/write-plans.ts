@@ -1,4 +1,4 @@
-import { omitUndefined } from "../../lib/base/index.js";
+import { omitUndefined } from "../../lib/base/index.ts";
 import {
   type ClientEvent,
   type FaultKind,
@@ -6,9 +6,9 @@ import {
   getFaultDefinition,
   isSupportedOn,
   matchesRequest,
-} from "../table/index.js";
-import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.js";
-import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.js";
+} from "../table/index.ts";
+import { type Baseline, firstRunOf, isSameWatch, keyPrefixOf, selectReconcileWrites, toSnapshotId, type Write } from "./baseline.ts";
+import { injectBeforeStep, type Plan, type PlannedFault, STARTUP_STEP } from "./types.ts";
 
 // `trimast try` tests a controller by running the user's test steps many times. The first runs have no faults, and their recordings form
 // the baseline. Each later run follows a plan, which says which fault to inject.

@@ -1,10 +1,10 @@
-import type { CallContext, EtcdApi } from "../../store/etcd/api/index.js";
-import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies } from "./calls.js";
-import { KeepAliveStreams } from "./keep-alives.js";
-import { ResponseReporter } from "./responses.js";
-import { findFirstWrittenRange } from "./subjects.js";
-import { ExpiredTokens } from "./tokens.js";
-import { FaultInjectingWatchStream } from "./watch.js";
+import type { CallContext, EtcdApi } from "../../store/etcd/api/index.ts";
+import { FaultInjectingCalls, identifyUser, type StoreFaultDependencies } from "./calls.ts";
+import { KeepAliveStreams } from "./keep-alives.ts";
+import { ResponseReporter } from "./responses.ts";
+import { findFirstWrittenRange } from "./subjects.ts";
+import { ExpiredTokens } from "./tokens.ts";
+import { FaultInjectingWatchStream } from "./watch.ts";
 
 /**
  * Wraps the store's etcd API so that the fault injector can record, delay or fail the key, watch and lease calls of

@@ -1,5 +1,5 @@
-import { hexId, type LeaseId, NO_BYTES } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import { hexId, type LeaseId, NO_BYTES } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
 import {
   type CallContext,
   type DeleteRangeRequest,
@@ -15,9 +15,9 @@ import {
   type Soon,
   type TxnRequest,
   type WithHeader,
-} from "../../store/etcd/api/index.js";
-import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.js";
-import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes, toInstanceUser } from "../table/index.js";
+} from "../../store/etcd/api/index.ts";
+import { type ActiveFault, type Injector, OBJECTS_PER_EVENT_MAX } from "../injector/index.ts";
+import { ANONYMOUS_USER, type FaultKind, type ObjectVersion, type RequestAttributes, toInstanceUser } from "../table/index.ts";
 import {
   describeReadRange,
   describeStoreCall,
@@ -28,8 +28,8 @@ import {
   listChanges,
   listReadRanges,
   toObjectVersion,
-} from "./subjects.js";
-import type { ExpiredTokens } from "./tokens.js";
+} from "./subjects.ts";
+import type { ExpiredTokens } from "./tokens.ts";
 
 // Injects faults into the store's unary etcd calls, to test how clients cope with them. It also records each call in
 // the injector's request log, from which tests check the client's behavior.

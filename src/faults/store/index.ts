@@ -1,2 +1,2 @@
-export { withClientFaults } from "./api.js";
-export { noteRefusedUser } from "./responses.js";
+export { withClientFaults } from "./api.ts";
+export { noteRefusedUser } from "./responses.ts";

@@ -1,8 +1,8 @@
-import { hexId, type LeaseId } from "../../lib/base/index.js";
-import { type CallContext, EtcdError } from "../../store/etcd/api/index.js";
-import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
-import { describeStoreCall } from "./subjects.js";
-import { onNoLeader } from "./watch.js";
+import { hexId, type LeaseId } from "../../lib/base/index.ts";
+import { type CallContext, EtcdError } from "../../store/etcd/api/index.ts";
+import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.ts";
+import { describeStoreCall } from "./subjects.ts";
+import { onNoLeader } from "./watch.ts";
 
 interface KeepAliveStream {
   readonly leases: Set<LeaseId>;

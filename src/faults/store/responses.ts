@@ -1,8 +1,8 @@
-import type { KeyRange } from "../../store/etcd/api/index.js";
-import type { Injector } from "../injector/index.js";
-import { isCheckUser, PROBE_KEY } from "../table/index.js";
-import { isServerError } from "./calls.js";
-import { describeStoreCall, formatRange, type StoreCaller } from "./subjects.js";
+import type { KeyRange } from "../../store/etcd/api/index.ts";
+import type { Injector } from "../injector/index.ts";
+import { isCheckUser, PROBE_KEY } from "../table/index.ts";
+import { isServerError } from "./calls.ts";
+import { describeStoreCall, formatRange, type StoreCaller } from "./subjects.ts";
 
 type CallType = "read" | "write" | "renew";
 

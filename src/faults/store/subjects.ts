@@ -1,4 +1,4 @@
-import { type Bytes, hexId, latin1, utf8Text } from "../../lib/base/index.js";
+import { type Bytes, hexId, latin1, utf8Text } from "../../lib/base/index.ts";
 import type {
   CallContext,
   KeyRange,
@@ -8,8 +8,8 @@ import type {
   RangeRequest,
   RangeResult,
   RequestOp,
-} from "../../store/etcd/api/index.js";
-import { AGENT_CHARS_MAX, digestValue, type NoteDetails } from "../injector/index.js";
+} from "../../store/etcd/api/index.ts";
+import { AGENT_CHARS_MAX, digestValue, type NoteDetails } from "../injector/index.ts";
 import {
   KEY_BYTES_MAX,
   type ObjectVersion,
@@ -17,7 +17,7 @@ import {
   type RequestAttributes,
   type Scope,
   singleKeyScope,
-} from "../table/index.js";
+} from "../table/index.ts";
 
 // The fault injector records the subject of each etcd call: the keys that the client has read or written. This file derives those
 // records from etcd's requests and results. Keys are recorded in two forms:

@@ -1,6 +1,6 @@
-import type { CallContext } from "../../store/etcd/api/index.js";
-import type { Injector } from "../injector/index.js";
-import { describeStoreCall } from "./subjects.js";
+import type { CallContext } from "../../store/etcd/api/index.ts";
+import type { Injector } from "../injector/index.ts";
+import { describeStoreCall } from "./subjects.ts";
 
 /**
  * Implements the injected fault `token-expire`, which makes the store reject a client's auth token, to test that the

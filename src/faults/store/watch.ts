@@ -7,8 +7,8 @@ import {
   type WatchResponse,
   type WatchSink,
   type WatchStream,
-} from "../../store/etcd/api/index.js";
-import type { WatchGate } from "../injector/index.js";
+} from "../../store/etcd/api/index.ts";
+import type { WatchGate } from "../injector/index.ts";
 import {
   isCheckUser,
   type ObjectVersion,
@@ -16,9 +16,9 @@ import {
   type WatchEnd,
   type WatchStart,
   type WatchSubject,
-} from "../table/index.js";
-import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.js";
-import { describeStoreCall, formatRange, type StoreCaller, toObjectVersion, toScope } from "./subjects.js";
+} from "../table/index.ts";
+import { identifyUser, type StoreFaultDependencies, takeNoLeaderFault } from "./calls.ts";
+import { describeStoreCall, formatRange, type StoreCaller, toObjectVersion, toScope } from "./subjects.ts";
 
 // Injects faults into the store's etcd watch streams, to test how clients cope with them. As in etcd, one stream carries many watchers.
 //

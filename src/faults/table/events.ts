@@ -1,5 +1,5 @@
-import type { ClientFault, RequestAttributes } from "./fault.js";
-import type { Side } from "./kinds.js";
+import type { ClientFault, RequestAttributes } from "./fault.ts";
+import type { Side } from "./kinds.ts";
 
 // The fault injector runs in each master (control-plane process), where it intercepts clients' requests to the Kubernetes API and to the
 // etcd store. The `side` of a request, "api" or "store", says to which of the two it went. This file defines what the injector records:

@@ -7,7 +7,7 @@ import {
   isSupportedOn,
   killsClient,
   type Side,
-} from "./kinds.js";
+} from "./kinds.ts";
 
 // Describes, matches and validates client faults: failures that are injected into the requests of one user, to test how
 // a controller copes with them. A fault's `side` is the interface that it applies to: the Kubernetes API ("api") or the

@@ -1,10 +1,10 @@
-export * from "./events.js";
-export * from "./fault.js";
-export * from "./kinds.js";
-export * from "./named.js";
-export * from "./verbs.js";
+export * from "./events.ts";
+export * from "./fault.ts";
+export * from "./kinds.ts";
+export * from "./named.ts";
+export * from "./verbs.ts";
 
 // The public types reach this module, and must not reach the following.
 
 /** @internal */
-export * from "./instances.js";
+export * from "./instances.ts";

@@ -1,5 +1,5 @@
-import type { FaultKind } from "./kinds.js";
-import type { FaultVerb } from "./verbs.js";
+import type { FaultKind } from "./kinds.ts";
+import type { FaultVerb } from "./verbs.ts";
 
 // Lists the names that `run --chaos --faults` and `try --only` accept beside the verbs and the faults of single requests. Each name stands
 // for a use of those two tables.

@@ -1,6 +1,6 @@
-import type { Finding } from "../findings/index.js";
-import { rowOf } from "../findings/index.js";
-import type { Evidence, FaultEvidence, Question, SourceName } from "./evidence.js";
+import type { Finding } from "../findings/index.ts";
+import { rowOf } from "../findings/index.ts";
+import type { Evidence, FaultEvidence, Question, SourceName } from "./evidence.ts";
 
 // Keeps account of what a run has judged. There is a cell for each fault and question. A cell passes only on evidence, never by default.
 

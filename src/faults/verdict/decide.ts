@@ -1,7 +1,7 @@
-import { adviceFor, type Finding, type Gap, rowOf } from "../findings/index.js";
-import { type AccountRow, keepAccount } from "./account.js";
-import { listUnmetDemands } from "./demands.js";
-import type { Evidence, Policy } from "./evidence.js";
+import { adviceFor, type Finding, type Gap, rowOf } from "../findings/index.ts";
+import { type AccountRow, keepAccount } from "./account.ts";
+import { listUnmetDemands } from "./demands.ts";
+import type { Evidence, Policy } from "./evidence.ts";
 
 export type Outcome = "passed" | "failed" | "not judged" | "command failed";
 

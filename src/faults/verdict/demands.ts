@@ -1,6 +1,6 @@
-import { adviceFor, type FindingKind, formatClient, type Gap, rowOf, toKindFlag } from "../findings/index.js";
-import { type AccountRow, hasSource, isJudged } from "./account.js";
-import { type Evidence, type FaultEvidence, type Policy, SOURCES, type SourceName } from "./evidence.js";
+import { adviceFor, type FindingKind, formatClient, type Gap, rowOf, toKindFlag } from "../findings/index.ts";
+import { type AccountRow, hasSource, isJudged } from "./account.ts";
+import { type Evidence, type FaultEvidence, type Policy, SOURCES, type SourceName } from "./evidence.ts";
 
 // Lists what a run had to judge in order to pass, and did not: each source of evidence, each thing that the user named, and any fault at all.
 

@@ -1,5 +1,5 @@
-import type { Coverage } from "../chaos/index.js";
-import type { Finding, FindingKind, Gap } from "../findings/index.js";
+import type { Coverage } from "../chaos/index.ts";
+import type { Finding, FindingKind, Gap } from "../findings/index.ts";
 
 /** Was the client served? Was its data right? Do the user's own checks hold? */
 export const QUESTIONS = ["served", "data", "checks"] as const;

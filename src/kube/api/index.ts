@@ -1,4 +1,4 @@
-export type * from "./gen/types.js";
-export { type ApiObject, type Draft, type Meta, type Resource, resource, type Template, type TypedResource } from "./object.js";
-export { RESOURCES, UNSTORED } from "./resources.js";
-export type { Sendable } from "./sendable.js";
+export type * from "./gen/types.ts";
+export { type ApiObject, type Draft, type Meta, type Resource, resource, type Template, type TypedResource } from "./object.ts";
+export { RESOURCES, UNSTORED } from "./resources.ts";
+export type { Sendable } from "./sendable.ts";

@@ -1,4 +1,4 @@
-import type { ManagedFieldsEntry, OwnerReference } from "../meta/index.js";
+import type { ManagedFieldsEntry, OwnerReference } from "../meta/index.ts";
 
 /** Where a kind is served. */
 export interface Resource {

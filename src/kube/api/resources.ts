@@ -1,5 +1,5 @@
-import type * as k from "./gen/types.js";
-import { type ApiObject, type Resource, resource, type TypedResource } from "./object.js";
+import type * as k from "./gen/types.ts";
+import { type ApiObject, type Resource, resource, type TypedResource } from "./object.ts";
 
 const rowsOf =
   (group: string, version: string, scope: { readonly namespaced: boolean }) =>

@@ -1,6 +1,6 @@
-import type { Json } from "../meta/index.js";
-import type { QuantityOwners, TimeOwners } from "./gen/owners.js";
-import type { ObjectMeta } from "./gen/types.js";
+import type { Json } from "../meta/index.ts";
+import type { QuantityOwners, TimeOwners } from "./gen/owners.ts";
+import type { ObjectMeta } from "./gen/types.ts";
 
 /**
  * Widens a type to everything that the API accepts for it. Any field may be absent or null, a quantity may be a number,

@@ -1,14 +1,14 @@
-import { DYN } from "./celtypes.js";
-import { type Checked, check } from "./check/checker.js";
-import { estimate } from "./check/estimate.js";
-import { validate } from "./check/validators.js";
-import { RECURSION_MAX } from "./limits.js";
-import { descendants, type Expr, OPT_SELECT } from "./parse/ast.js";
-import { formatIssues, type Issue } from "./parse/errors.js";
-import { parse } from "./parse/parser.js";
-import { planProgram } from "./run/plan.js";
-import type { Compiled, Environment, Program } from "./types.js";
-import { CelError } from "./values.js";
+import { DYN } from "./celtypes.ts";
+import { type Checked, check } from "./check/checker.ts";
+import { estimate } from "./check/estimate.ts";
+import { validate } from "./check/validators.ts";
+import { RECURSION_MAX } from "./limits.ts";
+import { descendants, type Expr, OPT_SELECT } from "./parse/ast.ts";
+import { formatIssues, type Issue } from "./parse/errors.ts";
+import { parse } from "./parse/parser.ts";
+import { planProgram } from "./run/plan.ts";
+import type { Compiled, Environment, Program } from "./types.ts";
+import { CelError } from "./values.ts";
 
 /** Parses, checks and plans an expression. Never throws; the caller caches programs. */
 export function compile(expression: string, environment: Environment): Compiled {

@@ -1,6 +1,6 @@
-import type { CallEstimate, CostNode, FunctionCost, FunctionRow } from "./functions.js";
-import type { CostRange } from "./types.js";
-import { actualSize, type CelValue, type Result } from "./values.js";
+import type { CallEstimate, CostNode, FunctionCost, FunctionRow } from "./functions.ts";
+import type { CostRange } from "./types.ts";
+import { actualSize, type CelValue, type Result } from "./values.ts";
 
 /** Prices of the language (cel-go common/cost.go). */
 export const SELECT_COST = 1;

@@ -1,4 +1,4 @@
-import { BOOL, type CelType, DOUBLE, DYN, INT, listOf, mapOf, objectType, STRING, TIMESTAMP } from "./celtypes.js";
+import { BOOL, type CelType, DOUBLE, DYN, INT, listOf, mapOf, objectType, STRING, TIMESTAMP } from "./celtypes.ts";
 
 /** A type with the possible sizes of its values, for cost estimates. */
 export interface DeclType {

@@ -1,6 +1,6 @@
-import type { CelType } from "./celtypes.js";
-import { type DeclType, objectsIn } from "./decltypes.js";
-import type { ConstructedTypes, Environment } from "./types.js";
+import type { CelType } from "./celtypes.ts";
+import { type DeclType, objectsIn } from "./decltypes.ts";
+import type { ConstructedTypes, Environment } from "./types.ts";
 
 /** The Kubernetes 1.36 environment with these variables. A DeclType brings the object types below it; name it first (`withName`). */
 export function environment(options: {

@@ -1,8 +1,8 @@
-import { CALL_COST_MAX, ELEMENTS_MAX } from "./limits.js";
-import { CostExceeded, type Meter } from "./run/frame.js";
-import { RootScope } from "./run/scope.js";
-import type { Activation, Evaluated, Program } from "./types.js";
-import { isError, work } from "./values.js";
+import { CALL_COST_MAX, ELEMENTS_MAX } from "./limits.ts";
+import { CostExceeded, type Meter } from "./run/frame.ts";
+import { RootScope } from "./run/scope.ts";
+import type { Activation, Evaluated, Program } from "./types.ts";
+import { isError, work } from "./values.ts";
 
 /** Runs a program. `limit`: the highest cost of this evaluation. The caller subtracts the returned `cost` from its shared budget. */
 export function evaluate(program: Program, activation: Activation, options: { readonly limit?: number } = {}): Evaluated {

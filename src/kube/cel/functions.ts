@@ -1,6 +1,6 @@
-import type { CelType } from "./celtypes.js";
-import type { CostRange } from "./types.js";
-import type { CelValue, Result } from "./values.js";
+import type { CelType } from "./celtypes.ts";
+import type { CostRange } from "./types.ts";
+import type { CelValue, Result } from "./values.ts";
 
 /** One row of the function table: what the checker, the cost estimator and the interpreter know about a function. */
 export interface FunctionRow {

@@ -1,6 +1,6 @@
-export type { CelType } from "./celtypes.js";
-export * as celTypes from "./celtypes.js";
-export { compile } from "./compile.js";
+export type { CelType } from "./celtypes.ts";
+export * as celTypes from "./celtypes.ts";
+export { compile } from "./compile.ts";
 export {
   BOOL_DECL,
   type DeclField,
@@ -16,16 +16,16 @@ export {
   sizesBelow,
   TIMESTAMP_DECL,
   withName,
-} from "./decltypes.js";
-export { declareLater, environment } from "./environment.js";
-export { escapeName, unescapeName } from "./escaping.js";
-export { evaluate } from "./evaluate.js";
-export { fromJson, fromSchema, toJson } from "./json.js";
-export { AUTHORIZER, authorizerValue, RESOURCE_CHECK, requestResourceValue } from "./libraries/authorizer.js";
-export { QUANTITY, quantityValue } from "./libraries/quantities.js";
-export { semverValue } from "./libraries/semvers.js";
-export { CALL_COST_MAX, OBJECT_COST_MAX, RULE_ESTIMATE_MAX, SCHEMA_ESTIMATE_MAX } from "./limits.js";
-export { declTypeOf, maxCardinality } from "./schema.js";
+} from "./decltypes.ts";
+export { declareLater, environment } from "./environment.ts";
+export { escapeName, unescapeName } from "./escaping.ts";
+export { evaluate } from "./evaluate.ts";
+export { fromJson, fromSchema, toJson } from "./json.ts";
+export { AUTHORIZER, authorizerValue, RESOURCE_CHECK, requestResourceValue } from "./libraries/authorizer.ts";
+export { QUANTITY, quantityValue } from "./libraries/quantities.ts";
+export { semverValue } from "./libraries/semvers.ts";
+export { CALL_COST_MAX, OBJECT_COST_MAX, RULE_ESTIMATE_MAX, SCHEMA_ESTIMATE_MAX } from "./limits.ts";
+export { declTypeOf, maxCardinality } from "./schema.ts";
 export type {
   Activation,
   AuthorizationDecision,
@@ -37,7 +37,7 @@ export type {
   Evaluated,
   Program,
   SchemaJson,
-} from "./types.js";
+} from "./types.ts";
 export {
   ArrayList,
   CelError,
@@ -49,4 +49,4 @@ export {
   lazyMap,
   Optional,
   type Result,
-} from "./values.js";
+} from "./values.ts";

@@ -1,6 +1,6 @@
-import { type Json, type JsonObject, setKey } from "../meta/index.js";
-import { formatSeconds, formatTimestamp } from "./libraries/times.js";
-import { CelList, CelMap, type CelValue, Duration, elements, isError, Optional, type Result, Timestamp, Uint } from "./values.js";
+import { type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { formatSeconds, formatTimestamp } from "./libraries/times.ts";
+import { CelList, CelMap, type CelValue, Duration, elements, isError, Optional, type Result, Timestamp, Uint } from "./values.ts";
 
 /** Any JSON without a schema: whole numbers are int, others double. Lazy: nothing is copied. */
 export function fromJson(json: Json): CelValue {
@@ -98,4 +98,4 @@ function mapToJson(map: CelMap): Json | undefined {
   return object;
 }
 
-export { fromSchema } from "./schema-values.js";
+export { fromSchema } from "./schema-values.ts";

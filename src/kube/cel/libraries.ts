@@ -17,23 +17,23 @@ import {
   TYPE,
   typeName,
   UINT,
-} from "./celtypes.js";
-import { type FunctionRow, functionTable } from "./functions.js";
-import { ARITHMETIC } from "./libraries/arithmetic.js";
-import { AUTHORIZATION } from "./libraries/authorizer.js";
-import { COMPARISON } from "./libraries/comparison.js";
-import { CONVERSIONS } from "./libraries/conversions.js";
-import { NAMED_FORMATS } from "./libraries/formats.js";
-import { JSON_PATCH } from "./libraries/json-patch.js";
-import { LISTS } from "./libraries/lists.js";
-import { NETWORK_TYPES, NETWORKS } from "./libraries/networks.js";
-import { OPTIONALS } from "./libraries/optionals.js";
-import { QUANTITIES } from "./libraries/quantities.js";
-import { REGULAR_EXPRESSIONS } from "./libraries/regex.js";
-import { SEMVERS } from "./libraries/semvers.js";
-import { STRINGS } from "./libraries/strings.js";
-import { TIMES } from "./libraries/times.js";
-import { URLS } from "./libraries/urls.js";
+} from "./celtypes.ts";
+import { type FunctionRow, functionTable } from "./functions.ts";
+import { ARITHMETIC } from "./libraries/arithmetic.ts";
+import { AUTHORIZATION } from "./libraries/authorizer.ts";
+import { COMPARISON } from "./libraries/comparison.ts";
+import { CONVERSIONS } from "./libraries/conversions.ts";
+import { NAMED_FORMATS } from "./libraries/formats.ts";
+import { JSON_PATCH } from "./libraries/json-patch.ts";
+import { LISTS } from "./libraries/lists.ts";
+import { NETWORK_TYPES, NETWORKS } from "./libraries/networks.ts";
+import { OPTIONALS } from "./libraries/optionals.ts";
+import { QUANTITIES } from "./libraries/quantities.ts";
+import { REGULAR_EXPRESSIONS } from "./libraries/regex.ts";
+import { SEMVERS } from "./libraries/semvers.ts";
+import { STRINGS } from "./libraries/strings.ts";
+import { TIMES } from "./libraries/times.ts";
+import { URLS } from "./libraries/urls.ts";
 
 /** Everything an expression may call in Kubernetes 1.36, by name: one row a function. */
 export const FUNCTIONS: ReadonlyMap<string, FunctionRow> = functionTable([

@@ -1,11 +1,11 @@
-import { listKey } from "../../lib/base/index.js";
-import { equalJson, isObject, type Json, type JsonObject, parseDuration } from "../meta/index.js";
-import { UNKNOWN } from "./celtypes.js";
-import { escapeName, unescapeName } from "./escaping.js";
-import { isDateTime } from "./libraries/formats.js";
-import { parseTimestamp } from "./libraries/times.js";
-import { withTypeMeta } from "./schema.js";
-import type { SchemaJson } from "./types.js";
+import { listKey } from "../../lib/base/index.ts";
+import { equalJson, isObject, type Json, type JsonObject, parseDuration } from "../meta/index.ts";
+import { UNKNOWN } from "./celtypes.ts";
+import { escapeName, unescapeName } from "./escaping.ts";
+import { isDateTime } from "./libraries/formats.ts";
+import { parseTimestamp } from "./libraries/times.ts";
+import { withTypeMeta } from "./schema.ts";
+import type { SchemaJson } from "./types.ts";
 import {
   CelError,
   CelList,
@@ -18,7 +18,7 @@ import {
   NO_SUCH_OVERLOAD,
   Opaque,
   type Result,
-} from "./values.js";
+} from "./values.ts";
 
 /** JSON seen through a structural schema. Lazy. A value that contradicts the schema is an error when it is read. */
 export function fromSchema(json: Json, schema: SchemaJson): Result {

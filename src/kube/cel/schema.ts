@@ -1,5 +1,5 @@
-import { maxOf } from "../../lib/base/index.js";
-import { BYTES, type CelType, DURATION, DYN, STRING, TIMESTAMP } from "./celtypes.js";
+import { maxOf } from "../../lib/base/index.ts";
+import { BYTES, type CelType, DURATION, DYN, STRING, TIMESTAMP } from "./celtypes.ts";
 import {
   BOOL_DECL,
   type DeclField,
@@ -11,8 +11,8 @@ import {
   mapDecl,
   objectDecl,
   scalar,
-} from "./decltypes.js";
-import { escapeName } from "./escaping.js";
+} from "./decltypes.ts";
+import { escapeName } from "./escaping.ts";
 import {
   DATE_BYTES,
   DATETIME_BYTES_MAX,
@@ -21,8 +21,8 @@ import {
   DURATION_BYTES_MIN,
   MIN_STRING_BYTES,
   REQUEST_BYTES_MAX,
-} from "./limits.js";
-import type { SchemaJson } from "./types.js";
+} from "./limits.ts";
+import type { SchemaJson } from "./types.ts";
 
 /** Sizes of what JSON needs around a value. */
 const QUOTES = 2;

@@ -1,7 +1,7 @@
-import type { CelType } from "./celtypes.js";
-import type { DeclType } from "./decltypes.js";
-import type { ComprehensionScope } from "./run/frame.js";
-import type { CelError, CelValue } from "./values.js";
+import type { CelType } from "./celtypes.ts";
+import type { DeclType } from "./decltypes.ts";
+import type { ComprehensionScope } from "./run/frame.ts";
+import type { CelError, CelValue } from "./values.ts";
 
 /** What an expression is checked against: its variables and the object types they reach. Made by `environment`, never changed. */
 export interface Environment {

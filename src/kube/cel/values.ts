@@ -1,4 +1,4 @@
-import { type CelType, formatType, typeName } from "./celtypes.js";
+import { type CelType, formatType, typeName } from "./celtypes.ts";
 
 /** A value at run time: int is bigint, double is number, bytes are Uint8Array. */
 export type CelValue =

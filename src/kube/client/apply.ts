@@ -1,15 +1,15 @@
-import { isRecord } from "../../lib/base/index.js";
-import { readYamlDocuments } from "../../lib/base/yaml/index.js";
-import { pause } from "../../lib/host/index.js";
-import { type ApiObject, RESOURCES, type Resource } from "../api/index.js";
-import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.js";
-import { parseManifestYaml } from "../schema/index.js";
-import { checkOptions } from "./arguments.js";
-import { isNotFound } from "./errors.js";
-import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.js";
-import type { WriteOptions } from "./resource-client.js";
-import type { RestClient } from "./rest.js";
-import type { Manifest } from "./typed.js";
+import { isRecord } from "../../lib/base/index.ts";
+import { readYamlDocuments } from "../../lib/base/yaml/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { type ApiObject, RESOURCES, type Resource } from "../api/index.ts";
+import { apiVersionOf, encodeJson, failure, StatusError } from "../meta/index.ts";
+import { parseManifestYaml } from "../schema/index.ts";
+import { checkOptions } from "./arguments.ts";
+import { isNotFound } from "./errors.ts";
+import { CRD_POLL_MS, CRD_WAIT_MS_MAX } from "./limits.ts";
+import type { WriteOptions } from "./resource-client.ts";
+import type { RestClient } from "./rest.ts";
+import type { Manifest } from "./typed.ts";
 
 // Implements `client.apply`, which works like `kubectl apply --server-side` for objects or multi-document YAML.
 

@@ -1,5 +1,5 @@
-import { isRecord } from "../../lib/base/index.js";
-import { failure } from "../meta/index.js";
+import { isRecord } from "../../lib/base/index.ts";
+import { failure } from "../meta/index.ts";
 
 // Checks the arguments that JavaScript callers can get wrong in a way that the server would accept, with a wider effect than they meant.
 // Each function returns the error, or undefined.

@@ -1,7 +1,7 @@
-import type { ApiObject } from "../api/index.js";
-import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "./limits.js";
-import { keyOf } from "./objects.js";
-import type { WatchEvent } from "./watch.js";
+import type { ApiObject } from "../api/index.ts";
+import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "./limits.ts";
+import { keyOf } from "./objects.ts";
+import type { WatchEvent } from "./watch.ts";
 
 /** Key of the last event that changes nothing but the revision. */
 const REVISION_ONLY = "";

@@ -1,5 +1,5 @@
-import type { Random } from "../../lib/base/index.js";
-import { nextBackoffMs } from "../../lib/base/index.js";
+import type { Random } from "../../lib/base/index.ts";
+import { nextBackoffMs } from "../../lib/base/index.ts";
 
 /** Pauses that double up to a bound, each longer by up to its own length at random so that clients do not return together. */
 export class Backoff {

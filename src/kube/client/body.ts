@@ -1,4 +1,4 @@
-import { encodeJson } from "../meta/index.js";
+import { encodeJson } from "../meta/index.ts";
 
 /** Encodes a request's body. JSON would turn NaN, Infinity and an invalid Date into null, which in a patch deletes the field. */
 export function encodeBody(body: unknown): string {

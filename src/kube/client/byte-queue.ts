@@ -1,4 +1,4 @@
-import type { Bytes } from "../../lib/base/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
 
 /** Passes chunks from a writer to a reader. `close` ends the queue after the queued chunks, `fail` at once. */
 export class ByteQueue<T extends { readonly length: number } = Bytes> implements AsyncIterable<T> {

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { CERTIFICATE_FILES_MS } from "./limits.js";
-import type { CredentialSource, ProgramCredentials } from "./program-credentials.js";
+import { CERTIFICATE_FILES_MS } from "./limits.ts";
+import type { CredentialSource, ProgramCredentials } from "./program-credentials.ts";
 
 interface Pair {
   readonly cert: string;

@@ -1,6 +1,6 @@
-import { COMPONENT_HEADER } from "../meta/index.js";
-import { type HttpsOptions, httpsTransport } from "./https.js";
-import type { Transport } from "./transport.js";
+import { COMPONENT_HEADER } from "../meta/index.ts";
+import { type HttpsOptions, httpsTransport } from "./https.ts";
+import type { Transport } from "./transport.ts";
 
 /**
  * The HTTPS transport for the cluster's own components. It adds a header, so that fault injection can distinguish their

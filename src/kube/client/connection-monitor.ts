@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
-import type { HttpClientSession } from "../../lib/wire/http/index.js";
-import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.js";
-import type { ApiServers, SuspicionReason } from "./servers.js";
-import { TransportError } from "./transport.js";
+import type { HttpClientSession } from "../../lib/wire/http/index.ts";
+import { CONNECTION_CHECK_MS, PING_AFTER_CHECKS, SILENT_AFTER_CHECKS, UPLOAD_BYTES_PER_CHECK } from "./limits.ts";
+import type { ApiServers, SuspicionReason } from "./servers.ts";
+import { TransportError } from "./transport.ts";
 
 // The client knows the addresses of several API servers, one on each control plane machine ("master"). If the current server seems
 // to be unavailable, the client searches for a ready server and fails over to it. This file detects when that search is needed.

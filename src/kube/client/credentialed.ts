@@ -1,6 +1,6 @@
-import type { HttpsOptions } from "./https-options.js";
-import type { CredentialSource, ProgramCredentials } from "./program-credentials.js";
-import type { Transport } from "./transport.js";
+import type { HttpsOptions } from "./https-options.ts";
+import type { CredentialSource, ProgramCredentials } from "./program-credentials.ts";
+import type { Transport } from "./transport.ts";
 
 const UNAUTHORIZED = 401;
 

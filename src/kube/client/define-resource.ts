@@ -1,5 +1,5 @@
-import type { ApiObject, CustomResourceDefinition, TypedResource } from "../api/index.js";
-import type { Input, Manifest, Named } from "./typed.js";
+import type { ApiObject, CustomResourceDefinition, TypedResource } from "../api/index.ts";
+import type { Input, Manifest, Named } from "./typed.ts";
 
 // Lets a program describe its custom resources, to get typed clients and informers for them and to build their CRDs.
 

@@ -1,9 +1,9 @@
-import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import type { ApiObject } from "../api/index.js";
-import { RESOURCES } from "../api/index.js";
-import { isAlreadyExists, isConflict, isNotFound } from "./errors.js";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import type { ApiObject } from "../api/index.ts";
+import { RESOURCES } from "../api/index.ts";
+import { isAlreadyExists, isConflict, isNotFound } from "./errors.ts";
 import {
   LEASE_MS,
   LEASE_RENEWALS,
@@ -12,10 +12,10 @@ import {
   RENEW_DEADLINE_MS,
   RETRY_JITTER,
   RETRY_PERIOD_MS,
-} from "./limits.js";
-import type { ResourceClient } from "./resource-client.js";
-import type { Fence, RestClient } from "./rest.js";
-import { microTimeText } from "./times.js";
+} from "./limits.ts";
+import type { ResourceClient } from "./resource-client.ts";
+import type { Fence, RestClient } from "./rest.ts";
+import { microTimeText } from "./times.ts";
 
 export interface Lease extends ApiObject {
   readonly spec?: {

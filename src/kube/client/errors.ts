@@ -1,6 +1,6 @@
-import { type Bytes, utf8Text } from "../../lib/base/index.js";
-import { failure, isObject, type Json, parseJson, STATUS_CODES, type Status, StatusError, type StatusReason } from "../meta/index.js";
-import type { TransportResponse } from "./transport.js";
+import { type Bytes, utf8Text } from "../../lib/base/index.ts";
+import { failure, isObject, type Json, parseJson, STATUS_CODES, type Status, StatusError, type StatusReason } from "../meta/index.ts";
+import type { TransportResponse } from "./transport.ts";
 
 const REASONS: Readonly<Record<number, StatusReason>> = {
   400: "BadRequest",

@@ -1,11 +1,11 @@
-import { listKey, type Random } from "../../lib/base/index.js";
-import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.js";
-import type { ApiObject, Resource, TypedResource } from "../api/index.js";
-import { Informer } from "./informer.js";
-import { CATCH_UP_CHECK_MS, CATCH_UP_MS_MAX } from "./limits.js";
-import type { Selection } from "./resource-client.js";
-import type { RestClient } from "./rest.js";
-import type { Declared } from "./typed.js";
+import { listKey, type Random } from "../../lib/base/index.ts";
+import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.ts";
+import type { ApiObject, Resource, TypedResource } from "../api/index.ts";
+import { Informer } from "./informer.ts";
+import { CATCH_UP_CHECK_MS, CATCH_UP_MS_MAX } from "./limits.ts";
+import type { Selection } from "./resource-client.ts";
+import type { RestClient } from "./rest.ts";
+import type { Declared } from "./typed.ts";
 
 export interface InformerFactoryOptions {
   readonly client: RestClient;

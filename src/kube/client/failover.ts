@@ -1,12 +1,12 @@
-import { ConnectionMonitor } from "./connection-monitor.js";
-import { http1Transport } from "./http1.js";
-import { Http2Connections } from "./http2.js";
-import type { HttpsOptions } from "./https-options.js";
-import { FAILOVERS_MAX } from "./limits.js";
-import { wasNeverSent } from "./outcome.js";
-import { findReady } from "./readiness.js";
-import { ApiServers, type SuspicionReason } from "./servers.js";
-import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+import { ConnectionMonitor } from "./connection-monitor.ts";
+import { http1Transport } from "./http1.ts";
+import { Http2Connections } from "./http2.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { FAILOVERS_MAX } from "./limits.ts";
+import { wasNeverSent } from "./outcome.ts";
+import { findReady } from "./readiness.ts";
+import { ApiServers, type SuspicionReason } from "./servers.ts";
+import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
 
 // Fails over between API servers. When the server in use seems to be unavailable, the transport starts a search: it probes the known
 // servers, and switches to one that is ready.

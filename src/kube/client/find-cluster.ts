@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { readText } from "../../lib/host/text/index.js";
-import { isObject } from "../meta/index.js";
-import { parseYaml } from "../schema/index.js";
-import type { HttpsOptions } from "./https-options.js";
-import { currentContextOf, inClusterConfig, type KubeconfigFile, readContext, SERVICE_ACCOUNT } from "./kubeconfig.js";
-import { KubeconfigError } from "./kubeconfig-error.js";
+import { readText } from "../../lib/host/text/index.ts";
+import { isObject } from "../meta/index.ts";
+import { parseYaml } from "../schema/index.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { currentContextOf, inClusterConfig, type KubeconfigFile, readContext, SERVICE_ACCOUNT } from "./kubeconfig.ts";
+import { KubeconfigError } from "./kubeconfig-error.ts";
 
 /** The options of `findCluster`. */
 export interface ClusterSearch {

@@ -1,10 +1,10 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
-import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.js";
-import { type HttpsOptions, headersOf, tlsOf } from "./https-options.js";
-import { ANSWER_BYTES_MAX, ANSWER_MS_MAX, SOCKETS_MAX } from "./limits.js";
-import { withProxy } from "./through-proxy.js";
-import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.ts";
+import { type HttpsOptions, headersOf, tlsOf } from "./https-options.ts";
+import { ANSWER_BYTES_MAX, ANSWER_MS_MAX, SOCKETS_MAX } from "./limits.ts";
+import { withProxy } from "./through-proxy.ts";
+import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
 
 /** HTTP/1.1 over sockets that are kept; watches have sockets of their own. */
 export function http1Transport(options: HttpsOptions): Transport {

@@ -1,11 +1,11 @@
 import { connect, type TLSSocket } from "node:tls";
-import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.js";
-import { type AnswerHandlers, HttpClientSession, type HttpRequest } from "../../lib/wire/http/index.js";
-import type { HeaderList } from "../../lib/wire/http2/index.js";
-import { Http2Sockets } from "../../lib/wire/socket/index.js";
-import { ByteQueue } from "./byte-queue.js";
-import type { ConnectionMonitor } from "./connection-monitor.js";
-import { type HttpsOptions, headersOf, tlsOf } from "./https-options.js";
+import { type Bytes, concatBytes, parseHostAndPort } from "../../lib/base/index.ts";
+import { type AnswerHandlers, HttpClientSession, type HttpRequest } from "../../lib/wire/http/index.ts";
+import type { HeaderList } from "../../lib/wire/http2/index.ts";
+import { Http2Sockets } from "../../lib/wire/socket/index.ts";
+import { ByteQueue } from "./byte-queue.ts";
+import type { ConnectionMonitor } from "./connection-monitor.ts";
+import { type HttpsOptions, headersOf, tlsOf } from "./https-options.ts";
 import {
   ANSWER_BYTES_MAX,
   ANSWER_MS_MAX,
@@ -16,9 +16,9 @@ import {
   SERVER_ANSWER_MS,
   SERVER_SILENCE_MS,
   SOCKETS_MAX,
-} from "./limits.js";
-import { tunnelTo } from "./through-proxy.js";
-import { NotSentError, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+} from "./limits.ts";
+import { tunnelTo } from "./through-proxy.ts";
+import { NotSentError, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
 
 const UNAVAILABLE = 503;
 

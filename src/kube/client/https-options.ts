@@ -1,7 +1,7 @@
-import { clientTrustOptions } from "../../lib/host/trust/index.js";
-import type { CredentialSource } from "./program-credentials.js";
-import type { ApiServers } from "./servers.js";
-import type { TransportRequest } from "./transport.js";
+import { clientTrustOptions } from "../../lib/host/trust/index.ts";
+import type { CredentialSource } from "./program-credentials.ts";
+import type { ApiServers } from "./servers.ts";
+import type { TransportRequest } from "./transport.ts";
 
 export interface HttpsOptions {
   /** https://host:port; http for a test server. */

@@ -1,10 +1,10 @@
-import { credentialedTransport } from "./credentialed.js";
-import { FailoverTransport } from "./failover.js";
-import type { HttpsOptions } from "./https-options.js";
-import type { CredentialSource, ProgramCredentials } from "./program-credentials.js";
-import type { Transport } from "./transport.js";
+import { credentialedTransport } from "./credentialed.ts";
+import { FailoverTransport } from "./failover.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import type { CredentialSource, ProgramCredentials } from "./program-credentials.ts";
+import type { Transport } from "./transport.ts";
 
-export type { HttpsOptions } from "./https-options.js";
+export type { HttpsOptions } from "./https-options.ts";
 
 /**
  * Creates a network transport to an apiserver. It uses HTTP/2 if the server supports it, as every apiserver does, and HTTP/1.1 otherwise.

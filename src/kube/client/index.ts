@@ -1,10 +1,10 @@
-export { type ApiObject, type Meta, type Resource, resource, type Sendable, type TypedResource } from "../api/index.js";
-export { type Status, StatusError, type StatusReason } from "../meta/index.js";
-export type { ApplyOptions } from "./apply.js";
-export { Backoff } from "./backoff.js";
-export { componentTransport } from "./component.js";
-export { type CustomObject, defineResource, definitionOf, type ResourceDefinition } from "./define-resource.js";
-export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.js";
+export { type ApiObject, type Meta, type Resource, resource, type Sendable, type TypedResource } from "../api/index.ts";
+export { type Status, StatusError, type StatusReason } from "../meta/index.ts";
+export type { ApplyOptions } from "./apply.ts";
+export { Backoff } from "./backoff.ts";
+export { componentTransport } from "./component.ts";
+export { type CustomObject, defineResource, definitionOf, type ResourceDefinition } from "./define-resource.ts";
+export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.ts";
 export {
   isAlreadyExists,
   isConflict,
@@ -15,25 +15,25 @@ export {
   isNotFound,
   isTooManyRequests,
   reasonOf,
-} from "./errors.js";
-export { DIFFERENCE_REASON } from "./events/correlator.js";
+} from "./errors.ts";
+export { DIFFERENCE_REASON } from "./events/correlator.ts";
 export {
   CoreEventRecorder,
   type EventRecorder,
   type GroupEventRecorder,
   type RecorderOptions,
   SeriesEventRecorder,
-} from "./events/recorder.js";
-export { type ObjectReference, referenceTo } from "./events/types.js";
-export { InformerFactory, type InformerFactoryOptions, type InformerScope } from "./factory.js";
-export { findCluster } from "./find-cluster.js";
-export { http1Transport } from "./http1.js";
-export { type HttpsOptions, httpsTransport } from "./https.js";
-export { byControllerUid, byOwnerUid, Indexer, type IndexFunction } from "./indexer.js";
-export { type Handlers, Informer, type InformerOptions, type Lister } from "./informer.js";
-export { fromKubeconfig, inClusterConfig, readKubeconfig, readUsers } from "./kubeconfig.js";
-export { KubeconfigError } from "./kubeconfig-error.js";
-export { ClientMetrics, LoopMetrics, type QueueMeter } from "./loop-metrics.js";
+} from "./events/recorder.ts";
+export { type ObjectReference, referenceTo } from "./events/types.ts";
+export { InformerFactory, type InformerFactoryOptions, type InformerScope } from "./factory.ts";
+export { findCluster } from "./find-cluster.ts";
+export { http1Transport } from "./http1.ts";
+export { type HttpsOptions, httpsTransport } from "./https.ts";
+export { byControllerUid, byOwnerUid, Indexer, type IndexFunction } from "./indexer.ts";
+export { type Handlers, Informer, type InformerOptions, type Lister } from "./informer.ts";
+export { fromKubeconfig, inClusterConfig, readKubeconfig, readUsers } from "./kubeconfig.ts";
+export { KubeconfigError } from "./kubeconfig-error.ts";
+export { ClientMetrics, LoopMetrics, type QueueMeter } from "./loop-metrics.ts";
 export {
   type LoopbackHandle,
   type LoopbackRequest,
@@ -42,11 +42,11 @@ export {
   loopbackTransport,
   loopbackUser,
   serviceAccountUser,
-} from "./loopback.js";
-export { controllerOf, deepFreeze, keyOf, type ObjectToSend, splitKey } from "./objects.js";
-export { changeOnce, createOnce, deleteByName, outcomeOf, retryOnUnknownOutcome } from "./outcome.js";
-export { findReady } from "./readiness.js";
-export { Reflector, type ReflectorOptions, type ReflectorStore } from "./reflector.js";
+} from "./loopback.ts";
+export { controllerOf, deepFreeze, keyOf, type ObjectToSend, splitKey } from "./objects.ts";
+export { changeOnce, createOnce, deleteByName, outcomeOf, retryOnUnknownOutcome } from "./outcome.ts";
+export { findReady } from "./readiness.ts";
+export { Reflector, type ReflectorOptions, type ReflectorStore } from "./reflector.ts";
 export {
   type DeleteOptions,
   type ListOf,
@@ -56,11 +56,11 @@ export {
   type Selection,
   type WatchOptions,
   type WriteOptions,
-} from "./resource-client.js";
-export { FENCE_HEADER, type Fence, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.js";
-export { ApiServers, serversOf } from "./servers.js";
-export { microTimeText, msOf, timeText } from "./times.js";
-export { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
-export type { Input, Manifest, TypedResourceClient } from "./typed.js";
-export type { WatchEvent } from "./watch.js";
-export { runWorkers, WorkQueue, type WorkQueueOptions } from "./work-queue.js";
+} from "./resource-client.ts";
+export { FENCE_HEADER, type Fence, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.ts";
+export { ApiServers, serversOf } from "./servers.ts";
+export { microTimeText, msOf, timeText } from "./times.ts";
+export { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
+export type { Input, Manifest, TypedResourceClient } from "./typed.ts";
+export type { WatchEvent } from "./watch.ts";
+export { runWorkers, WorkQueue, type WorkQueueOptions } from "./work-queue.ts";

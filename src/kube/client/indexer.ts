@@ -1,5 +1,5 @@
-import type { ApiObject } from "../api/index.js";
-import { keyOf } from "./objects.js";
+import type { ApiObject } from "../api/index.ts";
+import { keyOf } from "./objects.ts";
 
 /** The values of an object under one index: none, one or several. */
 export type IndexFunction<T> = (object: T) => readonly string[];

@@ -1,10 +1,10 @@
-import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../lib/host/index.js";
-import type { ApiObject } from "../api/index.js";
-import { Indexer, type IndexFunction } from "./indexer.js";
-import { deepFreeze, keyOf } from "./objects.js";
-import { Reflector } from "./reflector.js";
-import type { ResourceClient, Selection } from "./resource-client.js";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock, Log, Timer } from "../../lib/host/index.ts";
+import type { ApiObject } from "../api/index.ts";
+import { Indexer, type IndexFunction } from "./indexer.ts";
+import { deepFreeze, keyOf } from "./objects.ts";
+import { Reflector } from "./reflector.ts";
+import type { ResourceClient, Selection } from "./resource-client.ts";
 
 /** Called in the order of the changes, and only enqueues: what throws here is a bug that is logged. */
 export interface Handlers<T> {

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
-import { readText } from "../../lib/host/text/index.js";
-import { isObject, type Json, type JsonObject } from "../meta/index.js";
-import { FiledCertificate } from "./certificate-files.js";
-import type { HttpsOptions } from "./https-options.js";
-import { KubeconfigError } from "./kubeconfig-error.js";
-import { type CredentialProgram, ProgramCredentialSource } from "./program-credentials.js";
+import { readText } from "../../lib/host/text/index.ts";
+import { isObject, type Json, type JsonObject } from "../meta/index.ts";
+import { FiledCertificate } from "./certificate-files.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { KubeconfigError } from "./kubeconfig-error.ts";
+import { type CredentialProgram, ProgramCredentialSource } from "./program-credentials.ts";
 
 export type UserOptions = Pick<HttpsOptions, "cert" | "key" | "token" | "headers" | "credentials">;
 interface UserIn {

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { readText } from "../../lib/host/text/index.js";
-import { validateProxyUrl } from "../../lib/wire/socket/index.js";
-import { isObject, type JsonObject } from "../meta/index.js";
-import { parseYaml } from "../schema/index.js";
-import type { HttpsOptions } from "./https-options.js";
-import { KubeconfigError } from "./kubeconfig-error.js";
-import { objectOf, textOf, type UserOptions, userOptions } from "./kubeconfig-user.js";
+import { readText } from "../../lib/host/text/index.ts";
+import { validateProxyUrl } from "../../lib/wire/socket/index.ts";
+import { isObject, type JsonObject } from "../meta/index.ts";
+import { parseYaml } from "../schema/index.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { KubeconfigError } from "./kubeconfig-error.ts";
+import { objectOf, textOf, type UserOptions, userOptions } from "./kubeconfig-user.ts";
 
 /** Reads one context of a kubeconfig file, by default the current one. Paths in it are relative to the file. */
 export function readKubeconfig(path: string, context?: string): HttpsOptions {

@@ -1,5 +1,5 @@
-import { CounterVec, counters, type Family, gauge, Histogram, HistogramVec, histograms } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import { CounterVec, counters, type Family, gauge, Histogram, HistogramVec, histograms } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
 
 /** Sets of labels that one name may have. */
 const SERIES_MAX = 1_000;

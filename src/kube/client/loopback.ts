@@ -1,9 +1,9 @@
-import { asBuffer, type Bytes, concatBytes, NO_BYTES, utf8 } from "../../lib/base/index.js";
-import { encodeJson, type Json } from "../meta/index.js";
-import { ByteQueue } from "./byte-queue.js";
-import { LOOPBACK_QUEUE_BYTES } from "./limits.js";
-import { deepFreeze } from "./objects.js";
-import { type SharedEvent, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+import { asBuffer, type Bytes, concatBytes, NO_BYTES, utf8 } from "../../lib/base/index.ts";
+import { encodeJson, type Json } from "../meta/index.ts";
+import { ByteQueue } from "./byte-queue.ts";
+import { LOOPBACK_QUEUE_BYTES } from "./limits.ts";
+import { deepFreeze } from "./objects.ts";
+import { type SharedEvent, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.ts";
 
 /** The requesting user, in the form that the apiserver's loopback authenticator expects. */
 export interface LoopbackUser {

@@ -1,5 +1,5 @@
-import type { ApiObject } from "../api/index.js";
-import type { OwnerReference } from "../meta/index.js";
+import type { ApiObject } from "../api/index.ts";
+import type { OwnerReference } from "../meta/index.ts";
 
 /** An object to send: anything with metadata. Server-set fields may be absent. */
 export interface ObjectToSend {

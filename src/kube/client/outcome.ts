@@ -1,9 +1,9 @@
-import type { ApiObject } from "../api/index.js";
-import { StatusError } from "../meta/index.js";
-import { isAlreadyExists, isConflict, isNotFound, reasonOf } from "./errors.js";
-import { CHANGE_CONFLICTS_MAX, UNKNOWN_OUTCOME_RETRIES_MAX } from "./limits.js";
-import type { ResourceClient } from "./resource-client.js";
-import { NotSentError, TransportError } from "./transport.js";
+import type { ApiObject } from "../api/index.ts";
+import { StatusError } from "../meta/index.ts";
+import { isAlreadyExists, isConflict, isNotFound, reasonOf } from "./errors.ts";
+import { CHANGE_CONFLICTS_MAX, UNKNOWN_OUTCOME_RETRIES_MAX } from "./limits.ts";
+import type { ResourceClient } from "./resource-client.ts";
+import { NotSentError, TransportError } from "./transport.ts";
 
 // Helpers for API writes whose outcome is unknown: after a timeout or a lost connection, the write may or may not have
 // been stored.

@@ -1,6 +1,6 @@
-import { ProgramError, runProgram } from "../../lib/host/programs/index.js";
-import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../meta/index.js";
-import { CREDENTIALS_MS_MAX } from "./limits.js";
+import { ProgramError, runProgram } from "../../lib/host/programs/index.ts";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../meta/index.ts";
+import { CREDENTIALS_MS_MAX } from "./limits.ts";
 
 /** What a program says about its user: a token, a certificate with its key, or both. */
 export interface ProgramCredentials {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { http1Transport } from "./http1.js";
-import type { HttpsOptions } from "./https-options.js";
-import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.js";
-import { type Transport, TransportError } from "./transport.js";
+import { http1Transport } from "./http1.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { READINESS_POLL_MS, READINESS_TIMEOUT_MS } from "./limits.ts";
+import { type Transport, TransportError } from "./transport.ts";
 
 const OK = 200;
 

@@ -1,14 +1,14 @@
-import type { Random } from "../../lib/base/index.js";
-import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.js";
-import type { ApiObject } from "../api/index.js";
-import { StatusError, type StatusReason, sharing } from "../meta/index.js";
-import { Backlog } from "./backlog.js";
-import { Backoff } from "./backoff.js";
-import { isExpired } from "./errors.js";
-import { HEALTHY_WATCH_MS, RELIST_MS_MAX, RELIST_MS_MIN, WATCH_SECONDS_MIN } from "./limits.js";
-import { keyOf } from "./objects.js";
-import type { ResourceClient, Selection } from "./resource-client.js";
-import { INITIAL_EVENTS_END, type WatchEvent } from "./watch.js";
+import type { Random } from "../../lib/base/index.ts";
+import { type Clock, type Log, pause, TimeSlicer } from "../../lib/host/index.ts";
+import type { ApiObject } from "../api/index.ts";
+import { StatusError, type StatusReason, sharing } from "../meta/index.ts";
+import { Backlog } from "./backlog.ts";
+import { Backoff } from "./backoff.ts";
+import { isExpired } from "./errors.ts";
+import { HEALTHY_WATCH_MS, RELIST_MS_MAX, RELIST_MS_MIN, WATCH_SECONDS_MIN } from "./limits.ts";
+import { keyOf } from "./objects.ts";
+import type { ResourceClient, Selection } from "./resource-client.ts";
+import { INITIAL_EVENTS_END, type WatchEvent } from "./watch.ts";
 
 /** A server that refuses for another reason cannot send its state as events: over an old etcd, an apiserver says so with an internal error. */
 const LATER: ReadonlySet<StatusReason | undefined> = new Set([

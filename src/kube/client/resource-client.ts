@@ -1,11 +1,11 @@
-import { pushAll } from "../../lib/base/index.js";
-import type { ApiObject, Resource } from "../api/index.js";
-import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.js";
-import { checkDeleteOptions, checkName, checkOptions, checkSelection } from "./arguments.js";
-import { LIST_PAGE_OBJECTS } from "./limits.js";
-import type { ObjectToSend } from "./objects.js";
-import type { Query, RestClient, RestRequest } from "./rest.js";
-import { eventsTogether, oneByOne, type WatchEvent, withoutInitialEnd } from "./watch.js";
+import { pushAll } from "../../lib/base/index.ts";
+import type { ApiObject, Resource } from "../api/index.ts";
+import { apiVersionOf, failure, type Json, StatusError } from "../meta/index.ts";
+import { checkDeleteOptions, checkName, checkOptions, checkSelection } from "./arguments.ts";
+import { LIST_PAGE_OBJECTS } from "./limits.ts";
+import type { ObjectToSend } from "./objects.ts";
+import type { Query, RestClient, RestRequest } from "./rest.ts";
+import { eventsTogether, oneByOne, type WatchEvent, withoutInitialEnd } from "./watch.ts";
 
 export interface Selection {
   readonly labelSelector?: string;

@@ -1,17 +1,17 @@
-import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.js";
-import { type Clock, pause, stage } from "../../lib/host/index.js";
-import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.js";
-import { asRead, encodeJson, equalJson, type Json } from "../meta/index.js";
-import { decodeStoredJson } from "../schema/index.js";
-import { type ApplyOptions, applyAll } from "./apply.js";
-import { encodeBody } from "./body.js";
-import { refusalOf } from "./errors.js";
-import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.js";
-import type { ClientMetrics } from "./loop-metrics.js";
-import { ResourceClient } from "./resource-client.js";
-import type { SharedEvent, Transport, TransportRequest, TransportResponse } from "./transport.js";
-import type { Declared, DeclaresManifest, Manifest, TypedResourceClient } from "./typed.js";
-import { eachAlone } from "./watch.js";
+import { type Bytes, utf8, utf8Text, verify } from "../../lib/base/index.ts";
+import { type Clock, pause, stage } from "../../lib/host/index.ts";
+import type { ApiObject, Resource, Sendable, TypedResource } from "../api/index.ts";
+import { asRead, encodeJson, equalJson, type Json } from "../meta/index.ts";
+import { decodeStoredJson } from "../schema/index.ts";
+import { type ApplyOptions, applyAll } from "./apply.ts";
+import { encodeBody } from "./body.ts";
+import { refusalOf } from "./errors.ts";
+import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.ts";
+import type { ClientMetrics } from "./loop-metrics.ts";
+import { ResourceClient } from "./resource-client.ts";
+import type { SharedEvent, Transport, TransportRequest, TransportResponse } from "./transport.ts";
+import type { Declared, DeclaresManifest, Manifest, TypedResourceClient } from "./typed.ts";
+import { eachAlone } from "./watch.ts";
 
 /** One acquisition of a Lease: the apiserver refuses writes that carry an outdated one. */
 export interface Fence {

@@ -1,6 +1,6 @@
-import type { EndpointSlice } from "../api/index.js";
-import { SEARCH_RETRY_MS, SEARCHES_MAX, SERVERS_MAX } from "./limits.js";
-import type { Readiness } from "./readiness.js";
+import type { EndpointSlice } from "../api/index.ts";
+import { SEARCH_RETRY_MS, SEARCHES_MAX, SERVERS_MAX } from "./limits.ts";
+import type { Readiness } from "./readiness.ts";
 
 const HTTPS_PORT = 443;
 

@@ -2,10 +2,10 @@ import type { Agent as HttpAgent } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 import type { Socket } from "node:net";
 import { connect } from "node:tls";
-import { asNewConnection, connectThrough } from "../../lib/wire/socket/index.js";
-import type { HttpsOptions } from "./https-options.js";
-import { CONNECT_MS_MAX } from "./limits.js";
-import { TransportError } from "./transport.js";
+import { asNewConnection, connectThrough } from "../../lib/wire/socket/index.ts";
+import type { HttpsOptions } from "./https-options.ts";
+import { CONNECT_MS_MAX } from "./limits.ts";
+import { TransportError } from "./transport.ts";
 
 interface Place {
   readonly host: string;

@@ -1,4 +1,4 @@
-import { formatTime, parseTime, type TimePrecision } from "../meta/index.js";
+import { formatTime, parseTime, type TimePrecision } from "../meta/index.ts";
 
 const text = (ms: number, precision: TimePrecision): string => {
   const seconds = Math.floor(ms / 1_000);

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { Json } from "../meta/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { Json } from "../meta/index.ts";
 
 /** Carries one HTTP request to an apiserver: over HTTPS, or into one in this process. */
 export interface Transport {

@@ -1,7 +1,7 @@
-import type { ApiObject, Meta, Sendable, TypedResource } from "../api/index.js";
-import type { Json } from "../meta/index.js";
-import type { ObjectToSend } from "./objects.js";
-import type { ResourceClient, WriteOptions } from "./resource-client.js";
+import type { ApiObject, Meta, Sendable, TypedResource } from "../api/index.ts";
+import type { Json } from "../meta/index.ts";
+import type { ObjectToSend } from "./objects.ts";
+import type { ResourceClient, WriteOptions } from "./resource-client.ts";
 
 // Compile-time types for the client's create and update calls. An API type `T`, such as `Pod`, describes an object as the server returns
 // it. Objects that a program sends may be looser, so there are two wider forms of `T`:

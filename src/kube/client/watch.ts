@@ -1,10 +1,10 @@
-import { type Bytes, concatBytes, utf8Text } from "../../lib/base/index.js";
-import type { ApiObject } from "../api/index.js";
-import { StatusError } from "../meta/index.js";
-import { decodeStoredJson } from "../schema/index.js";
-import { isStatus } from "./errors.js";
-import { WATCH_LINE_BYTES_MAX } from "./limits.js";
-import { type SharedEvent, TransportError } from "./transport.js";
+import { type Bytes, concatBytes, utf8Text } from "../../lib/base/index.ts";
+import type { ApiObject } from "../api/index.ts";
+import { StatusError } from "../meta/index.ts";
+import { decodeStoredJson } from "../schema/index.ts";
+import { isStatus } from "./errors.ts";
+import { WATCH_LINE_BYTES_MAX } from "./limits.ts";
+import { type SharedEvent, TransportError } from "./transport.ts";
 
 export interface WatchEvent<T> {
   /** A bookmark's object has a resource version and annotations, no more. */

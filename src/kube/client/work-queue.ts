@@ -1,7 +1,7 @@
-import { backoffMs } from "../../lib/base/index.js";
-import type { Clock, Timer } from "../../lib/host/index.js";
-import { REQUEUE_MS_MAX, REQUEUE_MS_MIN, REQUEUES_BURST, REQUEUES_PER_SECOND } from "./limits.js";
-import type { QueueMeter } from "./loop-metrics.js";
+import { backoffMs } from "../../lib/base/index.ts";
+import type { Clock, Timer } from "../../lib/host/index.ts";
+import { REQUEUE_MS_MAX, REQUEUE_MS_MIN, REQUEUES_BURST, REQUEUES_PER_SECOND } from "./limits.ts";
+import type { QueueMeter } from "./loop-metrics.ts";
 
 export interface WorkQueueOptions {
   readonly clock: Clock;

@@ -10,8 +10,8 @@ import {
   field,
   objectDecl,
   type Program,
-} from "../cel/index.js";
-import { AUTHORIZERS, NAMESPACE, PATCH_TYPES, REQUEST, variableType } from "./variables.js";
+} from "../cel/index.ts";
+import { AUTHORIZERS, NAMESPACE, PATCH_TYPES, REQUEST, variableType } from "./variables.ts";
 
 /** `internal`: not caused by the author. */
 export type Problem = { readonly kind: "invalid" | "internal"; readonly detail: string };

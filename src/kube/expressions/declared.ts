@@ -1,5 +1,5 @@
-import { type DeclType, declTypeOf, type SchemaJson, withName } from "../cel/index.js";
-import type { KindSchema, ObjectSchema, ScalarType, Schema } from "../schema/index.js";
+import { type DeclType, declTypeOf, type SchemaJson, withName } from "../cel/index.ts";
+import type { KindSchema, ObjectSchema, ScalarType, Schema } from "../schema/index.ts";
 
 const SCALARS: Readonly<Record<ScalarType, SchemaJson>> = {
   string: { type: "string" },

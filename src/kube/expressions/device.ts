@@ -1,4 +1,4 @@
-import type { DeviceAttribute } from "../api/index.js";
+import type { DeviceAttribute } from "../api/index.ts";
 import {
   ArrayList,
   BOOL_DECL,
@@ -19,9 +19,9 @@ import {
   STRING_DECL,
   scalar,
   semverValue,
-} from "../cel/index.js";
-import { declaredName, type Problem } from "./compile.js";
-import { ATTRIBUTE_MAX, ATTRIBUTES_MAX, DOMAIN_MAX, IDENTIFIER_MAX, SELECTOR_COST_MAX } from "./limits.js";
+} from "../cel/index.ts";
+import { declaredName, type Problem } from "./compile.ts";
+import { ATTRIBUTE_MAX, ATTRIBUTES_MAX, DOMAIN_MAX, IDENTIFIER_MAX, SELECTOR_COST_MAX } from "./limits.ts";
 
 const sized = (type: DeclType, maxElements: number): DeclType => ({ ...type, maxElements });
 const domain = sized(STRING_DECL, DOMAIN_MAX);

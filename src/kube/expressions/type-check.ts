@@ -1,6 +1,6 @@
-import type { DeclType } from "../cel/index.js";
-import type { GroupVersionKind } from "../meta/index.js";
-import { ExpressionCompiler } from "./compile.js";
+import type { DeclType } from "../cel/index.ts";
+import type { GroupVersionKind } from "../meta/index.ts";
+import { ExpressionCompiler } from "./compile.ts";
 
 /** A kind that a policy is about. */
 export interface CheckedKind {

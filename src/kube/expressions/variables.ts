@@ -15,7 +15,7 @@ import {
   STRING_DECL,
   scalar,
   TIMESTAMP_DECL,
-} from "../cel/index.js";
+} from "../cel/index.ts";
 
 /** Sizes are unknown, because the cost of these expressions is not estimated. */
 const UNBOUNDED = -1;

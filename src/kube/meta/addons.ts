@@ -1,5 +1,5 @@
-import { encodeJson, parseJson } from "../../lib/base/index.js";
-import { isObject, type Json } from "./json.js";
+import { encodeJson, parseJson } from "../../lib/base/index.ts";
+import { isObject, type Json } from "./json.ts";
 
 // Add-ons are the optional services that a Trimast node provides in addition to running pods. This file defines the labels and
 // annotations with which a node advertises its add-ons and open ports, and the functions with which controllers read them. For example,

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "./json.js";
+import { isObject, type Json, type JsonObject } from "./json.ts";
 import {
   addQuantities,
   compareQuantities,
@@ -8,7 +8,7 @@ import {
   signOf,
   subtractQuantities,
   ZERO_QUANTITY,
-} from "./quantity.js";
+} from "./quantity.ts";
 
 /** Resource lists to count with: quantities by name. */
 export type Amounts = ReadonlyMap<string, Quantity>;

@@ -1,4 +1,4 @@
-import { parseDuration } from "../../lib/base/index.js";
+import { parseDuration } from "../../lib/base/index.ts";
 
 /** A parsed CronJob schedule. The grammar and the error messages are those of robfig/cron, which Kubernetes uses. */
 export type CronSchedule =

@@ -1,6 +1,6 @@
-import { encodeJson } from "../../lib/base/index.js";
-import type { Json } from "./json.js";
-import { failure, type StatusCause, type StatusError } from "./status.js";
+import { encodeJson } from "../../lib/base/index.ts";
+import type { Json } from "./json.ts";
+import { failure, type StatusCause, type StatusError } from "./status.ts";
 
 /** One rule that an object breaks (apimachinery util/validation/field). `value` is not printed for required, forbidden and tooLong. */
 type FieldErrorType =

@@ -1,4 +1,4 @@
-import { SelectorError } from "./label-selector.js";
+import { SelectorError } from "./label-selector.ts";
 
 interface FieldTerm {
   readonly label: string;

@@ -1,4 +1,4 @@
-export { encodeJson, parseJson } from "../../lib/base/index.js";
+export { encodeJson, parseJson } from "../../lib/base/index.ts";
 
 /**
  * JSON values of objects. Integers beyond 2^53 are bigint, so that a 64-bit field is never rounded. Values from a cache are shared: copy

@@ -1,7 +1,7 @@
-import { lookupTable } from "../../lib/base/index.js";
-import { type FieldError, invalid, textOf } from "./field-error.js";
-import type { JsonObject } from "./json.js";
-import { labelValueErrors, qualifiedNameErrors } from "./names.js";
+import { lookupTable } from "../../lib/base/index.ts";
+import { type FieldError, invalid, textOf } from "./field-error.ts";
+import type { JsonObject } from "./json.ts";
+import { labelValueErrors, qualifiedNameErrors } from "./names.ts";
 
 type LabelOperator = "in" | "notin" | "=" | "==" | "!=" | "exists" | "!" | "gt" | "lt";
 interface Requirement {

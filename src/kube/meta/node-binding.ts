@@ -1,4 +1,4 @@
-import { dnsSubdomainErrors } from "./names.js";
+import { dnsSubdomainErrors } from "./names.ts";
 
 /**
  * Binds a node name to the keys of one machine, so that no other machine can get a certificate for it. It is stored in

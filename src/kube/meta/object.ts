@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "./json.js";
+import type { Json, JsonObject } from "./json.ts";
 
 interface GroupVersion {
   /** "" is the core group. */

@@ -1,4 +1,4 @@
-import type { GroupResource } from "./object.js";
+import type { GroupResource } from "./object.ts";
 
 /** Reasons of a Status, with the HTTP code of each. */
 export const STATUS_CODES = {

@@ -1,10 +1,10 @@
-import { equalJson, isObject, type Json, type JsonObject, type KubeObject, parseJson, sortedJson } from "../meta/index.js";
-import { typeProblems } from "./check-typed.js";
-import { compareObjects } from "./compare.js";
-import { pathText } from "./elements.js";
-import { difference, type Fields, has, intersection, isEmpty, pathsOf, union, withNamedFields, withoutAll } from "./fields.js";
-import { ANNOTATIONS_BYTES_MAX } from "./limits.js";
-import { idOf, type Manager, NO_OWNERS, type Owned, type Owners, readOwners, writeOwners } from "./managers.js";
+import { equalJson, isObject, type Json, type JsonObject, type KubeObject, parseJson, sortedJson } from "../meta/index.ts";
+import { typeProblems } from "./check-typed.ts";
+import { compareObjects } from "./compare.ts";
+import { pathText } from "./elements.ts";
+import { difference, type Fields, has, intersection, isEmpty, pathsOf, union, withNamedFields, withoutAll } from "./fields.ts";
+import { ANNOTATIONS_BYTES_MAX } from "./limits.ts";
+import { idOf, type Manager, NO_OWNERS, type Owned, type Owners, readOwners, writeOwners } from "./managers.ts";
 import {
   type Conflict,
   changes,
@@ -18,9 +18,9 @@ import {
   withoutOwners,
   withoutSystemFields,
   zeroObject,
-} from "./ownership.js";
-import { withTodaysTypes } from "./schema-changes.js";
-import { fieldsIn, mergeTyped, without } from "./typed-values.js";
+} from "./ownership.ts";
+import { withTodaysTypes } from "./schema-changes.ts";
+import { fieldsIn, mergeTyped, without } from "./typed-values.ts";
 
 /** Fields that others own and that the applied object sets otherwise. */
 export class ApplyConflicts extends Error {

@@ -1,8 +1,8 @@
-import { isObject, type Json } from "../meta/index.js";
-import type { ScalarType } from "../schema/index.js";
-import { elementOf, elementText, TypeProblem } from "./elements.js";
-import { goText, goType } from "./go-text.js";
-import type { Type, Typing } from "./typing.js";
+import { isObject, type Json } from "../meta/index.ts";
+import type { ScalarType } from "../schema/index.ts";
+import { elementOf, elementText, TypeProblem } from "./elements.ts";
+import { goText, goType } from "./go-text.ts";
+import type { Type, Typing } from "./typing.ts";
 
 /** What does not fit the type, as one text; undefined: all fits. */
 export function typeProblems(t: Typing, value: Json, options: { readonly repeats: "allowed" | "refused" }): string | undefined {

@@ -1,7 +1,7 @@
-import { equalJson, isObject, type Json, type JsonObject } from "../meta/index.js";
-import { elementOf } from "./elements.js";
-import { type Fields, isEmpty, LEAF, NO_FIELDS } from "./fields.js";
-import { divisible, type Type, type Typing } from "./typing.js";
+import { equalJson, isObject, type Json, type JsonObject } from "../meta/index.ts";
+import { elementOf } from "./elements.ts";
+import { type Fields, isEmpty, LEAF, NO_FIELDS } from "./fields.ts";
+import { divisible, type Type, type Typing } from "./typing.ts";
 
 /** The result of a comparison; no field is in two of the sets. */
 export interface Comparison {

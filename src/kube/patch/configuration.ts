@@ -1,10 +1,10 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.js";
-import type { KindSchema } from "../schema/index.js";
-import { typeProblems } from "./check-typed.js";
-import { isTooDeep, TOO_DEEP } from "./nesting.js";
-import { typingOf } from "./ownership.js";
-import { mergeTyped } from "./typed-values.js";
-import type { Type, Typing } from "./typing.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.ts";
+import type { KindSchema } from "../schema/index.ts";
+import { typeProblems } from "./check-typed.ts";
+import { isTooDeep, TOO_DEEP } from "./nesting.ts";
+import { typingOf } from "./ownership.ts";
+import { mergeTyped } from "./typed-values.ts";
+import type { Type, Typing } from "./typing.ts";
 
 /** A configuration that cannot be merged into the object. */
 export class ConfigurationProblem extends Error {

@@ -1,6 +1,6 @@
-import { encodeJson, isObject, type Json, type JsonObject, parseJson, sortedJson } from "../meta/index.js";
-import { type Schema, zeroOf } from "../schema/index.js";
-import type { Type, Typing } from "./typing.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson, sortedJson } from "../meta/index.ts";
+import { type Schema, zeroOf } from "../schema/index.ts";
+import type { Type, Typing } from "./typing.ts";
 
 type ListSchema = Extract<Schema, { kind: "list" }>;
 /** A value that does not have its type; the path is put before it on the way up. */

@@ -1,5 +1,5 @@
-import { copyFields, type Json, type JsonObject, parseJson } from "../meta/index.js";
-import type { Type, Typing } from "./typing.js";
+import { copyFields, type Json, type JsonObject, parseJson } from "../meta/index.ts";
+import type { Type, Typing } from "./typing.ts";
 
 /**
  * A set of fields in the form in which managedFields carry it: `{"f:spec":{"f:replicas":{}}}`. A node without keys is a member; one with

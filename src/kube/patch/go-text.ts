@@ -1,4 +1,4 @@
-import { isObject, type Json } from "../meta/index.js";
+import { isObject, type Json } from "../meta/index.ts";
 
 /** A value as Go's %v prints it: texts of strategic merge and of apply show patches so. */
 export function goText(value: Json | undefined): string {

@@ -1,6 +1,6 @@
-import { equalJson, type ManagedFieldsEntry } from "../meta/index.js";
-import type { Comparison } from "./compare.js";
-import { HANDOVERS_MAX } from "./limits.js";
+import { equalJson, type ManagedFieldsEntry } from "../meta/index.ts";
+import type { Comparison } from "./compare.ts";
+import { HANDOVERS_MAX } from "./limits.ts";
 
 /** A write, its manager and its time: together with the previous owners, this determines the next ones. */
 interface Handover {

@@ -1,7 +1,7 @@
-import { copyJson, encodeJson, equalJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
-import { PatchError, PatchTestFailed } from "./errors.js";
-import { COPIED_BYTES_MAX, OPERATIONS_MAX } from "./limits.js";
-import { isTooDeep, TOO_DEEP } from "./nesting.js";
+import { copyJson, encodeJson, equalJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { PatchError, PatchTestFailed } from "./errors.ts";
+import { COPIED_BYTES_MAX, OPERATIONS_MAX } from "./limits.ts";
+import { isTooDeep, TOO_DEEP } from "./nesting.ts";
 
 const OPERATIONS = new Set(["add", "remove", "replace", "move", "copy", "test"]);
 

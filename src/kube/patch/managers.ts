@@ -1,7 +1,7 @@
-import { equalJson, isObject, type Json, type JsonObject, type ManagedFieldsEntry } from "../meta/index.js";
-import { canonicalElement } from "./elements.js";
-import { type Fields, inOrder, isEmpty, LEAF, union } from "./fields.js";
-import { UPDATE_MANAGERS_MAX } from "./limits.js";
+import { equalJson, isObject, type Json, type JsonObject, type ManagedFieldsEntry } from "../meta/index.ts";
+import { canonicalElement } from "./elements.ts";
+import { type Fields, inOrder, isEmpty, LEAF, union } from "./fields.ts";
+import { UPDATE_MANAGERS_MAX } from "./limits.ts";
 
 /** One owner of fields: the manager's name, its operation and the subresource. Updates in another API version count as another owner. */
 export interface Manager {

@@ -1,5 +1,5 @@
-import { copyJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
-import { PatchError } from "./errors.js";
+import { copyJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { PatchError } from "./errors.ts";
 
 /** RFC 7386 on a copy. A patch that is no object is refused: it would replace the object whole. */
 export function applyMergePatch(document: Json, patch: Json): Json {

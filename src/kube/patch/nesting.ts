@@ -1,5 +1,5 @@
-import type { Json } from "../meta/index.js";
-import { NESTING_MAX } from "../schema/index.js";
+import type { Json } from "../meta/index.ts";
+import { NESTING_MAX } from "../schema/index.ts";
 
 // Limits how deeply a patch may nest an object, so that recursive code cannot overflow the stack. Merge patches,
 // strategic merge patches and apply need no check here, because they never nest a value deeper than the patch itself,

@@ -1,5 +1,5 @@
-import { copyJson, equalJson, type Json, type JsonObject } from "../meta/index.js";
-import { OUTLINES_MAX } from "./limits.js";
+import { copyJson, equalJson, type Json, type JsonObject } from "../meta/index.ts";
+import { OUTLINES_MAX } from "./limits.ts";
 
 interface Known<T> {
   readonly outline: Json;

@@ -1,13 +1,13 @@
-import { copyFields, equalJson, type Json, type JsonObject, type KubeObject, type ManagedFieldsEntry, setKey } from "../meta/index.js";
-import { type KindSchema, zeroOf } from "../schema/index.js";
-import { type Comparison, compareObjects } from "./compare.js";
-import { TypeProblem } from "./elements.js";
-import { difference, type Fields, fieldsOf, inOrder, intersection, isEmpty, NO_FIELDS, union, withoutAll } from "./fields.js";
-import { Handovers } from "./handovers.js";
-import { capped, entryOf, idOf, NO_OWNERS, type Owned, type Owners, readOwners, withFields, writeOwners } from "./managers.js";
-import { Outlines } from "./outlines.js";
-import { areToday, withTodaysTypes } from "./schema-changes.js";
-import { Typing } from "./typing.js";
+import { copyFields, equalJson, type Json, type JsonObject, type KubeObject, type ManagedFieldsEntry, setKey } from "../meta/index.ts";
+import { type KindSchema, zeroOf } from "../schema/index.ts";
+import { type Comparison, compareObjects } from "./compare.ts";
+import { TypeProblem } from "./elements.ts";
+import { difference, type Fields, fieldsOf, inOrder, intersection, isEmpty, NO_FIELDS, union, withoutAll } from "./fields.ts";
+import { Handovers } from "./handovers.ts";
+import { capped, entryOf, idOf, NO_OWNERS, type Owned, type Owners, readOwners, withFields, writeOwners } from "./managers.ts";
+import { Outlines } from "./outlines.ts";
+import { areToday, withTodaysTypes } from "./schema-changes.ts";
+import { Typing } from "./typing.ts";
 
 /** One write, as ownership sees it. Objects are in `apiVersion`. */
 export interface Write {

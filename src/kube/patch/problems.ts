@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject } from "../meta/index.js";
-import type { ParsedText } from "../schema/index.js";
-import { PROBLEMS_MAX } from "./limits.js";
+import { isObject, type Json, type JsonObject } from "../meta/index.ts";
+import type { ParsedText } from "../schema/index.ts";
+import { PROBLEMS_MAX } from "./limits.ts";
 
 /** Texts of what strict decoding finds in an untyped patch: 'duplicate field "data.a"'. */
 export function repeatedFields(parsed: ParsedText): readonly string[] {

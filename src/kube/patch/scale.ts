@@ -1,6 +1,6 @@
-import type { ManagedFieldsEntry } from "../meta/index.js";
-import { difference, type Fields, fieldsOf, intersection, isEmpty } from "./fields.js";
-import { idOf, type Manager, NO_OWNERS, type Owned, type Owners, readOwners, withFields, writeOwners } from "./managers.js";
+import type { ManagedFieldsEntry } from "../meta/index.ts";
+import { difference, type Fields, fieldsOf, intersection, isEmpty } from "./fields.ts";
+import { idOf, type Manager, NO_OWNERS, type Owned, type Owners, readOwners, withFields, writeOwners } from "./managers.ts";
 
 /** Where a Scale has its replicas. */
 const OF_SCALE = fieldsOf([["f:spec", "f:replicas"]]);

@@ -1,7 +1,7 @@
-import type { JsonObject, ManagedFieldsEntry } from "../meta/index.js";
-import { type Fields, isEmpty, LEAF } from "./fields.js";
-import { type Owned, type Owners, withFields } from "./managers.js";
-import type { Type, Typing } from "./typing.js";
+import type { JsonObject, ManagedFieldsEntry } from "../meta/index.ts";
+import { type Fields, isEmpty, LEAF } from "./fields.ts";
+import { type Owned, type Owners, withFields } from "./managers.ts";
+import type { Type, Typing } from "./typing.ts";
 
 // A definition may make a list or a map atomic after managers came to own parts of it. From then on each of them owns the whole: otherwise an apply
 // would replace values that others set, without a conflict. The other way round nothing is done, as in Kubernetes: the owner of a whole value goes on

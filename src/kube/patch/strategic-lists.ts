@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject } from "../meta/index.js";
-import { PatchError } from "./errors.js";
-import { goText, goType } from "./go-text.js";
+import { isObject, type Json, type JsonObject } from "../meta/index.ts";
+import { PatchError } from "./errors.ts";
+import { goText, goType } from "./go-text.ts";
 
 export const DIRECTIVE = "$patch";
 export const unmergeable = (why: string): PatchError => new PatchError("unmergeable", why);

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject } from "../meta/index.js";
-import type { ObjectSchema, ScalarType, Schema } from "../schema/index.js";
-import { goKind, goType } from "./go-text.js";
+import { isObject, type Json, type JsonObject } from "../meta/index.ts";
+import type { ObjectSchema, ScalarType, Schema } from "../schema/index.ts";
+import { goKind, goType } from "./go-text.ts";
 
 const GO: Readonly<Partial<Record<ScalarType, string>>> = {
   string: "string",

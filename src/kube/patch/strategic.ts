@@ -1,7 +1,7 @@
-import { copyFields, copyJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
-import { type FieldSchema, type KindSchema, type Schema, withoutExact } from "../schema/index.js";
-import { PatchError } from "./errors.js";
-import { goType } from "./go-text.js";
+import { copyFields, copyJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { type FieldSchema, type KindSchema, type Schema, withoutExact } from "../schema/index.ts";
+import { PatchError } from "./errors.ts";
+import { goType } from "./go-text.ts";
 import {
   checkOrder,
   DIRECTIVE,
@@ -15,7 +15,7 @@ import {
   unmergeable,
   withoutRepeats,
   wrongType,
-} from "./strategic-lists.js";
+} from "./strategic-lists.ts";
 
 const RETAIN = "$retainKeys";
 const DELETE_PREFIX = "$deleteFromPrimitiveList";

@@ -1,8 +1,8 @@
-import { isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
-import { itemsByElement } from "./compare.js";
-import { elementOf } from "./elements.js";
-import { type Fields, isEmpty, LEAF, NO_FIELDS, nodeOf } from "./fields.js";
-import { divisible, type Type, type Typing } from "./typing.js";
+import { isObject, type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { itemsByElement } from "./compare.ts";
+import { elementOf } from "./elements.ts";
+import { type Fields, isEmpty, LEAF, NO_FIELDS, nodeOf } from "./fields.ts";
+import { divisible, type Type, type Typing } from "./typing.ts";
 
 type ListSchema = Extract<Type, { kind: "list" }>;
 type Value = Json | undefined;

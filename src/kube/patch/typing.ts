@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from "../meta/index.js";
-import { type FieldSchema, type KindSchema, type ObjectSchema, type Schema, schemaOf } from "../schema/index.js";
+import type { Json, JsonObject } from "../meta/index.ts";
+import { type FieldSchema, type KindSchema, type ObjectSchema, type Schema, schemaOf } from "../schema/index.ts";
 
 /** The type of undeclared values: each key of a map has its own owners, any other value has one. */
 interface Deduced {

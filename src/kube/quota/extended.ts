@@ -1,6 +1,6 @@
-import { type Amounts, isObject, type KubeObject, signOf, subtractQuantities, ZERO_QUANTITY } from "../meta/index.js";
-import { specOf, statusOf } from "./objects.js";
-import { usageOf } from "./usage.js";
+import { type Amounts, isObject, type KubeObject, signOf, subtractQuantities, ZERO_QUANTITY } from "../meta/index.ts";
+import { specOf, statusOf } from "./objects.ts";
+import { usageOf } from "./usage.ts";
 
 const PODS = { group: "", resource: "pods" };
 

@@ -1,4 +1,4 @@
-export { type ClaimPlace, podOfExtended, withExtended } from "./extended.js";
-export { isNeverCounted, isTerminating, type Resource } from "./objects.js";
-export { scopesMatch } from "./scopes.js";
-export { concerns, hangsFromMs, usageOf } from "./usage.js";
+export { type ClaimPlace, podOfExtended, withExtended } from "./extended.ts";
+export { isNeverCounted, isTerminating, type Resource } from "./objects.ts";
+export { scopesMatch } from "./scopes.ts";
+export { concerns, hangsFromMs, usageOf } from "./usage.ts";

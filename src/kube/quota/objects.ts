@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.ts";
 
 export interface Resource {
   readonly group: string;

@@ -1,5 +1,5 @@
-import { type Amounts, amountsJson, amountsOf, encodeJson, isObject, type JsonObject, type KubeObject, maxAmounts } from "../meta/index.js";
-import { listOf, specOf, statusOf } from "./objects.js";
+import { type Amounts, amountsJson, amountsOf, encodeJson, isObject, type JsonObject, type KubeObject, maxAmounts } from "../meta/index.ts";
+import { listOf, specOf, statusOf } from "./objects.ts";
 
 const amounts = (holder: unknown, which: string): Amounts =>
   amountsOf(isObject(holder as never) ? (holder as JsonObject)[which] : undefined);

@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.js";
-import { isPods, isTerminating, listOf, type Resource, specOf, statusOf } from "./objects.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.ts";
+import { isPods, isTerminating, listOf, type Resource, specOf, statusOf } from "./objects.ts";
 
 interface Scope {
   readonly scopeName: string;

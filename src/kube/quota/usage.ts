@@ -9,9 +9,9 @@ import {
   podAmounts,
   quantityOf,
   ZERO_QUANTITY,
-} from "../meta/index.js";
-import { isPods, listOf, type Resource, specOf, statusOf } from "./objects.js";
-import { specWhileResized } from "./resized.js";
+} from "../meta/index.ts";
+import { isPods, listOf, type Resource, specOf, statusOf } from "./objects.ts";
+import { specWhileResized } from "./resized.ts";
 
 const ONE = quantityOf(1n);
 const PLAIN = new Set(["configmaps", "secrets", "replicationcontrollers", "resourcequotas"]);

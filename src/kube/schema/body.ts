@@ -1,12 +1,12 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { Json } from "../meta/index.js";
-import { decodeMessage, readEnvelope } from "./envelope.js";
-import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody, parseJsonBody } from "./json.js";
-import { BODY_MESSAGES_MAX } from "./limits.js";
-import { NO_REPEATED_KEYS } from "./parse.js";
-import { withinMessages } from "./protobuf-read.js";
-import type { KindSchema } from "./types.js";
-import { type ParsedYaml, parseYamlBody, yamlBody, yamlProblems } from "./yaml.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { Json } from "../meta/index.ts";
+import { decodeMessage, readEnvelope } from "./envelope.ts";
+import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody, parseJsonBody } from "./json.ts";
+import { BODY_MESSAGES_MAX } from "./limits.ts";
+import { NO_REPEATED_KEYS } from "./parse.ts";
+import { withinMessages } from "./protobuf-read.ts";
+import type { KindSchema } from "./types.ts";
+import { type ParsedYaml, parseYamlBody, yamlBody, yamlProblems } from "./yaml.ts";
 
 type BodyFormat = "json" | "yaml" | "protobuf";
 

@@ -1,6 +1,6 @@
-import { type Json, parseJson } from "../meta/index.js";
-import { type PackageInfo, type PackedField, type PackedMessage, packageAt, readMessage } from "./messages.js";
-import type { AnySchema, FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarSchema, ScalarType, Schema } from "./types.js";
+import { type Json, parseJson } from "../meta/index.ts";
+import { type PackageInfo, type PackedField, type PackedMessage, packageAt, readMessage } from "./messages.ts";
+import type { AnySchema, FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarSchema, ScalarType, Schema } from "./types.ts";
 
 /** Built-in types with the data that only this room's encodings need: protobuf details and Go names. */
 

@@ -1,9 +1,9 @@
-import { copyJson, isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.js";
-import { findBuiltin } from "./build.js";
-import { CustomKind, checkHeader } from "./custom/kind.js";
-import { DecodeError } from "./errors.js";
-import { type Decoding, normalize, withoutExact } from "./normalize.js";
-import type { KindSchema } from "./types.js";
+import { copyJson, isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.ts";
+import { findBuiltin } from "./build.ts";
+import { CustomKind, checkHeader } from "./custom/kind.ts";
+import { DecodeError } from "./errors.ts";
+import { type Decoding, normalize, withoutExact } from "./normalize.ts";
+import type { KindSchema } from "./types.ts";
 
 const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 

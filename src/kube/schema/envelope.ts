@@ -1,8 +1,8 @@
-import { type Bytes, check, NO_BYTES } from "../../lib/base/index.js";
-import type { KubeObject } from "../meta/index.js";
-import { BuiltinSchema } from "./build.js";
-import { brokenProtobuf, ProtoReader, readMessageBytes } from "./protobuf-read.js";
-import type { KindSchema } from "./types.js";
+import { type Bytes, check, NO_BYTES } from "../../lib/base/index.ts";
+import type { KubeObject } from "../meta/index.ts";
+import { BuiltinSchema } from "./build.ts";
+import { brokenProtobuf, ProtoReader, readMessageBytes } from "./protobuf-read.ts";
+import type { KindSchema } from "./types.ts";
 
 /** runtime.Unknown: what stands behind "k8s\0". */
 interface Envelope {

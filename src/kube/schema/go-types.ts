@@ -1,5 +1,5 @@
-import { BuiltinSchema, UnionSchema, WrappedListSchema } from "./build.js";
-import type { ScalarType, Schema } from "./types.js";
+import { BuiltinSchema, UnionSchema, WrappedListSchema } from "./build.ts";
+import type { ScalarType, Schema } from "./types.ts";
 
 const SCALARS: Readonly<Record<ScalarType, string>> = {
   string: "string",

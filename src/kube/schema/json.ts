@@ -1,11 +1,11 @@
-import { type Bytes, utf8Text } from "../../lib/base/index.js";
-import { isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../meta/index.js";
-import { BuiltinSchema } from "./build.js";
-import { decodeCustom } from "./custom.js";
-import { DecodeError } from "./errors.js";
-import { Decoding, type Emptied, type FieldValidation, normalize, wordOf } from "./normalize.js";
-import { type ParsedText, parseJsonText } from "./parse.js";
-import type { KindSchema } from "./types.js";
+import { type Bytes, utf8Text } from "../../lib/base/index.ts";
+import { isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../meta/index.ts";
+import { BuiltinSchema } from "./build.ts";
+import { decodeCustom } from "./custom.ts";
+import { DecodeError } from "./errors.ts";
+import { Decoding, type Emptied, type FieldValidation, normalize, wordOf } from "./normalize.ts";
+import { type ParsedText, parseJsonText } from "./parse.ts";
+import type { KindSchema } from "./types.ts";
 
 export interface DecodeOptions {
   readonly fieldValidation: FieldValidation;

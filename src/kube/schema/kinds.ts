@@ -1,7 +1,7 @@
-import { type GroupVersionKind, parseApiVersion } from "../meta/index.js";
-import { type BuiltinSchema, findBuiltin } from "./build.js";
-import { messageNames, packages, readMessage } from "./messages.js";
-import type { KindSchema, Schema } from "./types.js";
+import { type GroupVersionKind, parseApiVersion } from "../meta/index.ts";
+import { type BuiltinSchema, findBuiltin } from "./build.ts";
+import { messageNames, packages, readMessage } from "./messages.ts";
+import type { KindSchema, Schema } from "./types.ts";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 /** Registered in every group-version: each has the options of its own requests. */

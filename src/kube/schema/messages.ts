@@ -1,4 +1,4 @@
-import { MESSAGES, UNIONS } from "./gen/messages.js";
+import { MESSAGES, UNIONS } from "./gen/messages.ts";
 
 /**
  * Reads gen/messages.ts. A package is a line "@its OpenAPI prefix group/version", each message a line under it:

@@ -9,16 +9,16 @@ import {
   QuantityError,
   setKey,
   timeError,
-} from "../meta/index.js";
-import { canonicalBase64 } from "./base64.js";
-import { BuiltinField, BuiltinSchema, UnionSchema } from "./build.js";
-import { DecodeError } from "./errors.js";
-import { goTypeOf } from "./go-types.js";
-import { PROBLEMS_MAX } from "./limits.js";
-import { ExactNumber, type Parsed, type RepeatedKeys } from "./parse.js";
-import { mergedFields } from "./repeated.js";
-import type { ObjectSchema, ScalarType, Schema } from "./types.js";
-import { assemble, isLost, zeroOf } from "./zero.js";
+} from "../meta/index.ts";
+import { canonicalBase64 } from "./base64.ts";
+import { BuiltinField, BuiltinSchema, UnionSchema } from "./build.ts";
+import { DecodeError } from "./errors.ts";
+import { goTypeOf } from "./go-types.ts";
+import { PROBLEMS_MAX } from "./limits.ts";
+import { ExactNumber, type Parsed, type RepeatedKeys } from "./parse.ts";
+import { mergedFields } from "./repeated.ts";
+import type { ObjectSchema, ScalarType, Schema } from "./types.ts";
+import { assemble, isLost, zeroOf } from "./zero.ts";
 
 /** "ignore" collects no problems; the other two collect the same ones, and the caller decides how to report them. */
 export type FieldValidation = "ignore" | "warn" | "strict";

@@ -1,7 +1,7 @@
-import { type JsonEntry, JsonFaultError, JsonReader } from "../../lib/base/index.js";
-import { type Json, type JsonObject, setKey } from "../meta/index.js";
-import { DecodeError } from "./errors.js";
-import { NESTING_MAX } from "./limits.js";
+import { type JsonEntry, JsonFaultError, JsonReader } from "../../lib/base/index.ts";
+import { type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { DecodeError } from "./errors.ts";
+import { NESTING_MAX } from "./limits.ts";
 
 /** A number whose spelling matters: "1.0", "1e3", more than 64 bits, or more than a number can hold. Only an exact parse returns it. */
 export class ExactNumber {

@@ -1,12 +1,12 @@
-import { asBuffer, type Bytes, utf8Text } from "../../lib/base/index.js";
-import { canonicalQuantity, formatDuration, formatTime, type Json, type JsonObject, QuantityError, setKey } from "../meta/index.js";
-import { BuiltinSchema, UnionSchema, type WireField, WrappedListSchema } from "./build.js";
-import { DecodeError } from "./errors.js";
-import { MESSAGE_NESTING_MAX } from "./limits.js";
-import { withoutExact } from "./normalize.js";
-import { parseJsonText } from "./parse.js";
-import type { ScalarType, Schema } from "./types.js";
-import { assemble, zeroOf } from "./zero.js";
+import { asBuffer, type Bytes, utf8Text } from "../../lib/base/index.ts";
+import { canonicalQuantity, formatDuration, formatTime, type Json, type JsonObject, QuantityError, setKey } from "../meta/index.ts";
+import { BuiltinSchema, UnionSchema, type WireField, WrappedListSchema } from "./build.ts";
+import { DecodeError } from "./errors.ts";
+import { MESSAGE_NESTING_MAX } from "./limits.ts";
+import { withoutExact } from "./normalize.ts";
+import { parseJsonText } from "./parse.ts";
+import type { ScalarType, Schema } from "./types.ts";
+import { assemble, zeroOf } from "./zero.ts";
 
 export const brokenProtobuf = (what: string): DecodeError => new DecodeError("syntax", `proto: ${what}`);
 

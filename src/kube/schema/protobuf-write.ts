@@ -1,7 +1,7 @@
-import { type Bytes, check } from "../../lib/base/index.js";
-import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseDuration, parseTime } from "../meta/index.js";
-import { type BuiltinField, BuiltinSchema, UnionSchema, type WireField, WrappedListSchema } from "./build.js";
-import type { KindSchema, ScalarType, Schema } from "./types.js";
+import { type Bytes, check } from "../../lib/base/index.ts";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseDuration, parseTime } from "../meta/index.ts";
+import { type BuiltinField, BuiltinSchema, UnionSchema, type WireField, WrappedListSchema } from "./build.ts";
+import type { KindSchema, ScalarType, Schema } from "./types.ts";
 
 const VARINT = 0;
 const FIXED64 = 1;

@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
-import { ExactNumber } from "./parse.js";
+import { isObject, type Json, type JsonObject, setKey } from "../meta/index.ts";
+import { ExactNumber } from "./parse.ts";
 
 interface Entry {
   readonly key: string;

@@ -1,4 +1,4 @@
-import type { GroupVersionKind, Json } from "../meta/index.js";
+import type { GroupVersionKind, Json } from "../meta/index.ts";
 
 /**
  * The type of a value, used by decoding, strict validation, defaulting, patches, apply, both encodings and OpenAPI. Built-in kinds get it

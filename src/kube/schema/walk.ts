@@ -1,5 +1,5 @@
-import { isObject, type Json } from "../meta/index.js";
-import type { FieldSchema, Schema } from "./types.js";
+import { isObject, type Json } from "../meta/index.ts";
+import type { FieldSchema, Schema } from "./types.ts";
 
 /** A step of a path: the name of a field, the key of a map, an index. */
 type PathStep = string | number;

@@ -1,6 +1,6 @@
 import { Scalar } from "yaml";
-import type { Json } from "../meta/index.js";
-import { DecodeError } from "./errors.js";
+import type { Json } from "../meta/index.ts";
+import { DecodeError } from "./errors.ts";
 
 export const broken = (message: string): DecodeError => new DecodeError("kind", `yaml: ${message}`);
 

@@ -13,13 +13,13 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
-import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.js";
-import { readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.js";
-import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.js";
-import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.js";
-import { NESTING_MAX, YAML_NODES_MAX } from "./limits.js";
-import type { KindSchema } from "./types.js";
-import { broken, formatNumberKey, NOT_FINITE, plain, readConfigurationScalar, readScalar, STANDARD_TAG } from "./yaml-scalars.js";
+import { type Bytes, runAll, type Steps, utf8Text } from "../../lib/base/index.ts";
+import { readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../lib/base/yaml/index.ts";
+import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.ts";
+import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.ts";
+import { NESTING_MAX, YAML_NODES_MAX } from "./limits.ts";
+import type { KindSchema } from "./types.ts";
+import { broken, formatNumberKey, NOT_FINITE, plain, readConfigurationScalar, readScalar, STANDARD_TAG } from "./yaml-scalars.ts";
 
 interface ReadOptions {
   readonly keepsLoneCr?: boolean;

@@ -1,6 +1,6 @@
-import type { Json, JsonObject } from "../meta/index.js";
-import { type BuiltinField, BuiltinSchema } from "./build.js";
-import type { ScalarType, Schema } from "./types.js";
+import type { Json, JsonObject } from "../meta/index.ts";
+import { type BuiltinField, BuiltinSchema } from "./build.ts";
+import type { ScalarType, Schema } from "./types.ts";
 
 /** What Go prints for the zero of a type that is no pointer. */
 const ZEROS: Readonly<Record<ScalarType, Json>> = {

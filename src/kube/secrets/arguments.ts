@@ -1,4 +1,4 @@
-import { splitShellWords } from "./shell-words.js";
+import { splitShellWords } from "./shell-words.ts";
 
 const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
 /** With such an ending, the value only says where the credential is. */

@@ -1,4 +1,4 @@
-export { isCredentialName, withoutSecrets } from "./arguments.js";
+export { isCredentialName, withoutSecrets } from "./arguments.ts";
 export {
   carriesSecrets,
   HIDDEN,
@@ -9,5 +9,5 @@ export {
   isStoredSecret,
   withheldMessage,
   withoutSecretQuery,
-} from "./objects.js";
-export { SecretValues } from "./text.js";
+} from "./objects.ts";
+export { SecretValues } from "./text.ts";

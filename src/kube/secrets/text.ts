@@ -7,8 +7,8 @@ import {
   isPasswordName,
   replaceFound,
   SECRET_CHARS_MIN,
-} from "./arguments.js";
-import { HIDDEN } from "./objects.js";
+} from "./arguments.ts";
+import { HIDDEN } from "./objects.ts";
 
 /** A value that may be a mere setting, such as `1` or `true`, is not searched for. A password is, whatever it looks like. */
 const SETTING = /^(?:.{0,3}|true|false|none|null)$/is;

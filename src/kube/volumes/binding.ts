@@ -1,4 +1,4 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../api/index.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../api/index.ts";
 
 export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";

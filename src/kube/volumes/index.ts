@@ -9,5 +9,5 @@ export {
   PROVISIONED_BY,
   SELECTED_NODE,
   unboundVolume,
-} from "./binding.js";
-export { bestVolume, type Candidates, candidatesFor, hasOtherMode, whyUnfit } from "./match.js";
+} from "./binding.ts";
+export { bestVolume, type Candidates, candidatesFor, hasOtherMode, whyUnfit } from "./match.ts";

@@ -1,6 +1,6 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../api/index.js";
-import { compareQuantities, fromLabelSelector, type JsonObject, matchesLabels, parseQuantity } from "../meta/index.js";
-import { classOf, isFor } from "./binding.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../api/index.ts";
+import { compareQuantities, fromLabelSelector, type JsonObject, matchesLabels, parseQuantity } from "../meta/index.ts";
+import { classOf, isFor } from "./binding.ts";
 
 const FILESYSTEM = "Filesystem";
 const sizeOf = (amounts: Readonly<Record<string, string>> | undefined) => parseQuantity(amounts?.["storage"] ?? "0");

@@ -1,4 +1,4 @@
-import { Bug } from "./assert.js";
+import { Bug } from "./assert.ts";
 
 declare const brand: unique symbol;
 /** A number that must not be mixed with another kind of number. Minted only by the functions below. */

@@ -1,5 +1,5 @@
-import { check, VERIFY } from "./assert.js";
-import type { Bytes } from "./bytes.js";
+import { check, VERIFY } from "./assert.ts";
+import type { Bytes } from "./bytes.ts";
 
 // V8 collects its whole heap whenever some tens of megabytes of buffers have been allocated, however briefly they lived. With large
 // values that takes more CPU time than all other work, so buffers with a clear lifetime are reused. Only the owner of a buffer may

@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES } from "./bytes.js";
+import { type Bytes, NO_BYTES } from "./bytes.ts";
 
 /**
  * Accumulates incoming chunks in one growing buffer. Keeping a list of chunks would use a hundred times their size if a

@@ -1,4 +1,4 @@
-import type { Bytes } from "./bytes.js";
+import type { Bytes } from "./bytes.ts";
 
 /** CRC-32C (Castagnoli), reflected polynomial; the checksum of every record we store and of etcd's HashKV. */
 const POLYNOMIAL = 0x82f63b78;

@@ -1,4 +1,4 @@
-import { trimEndOf } from "./trim.js";
+import { trimEndOf } from "./trim.ts";
 
 /** Go's durations: nanoseconds in 64 bits, printed as "1h0m0.5s". */
 const UNITS: ReadonlyMap<string, bigint> = new Map([

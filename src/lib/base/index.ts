@@ -1,7 +1,7 @@
-export { assertDefined, Bug, check, unreachable, verify } from "./assert.js";
-export { backoffMs, nextBackoffMs } from "./backoff.js";
-export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.js";
-export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.js";
+export { assertDefined, Bug, check, unreachable, verify } from "./assert.ts";
+export { backoffMs, nextBackoffMs } from "./backoff.ts";
+export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.ts";
+export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.ts";
 export {
   borrowBuffer,
   borrowExactly,
@@ -9,9 +9,9 @@ export {
   overwriteReleasedBuffers,
   POOLED_BYTES_MIN,
   releaseBuffer,
-} from "./buffer-pool.js";
-export { ByteCollector } from "./byte-collector.js";
-export type { Bytes } from "./bytes.js";
+} from "./buffer-pool.ts";
+export { ByteCollector } from "./byte-collector.ts";
+export type { Bytes } from "./bytes.ts";
 export {
   asBuffer,
   asciiText,
@@ -24,29 +24,29 @@ export {
   NO_BYTES,
   utf8,
   utf8Text,
-} from "./bytes.js";
-export { crc32c, crc32cOfLatin1 } from "./crc32c.js";
-export { formatDuration, parseDuration } from "./duration.js";
-export type { Family, Labels, MetricType } from "./exposition.js";
-export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.js";
-export { noteGarbage, setYoungCollector } from "./garbage.js";
-export { Heap } from "./heap.js";
-export * from "./json/index.js";
-export { keptBytes, keptRoom } from "./kept.js";
-export { listKey } from "./list-key.js";
-export { maxOf, minOf, pushAll } from "./long-lists.js";
-export { lookupTable } from "./lookup-table.js";
-export { majority } from "./majority.js";
-export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.js";
-export { nearest } from "./nearest.js";
-export { NumberMap } from "./number-map.js";
-export { omitUndefined } from "./omit-undefined.js";
-export type { Random } from "./random.js";
-export { seededRandom } from "./random.js";
-export { isRecord } from "./record.js";
-export { Slots } from "./slots.js";
-export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.js";
-export { escapeControls, NotText, textOf, toOneLine } from "./text.js";
-export { trimEndOf, trimOf } from "./trim.js";
-export { tlsTrustOptions, trustWholeBundle } from "./trust.js";
-export { parseHostAndPort } from "./url.js";
+} from "./bytes.ts";
+export { crc32c, crc32cOfLatin1 } from "./crc32c.ts";
+export { formatDuration, parseDuration } from "./duration.ts";
+export type { Family, Labels, MetricType } from "./exposition.ts";
+export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.ts";
+export { noteGarbage, setYoungCollector } from "./garbage.ts";
+export { Heap } from "./heap.ts";
+export * from "./json/index.ts";
+export { keptBytes, keptRoom } from "./kept.ts";
+export { listKey } from "./list-key.ts";
+export { maxOf, minOf, pushAll } from "./long-lists.ts";
+export { lookupTable } from "./lookup-table.ts";
+export { majority } from "./majority.ts";
+export { CounterVec, DURATION_SECONDS, doubling, exponential, Histogram, HistogramVec, histograms } from "./measures.ts";
+export { nearest } from "./nearest.ts";
+export { NumberMap } from "./number-map.ts";
+export { omitUndefined } from "./omit-undefined.ts";
+export type { Random } from "./random.ts";
+export { seededRandom } from "./random.ts";
+export { isRecord } from "./record.ts";
+export { Slots } from "./slots.ts";
+export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.ts";
+export { escapeControls, NotText, textOf, toOneLine } from "./text.ts";
+export { trimEndOf, trimOf } from "./trim.ts";
+export { tlsTrustOptions, trustWholeBundle } from "./trust.ts";
+export { parseHostAndPort } from "./url.ts";

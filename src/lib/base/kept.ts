@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes } from "./bytes.js";
+import { asBuffer, type Bytes } from "./bytes.ts";
 
 /** This is the most that one small record keeps alive. Node's own slabs have 64 KiB, and a library must not change that size. */
 const SLAB_BYTES = 8 * 1024;

@@ -1,4 +1,4 @@
-import { counters, type Family, type Labels, sampleLine } from "./exposition.js";
+import { counters, type Family, type Labels, sampleLine } from "./exposition.ts";
 
 /** `bounds` are upper bounds, ascending; one more bucket has none. Counts become cumulative only in the output. */
 export class Histogram {

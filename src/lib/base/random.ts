@@ -1,4 +1,4 @@
-import { check } from "./assert.js";
+import { check } from "./assert.ts";
 
 /** A stream of random numbers. Real ones are seeded from the operating system, simulated ones from the world's seed. */
 export interface Random {

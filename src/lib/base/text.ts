@@ -1,5 +1,5 @@
 import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
-import type { Bytes } from "./bytes.js";
+import type { Bytes } from "./bytes.ts";
 
 /** Bytes that are no text, with the line where that shows. */
 export class NotText extends Error {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "./clock.js";
+import type { Clock, Timer } from "./clock.ts";
 
 export interface DelayedTaskOptions {
   readonly clock: Clock;

@@ -1,4 +1,4 @@
-import type { Bytes } from "../base/index.js";
+import type { Bytes } from "../base/index.ts";
 
 /** An error of the operating system: `code` is errno's name (ENOENT, EIO, ENOSPC, EEXIST, ...). */
 export class DiskError extends Error {

@@ -1,4 +1,4 @@
-import { parseHostAndPort } from "../base/index.js";
+import { parseHostAndPort } from "../base/index.ts";
 
 /** Where something listens or connects to, parsed from a URL: http and https for a host and port, unix and unixs for a path. */
 export type Endpoint =

@@ -1,8 +1,8 @@
-import type { Random } from "../base/index.js";
-import type { Clock } from "./clock.js";
-import type { Disk } from "./disk.js";
-import type { Log } from "./log.js";
-import type { Net } from "./net.js";
+import type { Random } from "../base/index.ts";
+import type { Clock } from "./clock.ts";
+import type { Disk } from "./disk.ts";
+import type { Log } from "./log.ts";
+import type { Net } from "./net.ts";
 
 /** All access to the outside of the process. Passed through constructors, never imported as a singleton. */
 export interface Host {

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.js";
+import type { Clock } from "./clock.ts";
 
 // A server process that was suspended finds old requests in its sockets when it resumes. It reads each request before it sees that the
 // client has disconnected. For example, a client sends a create to the suspended server, gives up, and then creates and deletes the

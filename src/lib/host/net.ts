@@ -1,4 +1,4 @@
-import type { Bytes } from "../base/index.js";
+import type { Bytes } from "../base/index.ts";
 
 /** A connection between two members, the same for both sides: transfers whole frames in order, each at most once, until it closes. */
 export interface Link {

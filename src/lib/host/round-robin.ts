@@ -1,5 +1,5 @@
-import type { Steps } from "../base/index.js";
-import type { Clock } from "./clock.js";
+import type { Steps } from "../base/index.ts";
+import type { Clock } from "./clock.ts";
 
 /**
  * All jobs together get this much time per event loop iteration, although a single step may take longer. It is small

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.js";
+import type { Clock } from "./clock.ts";
 
 /** Long work runs this long before other work gets a turn; a single piece may take longer. Source: ours. */
 const TURN_MS_MAX = 10;

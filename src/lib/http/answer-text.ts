@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { type Bytes, concatBytes, utf8Text } from "../base/index.js";
+import { type Bytes, concatBytes, utf8Text } from "../base/index.ts";
 
 /** The body of an answer as text. Rejects if it is longer than `bytesMax`, which also closes the connection. */
 export async function answerText(response: IncomingMessage, bytesMax: number): Promise<string> {

@@ -1,8 +1,8 @@
 import { createHash, type X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
-import { authorityId, type Chain, PeerChains, publicKeyHash, readBundle } from "../pki/index.js";
-import type { ClientCertificateInfo } from "./types.js";
+import { authorityId, type Chain, PeerChains, publicKeyHash, readBundle } from "../pki/index.ts";
+import type { ClientCertificateInfo } from "./types.ts";
 
 // Verifies the client certificates of TLS connections against a CA bundle that can change while the server runs, and
 // remembers the result for each socket.

@@ -1,9 +1,9 @@
 import http from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { Bytes } from "../base/index.js";
-import { asNewConnection } from "../wire/socket/index.js";
-import { connect, type Dial, dialTcp, type Target } from "./connect.js";
+import type { Bytes } from "../base/index.ts";
+import { asNewConnection } from "../wire/socket/index.ts";
+import { connect, type Dial, dialTcp, type Target } from "./connect.ts";
 
 /** One request to another server. */
 export interface OutgoingRequest {

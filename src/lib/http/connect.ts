@@ -2,10 +2,10 @@ import type { X509Certificate } from "node:crypto";
 import net, { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls, { type ConnectionOptions } from "node:tls";
-import { lookup } from "../host/lookup/index.js";
-import { clientTrustOptions } from "../host/trust/index.js";
-import { connectThrough } from "../wire/socket/index.js";
-import { distrust } from "./server-trust.js";
+import { lookup } from "../host/lookup/index.ts";
+import { clientTrustOptions } from "../host/trust/index.ts";
+import { connectThrough } from "../wire/socket/index.ts";
+import { distrust } from "./server-trust.ts";
 
 /** Where a request goes. */
 export interface Target {

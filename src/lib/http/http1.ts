@@ -2,7 +2,7 @@ import http from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { ByteCollector, type Bytes } from "../base/index.js";
+import { ByteCollector, type Bytes } from "../base/index.ts";
 import {
   chargeUntilSent,
   declineUpgradesWithBody,
@@ -11,12 +11,12 @@ import {
   trackRequestMemory,
   untilDrained,
   whenMemoryForBody,
-} from "../wire/socket/index.js";
-import { clientAddressOf } from "./address.js";
-import { getClientCertificate } from "./authorities.js";
-import { Disconnect } from "./disconnect.js";
-import { ChunkedResponseWriter, gzipChunks } from "./pieces.js";
-import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
+} from "../wire/socket/index.ts";
+import { clientAddressOf } from "./address.ts";
+import { getClientCertificate } from "./authorities.ts";
+import { Disconnect } from "./disconnect.ts";
+import { ChunkedResponseWriter, gzipChunks } from "./pieces.ts";
+import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.ts";
 import type {
   BodyErrors,
   BodyRules,
@@ -28,7 +28,7 @@ import type {
   StreamHandlers,
   StreamResponse,
   Upgrade,
-} from "./types.js";
+} from "./types.ts";
 
 /** Checks for late headers within their time; Node's default is one every 30 seconds. */
 const HEAD_LOOKS = 4;

@@ -1,15 +1,15 @@
 import type { TLSSocket } from "node:tls";
-import type { Bytes } from "../base/index.js";
-import type { Clock } from "../host/index.js";
-import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession } from "../wire/http/index.js";
-import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.js";
-import { clientAddressOf } from "./address.js";
-import { getClientCertificate } from "./authorities.js";
-import { Disconnect } from "./disconnect.js";
-import type { ConnectionDrainer } from "./leaving.js";
-import { ChunkedResponseWriter, gzipChunks } from "./pieces.js";
-import { RequestBody } from "./request-body.js";
-import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
+import type { Bytes } from "../base/index.ts";
+import type { Clock } from "../host/index.ts";
+import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession } from "../wire/http/index.ts";
+import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.ts";
+import { clientAddressOf } from "./address.ts";
+import { getClientCertificate } from "./authorities.ts";
+import { Disconnect } from "./disconnect.ts";
+import type { ConnectionDrainer } from "./leaving.ts";
+import { ChunkedResponseWriter, gzipChunks } from "./pieces.ts";
+import { RequestBody } from "./request-body.ts";
+import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.ts";
 import type {
   BodyErrors,
   ByteSink,
@@ -21,7 +21,7 @@ import type {
   Pieces,
   RawRequest,
   StreamHandlers,
-} from "./types.js";
+} from "./types.ts";
 
 interface At {
   readonly handle: Handle;

@@ -1,6 +1,6 @@
 import type { Server as Http1Server } from "node:http";
-import type { HttpServerSession } from "../wire/http/index.js";
-import { Http1Drainer } from "../wire/socket/index.js";
+import type { HttpServerSession } from "../wire/http/index.ts";
+import { Http1Drainer } from "../wire/socket/index.ts";
 
 // Moves HTTP clients away from a server that keeps running, for example because it is unhealthy. `ConnectionDrainer` closes the
 // existing connections gracefully.

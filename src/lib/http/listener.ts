@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
-import { trustWholeBundle } from "../base/index.js";
-import { type Clock, descriptorOf, openAllOrNone, setAccepting } from "../host/index.js";
+import { trustWholeBundle } from "../base/index.ts";
+import { type Clock, descriptorOf, openAllOrNone, setAccepting } from "../host/index.ts";
 import {
   acceptBacklog,
   FIRST_REQUEST_MS_MAX,
@@ -10,13 +10,13 @@ import {
   OpenSockets,
   serveHttp1,
   trackHttp1Memory,
-} from "../wire/socket/index.js";
-import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
-import { ClientCaVerifier } from "./authorities.js";
-import { http1Server } from "./http1.js";
-import { http2Session } from "./http2.js";
-import { ConnectionDrainer } from "./leaving.js";
-import type { BodyErrors, Handle, ListenerLimits } from "./types.js";
+} from "../wire/socket/index.ts";
+import { type ListenAt, type TakenAddress, withAddress } from "./address.ts";
+import { ClientCaVerifier } from "./authorities.ts";
+import { http1Server } from "./http1.ts";
+import { http2Session } from "./http2.ts";
+import { ConnectionDrainer } from "./leaving.ts";
+import type { BodyErrors, Handle, ListenerLimits } from "./types.ts";
 
 export interface ListenerOptions {
   /** PEMs, and the CA that client certificates must come from. */

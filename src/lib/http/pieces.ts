@@ -1,7 +1,7 @@
 import { constants, crc32, deflateRawSync } from "node:zlib";
-import type { Bytes } from "../base/index.js";
-import { RoundRobin } from "../host/index.js";
-import type { StreamHandlers } from "./types.js";
+import type { Bytes } from "../base/index.ts";
+import { RoundRobin } from "../host/index.ts";
+import type { StreamHandlers } from "./types.ts";
 
 // Streams a large HTTP response that is generated in chunks, with backpressure and optional gzip, without blocking the event loop.
 

@@ -1,9 +1,9 @@
 import { createServer } from "node:net";
-import { descriptorOf } from "../host/index.js";
-import { getMemoryBudget, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.js";
-import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
-import { http1Server } from "./http1.js";
-import type { ListenerOptions } from "./listener.js";
+import { descriptorOf } from "../host/index.ts";
+import { getMemoryBudget, OpenSockets, serveHttp1, trackHttp1Memory } from "../wire/socket/index.ts";
+import { type ListenAt, type TakenAddress, withAddress } from "./address.ts";
+import { http1Server } from "./http1.ts";
+import type { ListenerOptions } from "./listener.ts";
 
 export type PlainOptions = Pick<ListenerOptions, "handle" | "limits" | "errors">;
 export interface PlainListener {

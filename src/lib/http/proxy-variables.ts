@@ -1,6 +1,6 @@
-import { type Environment, proxyFor } from "../host/proxy/index.js";
-import { validateProxyUrl } from "../wire/socket/index.js";
-import { type Dial, dialTcp, dialThrough } from "./connect.js";
+import { type Environment, proxyFor } from "../host/proxy/index.ts";
+import { validateProxyUrl } from "../wire/socket/index.ts";
+import { type Dial, dialTcp, dialThrough } from "./connect.ts";
 
 /** Connects directly or through a proxy, according to HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
 export const dialWithProxyFromEnv =

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
-import { ByteCollector, type Bytes } from "../base/index.js";
-import type { HttpExchange } from "../wire/http/index.js";
-import type { BodyRules } from "./types.js";
+import { ByteCollector, type Bytes } from "../base/index.ts";
+import type { HttpExchange } from "../wire/http/index.ts";
+import type { BodyRules } from "./types.ts";
 
 /** The destination of the body: kept until it is requested, then passed on as a whole or as a stream. */
 type Taker =

@@ -1,7 +1,7 @@
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { asBuffer, type Bytes, concatBytes } from "../base/index.js";
-import type { BytesResponse, HttpResponse } from "./types.js";
+import { asBuffer, type Bytes, concatBytes } from "../base/index.ts";
+import type { BytesResponse, HttpResponse } from "./types.ts";
 
 const compress = promisify(gzip);
 

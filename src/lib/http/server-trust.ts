@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { checkServerIdentity, type TLSSocket } from "node:tls";
-import { certificatePems } from "../pki/codec/index.js";
+import { certificatePems } from "../pki/codec/index.ts";
 
 export interface ShownServer {
   /** As it was asked for. */

@@ -1,6 +1,6 @@
 import { Duplex } from "node:stream";
-import type { Bytes } from "../base/index.js";
-import { type SpdyEvent, SpdySession, type StreamHeaders } from "../wire/spdy/index.js";
+import type { Bytes } from "../base/index.ts";
+import { type SpdyEvent, SpdySession, type StreamHeaders } from "../wire/spdy/index.ts";
 
 /** One stream of a session. Ending it ends our side of it. */
 export class SpdyStream extends Duplex {

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import { SpdyConnection, type SpdyStream } from "./spdy-connection.js";
+import { SpdyConnection, type SpdyStream } from "./spdy-connection.ts";
 
 /** The streams of a command: standard ones, sizes of a terminal, and one for its end. */
 export interface NamedStreams {

@@ -1,6 +1,6 @@
 import type { Readable } from "node:stream";
-import type { Bytes } from "../base/index.js";
-import type { Headers, StreamResponse } from "./types.js";
+import type { Bytes } from "../base/index.ts";
+import type { Headers, StreamResponse } from "./types.ts";
 
 /** A response whose body is a stream, read as fast as the client reads. `each` transforms the pieces. */
 export function streamed(

@@ -1,5 +1,5 @@
 import type { Duplex, Readable } from "node:stream";
-import type { Bytes } from "../base/index.js";
+import type { Bytes } from "../base/index.ts";
 
 /** The certificate that a client presented, with the fields that Kubernetes uses. */
 export interface ClientCertificateInfo {

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from "node:crypto";
-import type { Bytes } from "../base/index.js";
-import { authorityKeyIdOf, keyIdOf, type Subject, subjectOf, type Validity, writeCertificate, writeName } from "./certificate.js";
+import type { Bytes } from "../base/index.ts";
+import { authorityKeyIdOf, keyIdOf, type Subject, subjectOf, type Validity, writeCertificate, writeName } from "./certificate.ts";
 import {
   type AlternativeNames,
   alternativeNames,
@@ -9,8 +9,8 @@ import {
   subjectKeyId,
   usageExtensions,
   writeAlternativeNames,
-} from "./extensions.js";
-import { BACKDATE_MS_MAX, BACKDATE_SHARE, CA_DAYS, LEAF_DAYS } from "./limits.js";
+} from "./extensions.ts";
+import { BACKDATE_MS_MAX, BACKDATE_SHARE, CA_DAYS, LEAF_DAYS } from "./limits.ts";
 
 /** A certificate and its key, as PEM. */
 export interface Issued {

@@ -1,5 +1,5 @@
 import { createHash, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
-import { certificatePems, pemBlocks, writePem } from "./codec/index.js";
+import { certificatePems, pemBlocks, writePem } from "./codec/index.ts";
 
 /** The certificates of a PEM bundle, in order. Damaged ones are skipped. */
 export function readBundle(pem: string): readonly X509Certificate[] {

@@ -1,5 +1,5 @@
 import { createHash, type KeyObject, randomBytes, sign, type X509Certificate } from "node:crypto";
-import { assertDefined, type Bytes, NO_BYTES } from "../base/index.js";
+import { assertDefined, type Bytes, NO_BYTES } from "../base/index.ts";
 import {
   bits,
   type DerElement,
@@ -15,8 +15,8 @@ import {
   time,
   utf8Text,
   writePem,
-} from "./codec/index.js";
-import { SERIAL_BYTES } from "./limits.js";
+} from "./codec/index.ts";
+import { SERIAL_BYTES } from "./limits.ts";
 
 export interface Subject {
   readonly commonName?: string;

@@ -1,8 +1,8 @@
 // Builds certificate chains by the rules of `Certificate.Verify` in Go's crypto/x509, which kube-apiserver, the kubelet and etcd use.
 import { createHash, type X509Certificate } from "node:crypto";
-import { findIssuer, publicKeyHash, readBundle } from "./bundle.js";
-import { readConstraints } from "./constraints.js";
-import { CHAIN_LENGTH_MAX, SIGNATURE_CHECKS_MAX } from "./limits.js";
+import { findIssuer, publicKeyHash, readBundle } from "./bundle.ts";
+import { readConstraints } from "./constraints.ts";
+import { CHAIN_LENGTH_MAX, SIGNATURE_CHECKS_MAX } from "./limits.ts";
 
 /** Identifies a CA by its subject and key, which stay the same when its certificate is renewed. */
 export const authorityId = (authority: X509Certificate): string =>

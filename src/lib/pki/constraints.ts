@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
-import { type Extension, extensionsOf, isVersion1 } from "./certificate.js";
-import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.js";
+import { type Extension, extensionsOf, isVersion1 } from "./certificate.ts";
+import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.ts";
 
 /** The constraints in a certificate's extensions that limit what it may sign. node:crypto does not expose them. */
 export interface Constraints {

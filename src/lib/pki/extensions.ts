@@ -1,8 +1,8 @@
 import type { KeyObject } from "node:crypto";
 import { isIP } from "node:net";
-import { type Bytes, fromLatin1 } from "../base/index.js";
-import { keyIdOf } from "./certificate.js";
-import { boolean, extendedUsageOf, implicit, integer, keyUsageOf, OBJECT_IDS, octets, oid, sequence } from "./codec/index.js";
+import { type Bytes, fromLatin1 } from "../base/index.ts";
+import { keyIdOf } from "./certificate.ts";
+import { boolean, extendedUsageOf, implicit, integer, keyUsageOf, OBJECT_IDS, octets, oid, sequence } from "./codec/index.ts";
 
 /** Names that a certificate is for, besides its subject. */
 export interface AlternativeNames {

@@ -9,7 +9,7 @@ import {
   verify as verifyRaw,
 } from "node:crypto";
 import { promisify } from "node:util";
-import type { Bytes } from "../base/index.js";
+import type { Bytes } from "../base/index.ts";
 
 /** What one of JWT's algorithms (RFC 7518, RFC 8037) does with bytes. */
 export interface JwtSigner {

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
-import { type Chain, type ChainRequirements, verifyChains } from "./chain.js";
-import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, OUT_OF_ORDER_READS_MAX, OUT_OF_ORDER_READS_PER_PEER_MAX } from "./limits.js";
+import { type Chain, type ChainRequirements, verifyChains } from "./chain.ts";
+import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, OUT_OF_ORDER_READS_MAX, OUT_OF_ORDER_READS_PER_PEER_MAX } from "./limits.ts";
 
 /**
  * The peer's certificate and its alleged issuers. Node links them by their names and checks no signature, so this is not the chain that the

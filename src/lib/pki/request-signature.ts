@@ -1,6 +1,6 @@
 import { constants, createPublicKey, verify } from "node:crypto";
-import { lookupTable } from "../base/index.js";
-import { type CertificateRequest, explicit, integer, oid, sequence } from "./codec/index.js";
+import { lookupTable } from "../base/index.ts";
+import { type CertificateRequest, explicit, integer, oid, sequence } from "./codec/index.ts";
 
 /** "unknown algorithm", or the kind of key whose signature is wrong. */
 export type SignatureFault = "unknown algorithm" | KeyKind;

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, X509Certificate } from "node:crypto";
-import type { Bytes } from "../base/index.js";
-import { endingWith, type Issued, keyPemOf, newKeyPair } from "./authority.js";
-import { authorityKeyIdOf, type Subject, subjectOf, type Validity, writeCertificate, writeName } from "./certificate.js";
+import type { Bytes } from "../base/index.ts";
+import { endingWith, type Issued, keyPemOf, newKeyPair } from "./authority.ts";
+import { authorityKeyIdOf, type Subject, subjectOf, type Validity, writeCertificate, writeName } from "./certificate.ts";
 import {
   alternativeNamesOf,
   bits,
@@ -17,7 +17,7 @@ import {
   sequence,
   set,
   writePem,
-} from "./codec/index.js";
+} from "./codec/index.ts";
 import {
   type AlternativeNames,
   alternativeNames,
@@ -25,7 +25,7 @@ import {
   basicConstraints,
   usageExtensions,
   writeAlternativeNames,
-} from "./extensions.js";
+} from "./extensions.ts";
 
 /** A certificate request that can be signed. Subject and alternative names go into the certificate byte for byte. */
 export interface ReadRequest {

@@ -1,4 +1,4 @@
-import { JsonFaultError, JsonReader, type JsonShapes } from "../base/index.js";
+import { JsonFaultError, JsonReader, type JsonShapes } from "../base/index.ts";
 
 /** A JSON parser that loses nothing: numbers keep their digits, and a repeated key is reported instead of silently replaced. */
 export type JsonValue = null | boolean | string | JsonNumber | readonly JsonValue[] | ReadonlyMap<string, JsonValue>;

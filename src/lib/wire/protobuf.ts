@@ -1,5 +1,5 @@
 import protobuf from "protobufjs/minimal.js";
-import { type Bytes, NO_BYTES } from "../base/index.js";
+import { type Bytes, NO_BYTES } from "../base/index.ts";
 
 /** protobufjs's minimal reader and writer, plus the 64-bit fields for which they would need the Long package. */
 export type Reader = protobuf.Reader;

@@ -1,6 +1,6 @@
-import { asBuffer } from "../base/index.js";
-import { JSON_ENUMS, JSON_MESSAGES, type JsonField } from "./gen/json.js";
-import { isRepeated, JsonError, JsonNumber, type JsonValue, positionOf } from "./json.js";
+import { asBuffer } from "../base/index.ts";
+import { JSON_ENUMS, JSON_MESSAGES, type JsonField } from "./gen/json.ts";
+import { isRepeated, JsonError, JsonNumber, type JsonValue, positionOf } from "./json.ts";
 
 /**
  * Protobuf's JSON as in etcd's gateway: names as in proto/ (their camel-case forms are accepted too), 64-bit numbers as strings, bytes as

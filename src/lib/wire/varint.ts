@@ -1,4 +1,4 @@
-import type { Bytes } from "../base/index.js";
+import type { Bytes } from "../base/index.ts";
 
 /** Hand-written Protobuf encoding for the few messages that every request needs: computes the size first, then writes into one buffer. */
 

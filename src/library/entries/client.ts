@@ -1,20 +1,20 @@
 // This is the entry point `trimast/client`, for programs that call a Kubernetes API server, such as tools, tests and
 // operators.
-import { findCluster, httpsTransport, RestClient } from "../../kube/client/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { readers } from "../../store/etcd/checked/index.js";
+import { findCluster, httpsTransport, RestClient } from "../../kube/client/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { readers } from "../../store/etcd/checked/index.ts";
 
-export type * from "../../kube/api/index.js";
+export type * from "../../kube/api/index.ts";
 /**
  * All generated API types as a namespace. The top-level exports `DeleteOptions`, `Lease` and `ObjectReference` are the client's own
  * types, so the API types with those names are available only here, for example as `kinds.Lease`.
  */
-export type * as kinds from "../../kube/api/index.js";
+export type * as kinds from "../../kube/api/index.ts";
 // `UNSTORED` lists the built-in resources that the API server serves but never stores, such as SelfSubjectReviews.
-export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
-export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.js";
-export * from "../../kube/client/public/index.js";
-export { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.ts";
+export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.ts";
+export * from "../../kube/client/public/index.ts";
+export { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
 
 export interface ConnectOptions {
   /** The path of the one kubeconfig to read. */

@@ -1,5 +1,5 @@
-import type { Member } from "../../store/etcd/api/index.js";
-import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.js";
+import type { Member } from "../../store/etcd/api/index.ts";
+import { type ResolvedOpenOptions, SINGLE_MEMBER_NAME } from "./kv-options.ts";
 
 // A program can embed a store member by calling `open()` of `trimast/kv`. The checks in this module compare the `name` and `peers`
 // options of that call with the member list in the existing data directory.

@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
-import { findExposedUrls } from "../../cluster/processes/index.js";
-import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { TlsFiles } from "../../lib/host/index.js";
-import { readAllowedUsers } from "../../lib/host/node/index.js";
-import { readers } from "../../store/etcd/checked/index.js";
-import { optional, readName, readSignal } from "../kv/index.js";
+import { findExposedUrls } from "../../cluster/processes/index.ts";
+import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { TlsFiles } from "../../lib/host/index.ts";
+import { readAllowedUsers } from "../../lib/host/node/index.ts";
+import { readers } from "../../store/etcd/checked/index.ts";
+import { optional, readName, readSignal } from "../kv/index.ts";
 
 // Validates the options of `open()` in `trimast/kv`, which embeds an etcd-compatible store member in the caller's
 // process, and converts them into a cluster configuration. Each `read...` function takes a value and its path for error

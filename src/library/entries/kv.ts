@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { DEFAULT_STORE } from "../../cluster/settings/index.js";
-import { type Bytes, utf8 } from "../../lib/base/index.js";
-import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom, isFakeTimer, requireRealTimers } from "../../lib/host/node/index.js";
-import { openInMemory } from "../../master/memory/index.js";
-import { type MasterOptions, type RunningMaster, startMaster } from "../../master/process/index.js";
-import * as etcd from "../../store/etcd/api/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { DEFAULT_STORE } from "../../cluster/settings/index.ts";
+import { type Bytes, utf8 } from "../../lib/base/index.ts";
+import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom, isFakeTimer, requireRealTimers } from "../../lib/host/node/index.ts";
+import { openInMemory } from "../../master/memory/index.ts";
+import { type MasterOptions, type RunningMaster, startMaster } from "../../master/process/index.ts";
+import * as etcd from "../../store/etcd/api/index.ts";
 import {
   type BytesInput,
   checkedApi,
@@ -16,12 +16,12 @@ import {
   type PutInput,
   type RangeInput,
   readers,
-} from "../../store/etcd/checked/index.js";
-import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
-import { checkPeers, checkWithoutPeers, configuredPeerUrls, memberPeerUrls, type PeersCheck } from "./kv-members.js";
-import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./kv-options.js";
+} from "../../store/etcd/checked/index.ts";
+import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import { AbortScope, createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.ts";
+import { checkPeers, checkWithoutPeers, configuredPeerUrls, memberPeerUrls, type PeersCheck } from "./kv-members.ts";
+import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./kv-options.ts";
 
 // This is the entry point `trimast/kv`. `open` embeds an etcd-compatible store member in this process, and `connect`
 // connects to a remote store or to etcd. Both offer etcd's API (`KvApi`) and a higher-level handle (`Kv`) with keys, watches,
@@ -30,8 +30,8 @@ import { type OpenOptions, parseOpenOptions, type ResolvedOpenOptions } from "./
 // An embedded store with a data directory runs on the same code as Trimast's control plane, where a store member together with its
 // listeners is called a "master". `config.cluster.masters` therefore lists the members that the `peers` option names.
 
-export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
-export { encodeJson } from "../../lib/base/index.js";
+export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.ts";
+export { encodeJson } from "../../lib/base/index.ts";
 // The type declarations of the API refer to these names. They are exported only as types, even those that are constants or functions.
 export type {
   AuthApi,
@@ -55,9 +55,9 @@ export type {
   RoleRange,
   TXN_DEPTH_MAX,
   UserAddRequest,
-} from "../../store/etcd/api/index.js";
-export { EtcdError, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
-export type * from "../../store/etcd/api/types.js";
+} from "../../store/etcd/api/index.ts";
+export { EtcdError, isUnavailable, RemoteError } from "../../store/etcd/api/index.ts";
+export type * from "../../store/etcd/api/types.ts";
 export type {
   BytesInput,
   CompareInput,
@@ -70,11 +70,11 @@ export type {
   RequestOpInput,
   TxnInput,
   WatchCreateInput,
-} from "../../store/etcd/checked/index.js";
-export { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
-export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "../kv/index.js";
-export type * from "../kv/types.js";
-export type { OpenOptions } from "./kv-options.js";
+} from "../../store/etcd/checked/index.ts";
+export { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.ts";
+export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "../kv/index.ts";
+export type * from "../kv/types.ts";
+export type { OpenOptions } from "./kv-options.ts";
 
 /** A store member that runs in this process. It has the same interface as a remote store. */
 export interface EmbeddedStore {

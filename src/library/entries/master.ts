@@ -1,10 +1,10 @@
 // The public forms of a master and of a standalone API server. Their types leave out the internals, which may therefore change freely.
-import type { MasterArguments } from "../../cluster/settings/index.js";
-import type { Log } from "../../lib/host/index.js";
-import type { ServeRemote } from "../../master/process/api/index.js";
-import * as remoteApi from "../../master/process/api/index.js";
-import * as internal from "../../master/process/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import type { MasterArguments } from "../../cluster/settings/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import type { ServeRemote } from "../../master/process/api/index.ts";
+import * as remoteApi from "../../master/process/api/index.ts";
+import * as internal from "../../master/process/index.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;

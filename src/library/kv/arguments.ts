@@ -1,7 +1,7 @@
-import { parseDuration } from "../../cluster/settings/index.js";
-import type { Bytes } from "../../lib/base/index.js";
-import { readers } from "../../store/etcd/checked/index.js";
-import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.js";
+import { parseDuration } from "../../cluster/settings/index.ts";
+import type { Bytes } from "../../lib/base/index.ts";
+import { readers } from "../../store/etcd/checked/index.ts";
+import { LOCK_TTL_SECONDS, TTL_SECONDS_MAX } from "./limits.ts";
 
 // Validates the arguments of the `trimast/kv` handle's methods, which may come from untyped JavaScript. A `Validator<T>` takes a value
 // and its path for error messages, such as "options.ttl", and returns the parsed value or throws a TypeError.

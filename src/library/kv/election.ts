@@ -1,13 +1,13 @@
-import { utf8 } from "../../lib/base/index.js";
-import { putRequest } from "../../store/etcd/api/index.js";
-import { readers } from "../../store/etcd/checked/index.js";
-import { readCallOptions, readLockOptions } from "./arguments.js";
-import { toEntry, write } from "./keys.js";
-import { acquire, type Contender, lockQueueKeyRange, oldestKeyRequest, requireLease, toLock } from "./lock.js";
-import { runWhileHeld } from "./run-while-held.js";
-import type { Session } from "./session.js";
-import type { Change, Election, Entry, Leadership } from "./types.js";
-import { type Batches, openWatch } from "./watch.js";
+import { utf8 } from "../../lib/base/index.ts";
+import { putRequest } from "../../store/etcd/api/index.ts";
+import { readers } from "../../store/etcd/checked/index.ts";
+import { readCallOptions, readLockOptions } from "./arguments.ts";
+import { toEntry, write } from "./keys.ts";
+import { acquire, type Contender, lockQueueKeyRange, oldestKeyRequest, requireLease, toLock } from "./lock.ts";
+import { runWhileHeld } from "./run-while-held.ts";
+import type { Session } from "./session.ts";
+import type { Change, Election, Entry, Leadership } from "./types.ts";
+import { type Batches, openWatch } from "./watch.ts";
 
 // Implements leader election for `trimast/kv`, compatible with etcd's concurrency package. An election is a lock whose
 // key has a value: the oldest key under the election's name is the leader. A key there without a lease is an error,

@@ -1,5 +1,5 @@
-import { EtcdError, GRPC, RemoteError } from "../../store/etcd/api/index.js";
-import type { Entry } from "./types.js";
+import { EtcdError, GRPC, RemoteError } from "../../store/etcd/api/index.ts";
+import type { Entry } from "./types.ts";
 
 // Defines the errors that the client of the `trimast/kv` library (the handle) throws, and decides which errors of the
 // store it retries.

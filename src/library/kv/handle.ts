@@ -1,16 +1,16 @@
-import { NO_BYTES, NO_LEASE } from "../../lib/base/index.js";
-import { type KeyRange, putRequest } from "../../store/etcd/api/index.js";
-import { readers } from "../../store/etcd/checked/index.js";
-import * as validate from "./arguments.js";
-import { createElection } from "./election.js";
-import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.js";
-import { grantLease, toLease } from "./lease.js";
-import { acquire, type Contender, toLock, tryAcquire } from "./lock.js";
-import { runWhileHeld } from "./run-while-held.js";
-import type { Session } from "./session.js";
-import type { Entry, Hold, Kv, Lock } from "./types.js";
-import { UpdateQueues } from "./update-queues.js";
-import { flattenBatches, openWatch } from "./watch.js";
+import { NO_BYTES, NO_LEASE } from "../../lib/base/index.ts";
+import { type KeyRange, putRequest } from "../../store/etcd/api/index.ts";
+import { readers } from "../../store/etcd/checked/index.ts";
+import * as validate from "./arguments.ts";
+import { createElection } from "./election.ts";
+import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.ts";
+import { grantLease, toLease } from "./lease.ts";
+import { acquire, type Contender, toLock, tryAcquire } from "./lock.ts";
+import { runWhileHeld } from "./run-while-held.ts";
+import type { Session } from "./session.ts";
+import type { Entry, Hold, Kv, Lock } from "./types.ts";
+import { UpdateQueues } from "./update-queues.ts";
+import { flattenBatches, openWatch } from "./watch.ts";
 
 // Builds the handle that `trimast/kv` gives to programs (see `Kv` in `types.ts`). Each method validates its arguments
 // and delegates to the module for keys, watches, leases, locks or elections. The `Session` sends the etcd calls and

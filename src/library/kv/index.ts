@@ -1,6 +1,6 @@
-export { optional, readName, readSignal } from "./arguments.js";
-export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "./errors.js";
-export { createKv } from "./handle.js";
-export { AbortScope } from "./scope.js";
-export { Session } from "./session.js";
-export type * from "./types.js";
+export { optional, readName, readSignal } from "./arguments.ts";
+export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "./errors.ts";
+export { createKv } from "./handle.ts";
+export { AbortScope } from "./scope.ts";
+export { Session } from "./session.ts";
+export type * from "./types.ts";

@@ -9,7 +9,7 @@ import {
   NO_LEASE,
   parseJson,
   utf8,
-} from "../../lib/base/index.js";
+} from "../../lib/base/index.ts";
 import {
   type Compare,
   type DeleteRangeRequest,
@@ -22,12 +22,12 @@ import {
   rangeRequest,
   type TxnResult,
   type WithHeader,
-} from "../../store/etcd/api/index.js";
-import { hasCode, LeaseLost, LockLost, RevisionConflict } from "./errors.js";
-import { PAGE_KEYS, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.js";
-import { sleep } from "./scope.js";
-import type { Session } from "./session.js";
-import type { Entry, Hold } from "./types.js";
+} from "../../store/etcd/api/index.ts";
+import { hasCode, LeaseLost, LockLost, RevisionConflict } from "./errors.ts";
+import { PAGE_KEYS, UPDATE_ATTEMPTS_MAX, UPDATE_PAUSE_MS_MAX } from "./limits.ts";
+import { sleep } from "./scope.ts";
+import type { Session } from "./session.ts";
+import type { Entry, Hold } from "./types.ts";
 
 // Implements the reads and writes of `trimast/kv`, the key-value client library, on top of etcd's range and txn calls. The `Session`
 // sends the calls and retries them.

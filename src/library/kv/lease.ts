@@ -1,10 +1,10 @@
-import { type LeaseId, leaseId } from "../../lib/base/index.js";
-import type { Timer } from "../../lib/host/index.js";
-import { hasCode, LeaseLost, messageOf } from "./errors.js";
-import { ATTEMPT_MS_MAX, CALL_MS_MAX, RENEWALS_PER_TTL, TTL_TRUSTED_FRACTION } from "./limits.js";
-import { AbortScope, sleep } from "./scope.js";
-import type { Session } from "./session.js";
-import type { Lease } from "./types.js";
+import { type LeaseId, leaseId } from "../../lib/base/index.ts";
+import type { Timer } from "../../lib/host/index.ts";
+import { hasCode, LeaseLost, messageOf } from "./errors.ts";
+import { ATTEMPT_MS_MAX, CALL_MS_MAX, RENEWALS_PER_TTL, TTL_TRUSTED_FRACTION } from "./limits.ts";
+import { AbortScope, sleep } from "./scope.ts";
+import type { Session } from "./session.ts";
+import type { Lease } from "./types.ts";
 
 // Grants etcd leases for the `trimast/kv` library, and renews them in the background. The `Session` belongs to one open client of that
 // library, and sends and retries its calls.

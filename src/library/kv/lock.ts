@@ -1,13 +1,13 @@
-import { assertDefined, type Bytes, utf8 } from "../../lib/base/index.js";
-import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.js";
-import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.js";
-import { getFirstKey, oneKey, revisionEquals, toEntry, withPrefix } from "./keys.js";
-import { grantLease, type RenewingLease } from "./lease.js";
-import { CALL_MS_MAX } from "./limits.js";
-import { AbortScope } from "./scope.js";
-import type { Session } from "./session.js";
-import type { Entry, Lock } from "./types.js";
-import { followChanges } from "./watch.js";
+import { assertDefined, type Bytes, utf8 } from "../../lib/base/index.ts";
+import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.ts";
+import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.ts";
+import { getFirstKey, oneKey, revisionEquals, toEntry, withPrefix } from "./keys.ts";
+import { grantLease, type RenewingLease } from "./lease.ts";
+import { CALL_MS_MAX } from "./limits.ts";
+import { AbortScope } from "./scope.ts";
+import type { Session } from "./session.ts";
+import type { Entry, Lock } from "./types.ts";
+import { followChanges } from "./watch.ts";
 
 // Implements the locks and elections of `trimast/kv` with the same recipe as etcd's concurrency package. Each contender
 // queues up by creating the key NAME/LEASE_ID under its own lease, and the contender with the oldest key holds the lock.

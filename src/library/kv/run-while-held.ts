@@ -1,9 +1,9 @@
-import { utf8 } from "../../lib/base/index.js";
-import { rangeRequest } from "../../store/etcd/api/index.js";
-import { LockLost } from "./errors.js";
-import type { Contender } from "./lock.js";
-import { AbortScope } from "./scope.js";
-import type { Session } from "./session.js";
+import { utf8 } from "../../lib/base/index.ts";
+import { rangeRequest } from "../../store/etcd/api/index.ts";
+import { LockLost } from "./errors.ts";
+import type { Contender } from "./lock.ts";
+import { AbortScope } from "./scope.ts";
+import type { Session } from "./session.ts";
 
 // Runs a user's callback under a lock or a leadership of `trimast/kv`, and determines whether that was held until the callback returned.
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { type Clock, pause } from "../../lib/host/index.js";
+import { type Clock, pause } from "../../lib/host/index.ts";
 
 /**
  * An AbortController that also aborts when one of its parent signals does, or after a timeout. Unlike a signal of

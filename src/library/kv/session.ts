@@ -1,9 +1,9 @@
-import type { Random } from "../../lib/base/index.js";
-import { type Clock, unlessAborted } from "../../lib/host/index.js";
-import { type CallContext, type EtcdApi, EtcdError, GRPC, outcomeOf, RemoteError, UnproposedTimeout } from "../../store/etcd/api/index.js";
-import { hasCode, isActionableStoreError, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
-import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.js";
-import { AbortScope, sleep } from "./scope.js";
+import type { Random } from "../../lib/base/index.ts";
+import { type Clock, unlessAborted } from "../../lib/host/index.ts";
+import { type CallContext, type EtcdApi, EtcdError, GRPC, outcomeOf, RemoteError, UnproposedTimeout } from "../../store/etcd/api/index.ts";
+import { hasCode, isActionableStoreError, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.ts";
+import { ATTEMPT_MS_MAX, CALL_MS_MAX, CLOSE_MS_MAX, DEADLINE_MARGIN_MS, RETRY_PAUSE_MS } from "./limits.ts";
+import { AbortScope, sleep } from "./scope.ts";
 
 export interface SessionOptions {
   readonly api: EtcdApi;

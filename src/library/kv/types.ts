@@ -1,4 +1,4 @@
-import type { BytesInput } from "../../store/etcd/checked/index.js";
+import type { BytesInput } from "../../store/etcd/checked/index.ts";
 
 // Declares the public types of `trimast/kv`, a high-level client for an embedded or remote etcd-compatible store. `Kv`,
 // at the end, is the handle that programs use.

@@ -1,9 +1,9 @@
-import { type Bytes, latin1 } from "../../lib/base/index.js";
-import { unlessAborted } from "../../lib/host/index.js";
-import { OutcomeUnknown, StoreUnavailable } from "./errors.js";
-import { UPDATE_QUEUE_WAIT_MS_MAX } from "./limits.js";
-import { AbortScope } from "./scope.js";
-import type { Session } from "./session.js";
+import { type Bytes, latin1 } from "../../lib/base/index.ts";
+import { unlessAborted } from "../../lib/host/index.ts";
+import { OutcomeUnknown, StoreUnavailable } from "./errors.ts";
+import { UPDATE_QUEUE_WAIT_MS_MAX } from "./limits.ts";
+import { AbortScope } from "./scope.ts";
+import type { Session } from "./session.ts";
 
 /**
  * Serializes the `update()` calls that one `trimast/kv` handle makes for the same key, because N concurrent ones would

@@ -1,7 +1,7 @@
-import { unlessAborted } from "../../lib/host/index.js";
-import type { EtcdApi, KeyRange, WatchResponse, WatchSink } from "../../store/etcd/api/index.js";
-import { isTransient } from "./errors.js";
-import { WATCH_BUFFER_EVENTS_MAX } from "./limits.js";
+import { unlessAborted } from "../../lib/host/index.ts";
+import type { EtcdApi, KeyRange, WatchResponse, WatchSink } from "../../store/etcd/api/index.ts";
+import { isTransient } from "./errors.ts";
+import { WATCH_BUFFER_EVENTS_MAX } from "./limits.ts";
 
 /**
  * Opens one etcd watch stream, and yields its responses until it ends. A transient error ends it normally, so that the caller can open

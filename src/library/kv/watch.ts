@@ -1,11 +1,11 @@
-import { EtcdError, etcdCodeOf, GRPC, type KeyRange, RemoteError, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.js";
-import { StoreClosed } from "./errors.js";
-import { readRange, toEntry, toText } from "./keys.js";
-import { RETRY_PAUSE_MS } from "./limits.js";
-import { AbortScope, sleep } from "./scope.js";
-import type { Session } from "./session.js";
-import type { Change, Watch } from "./types.js";
-import { readWatchStream } from "./watch-stream.js";
+import { EtcdError, etcdCodeOf, GRPC, type KeyRange, RemoteError, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.ts";
+import { StoreClosed } from "./errors.ts";
+import { readRange, toEntry, toText } from "./keys.ts";
+import { RETRY_PAUSE_MS } from "./limits.ts";
+import { AbortScope, sleep } from "./scope.ts";
+import type { Session } from "./session.ts";
+import type { Change, Watch } from "./types.ts";
+import { readWatchStream } from "./watch-stream.ts";
 
 // Implements the watches of the `trimast/kv` client library as async iterators. A watch resumes after a lost connection without
 // losing or repeating a change. If its history was compacted meanwhile, it yields a "reset" with the current state

@@ -1,3 +1,3 @@
-export { CALLERS } from "./callers.js";
-export { LISTENERS } from "./listeners.js";
-export { findRoute, ROUTES, type Route } from "./routes.js";
+export { CALLERS } from "./callers.ts";
+export { LISTENERS } from "./listeners.ts";
+export { findRoute, ROUTES, type Route } from "./routes.ts";

@@ -1,4 +1,4 @@
-import { ALL_CALLERS, AUTHENTICATED_LOCAL_CALLERS, type Caller, LOCAL_CALLERS } from "./callers.js";
+import { ALL_CALLERS, AUTHENTICATED_LOCAL_CALLERS, type Caller, LOCAL_CALLERS } from "./callers.ts";
 
 // Lists every port and socket that Trimast opens, and who can use it. The list enforces nothing at run time. The table of
 // ports in docs/security/access.md is generated from it, and an integration test compares it with a running cluster.

@@ -1,4 +1,4 @@
-import type { Caller } from "./callers.js";
+import type { Caller } from "./callers.ts";
 
 // This table defines the authorization of the paths that Trimast adds to the Kubernetes API: its diagnostic endpoints and its image
 // registry. They are served by each master (control-plane process).

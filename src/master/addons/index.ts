@@ -1,16 +1,16 @@
-import type { LocalGroup } from "../../control-plane/apiserver/index.js";
-import { balancerAddressController, ingressAddressController, watchNodeAddons } from "../../control-plane/cloud/index.js";
+import type { LocalGroup } from "../../control-plane/apiserver/index.ts";
+import { balancerAddressController, ingressAddressController, watchNodeAddons } from "../../control-plane/cloud/index.ts";
 import {
   type ControllerDefinition,
   type ControllersOptions,
   type RunningControllers,
   runControllers,
-} from "../../control-plane/controllers/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import { hasAddon, isNodeReady, reportsAddons } from "../../kube/meta/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { ensureIngressClass } from "../../networking/ingress/index.js";
+} from "../../control-plane/controllers/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import { hasAddon, isNodeReady, reportsAddons } from "../../kube/meta/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { ensureIngressClass } from "../../networking/ingress/index.ts";
 import {
   createMetricsHandler,
   METRICS_API,
@@ -19,7 +19,7 @@ import {
   remoteVolumeFolder,
   startProvisioner,
   type VolumeFolder,
-} from "../../node/kubelet/index.js";
+} from "../../node/kubelet/index.ts";
 
 /** The only queue key of a controller that reconciles all nodes together. */
 const ALL = "nodes";

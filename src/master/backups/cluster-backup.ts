@@ -1,9 +1,9 @@
 import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterFile, NodeGroup } from "../../cluster/directory/index.js";
-import { type LocalVolume, localVolumes, pkiDirectory, readClusterFile, replaceFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { type ClusterSpec, withoutBindHosts } from "../../cluster/settings/index.js";
+import type { ClusterFile, NodeGroup } from "../../cluster/directory/index.ts";
+import { type LocalVolume, localVolumes, pkiDirectory, readClusterFile, replaceFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { type ClusterSpec, withoutBindHosts } from "../../cluster/settings/index.ts";
 
 /** What a snapshot does not hold, since it holds the store's keys alone: what the masters did, which nodes there were, and the keys that
  *  earlier kubeconfigs, certificates and tokens need. */

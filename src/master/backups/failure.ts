@@ -1,4 +1,4 @@
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../lib/host/folders/index.ts";
 
 /** Thrown if a backup could not be saved, or an expired one could not be deleted. */
 export class BackupFailed extends Error {

@@ -2,12 +2,12 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { BACKUP_FILE, backupsDirectory, replaceFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { clusterBackupPath } from "./cluster-backup.js";
-import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.js";
-import { PART_SUFFIX } from "./write.js";
+import { BACKUP_FILE, backupsDirectory, replaceFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { clusterBackupPath } from "./cluster-backup.ts";
+import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.ts";
+import { PART_SUFFIX } from "./write.ts";
 
 // This module names, lists and deletes a master's backup files. A backup is a store snapshot (`.db`) and a `.cluster`
 // file with settings and keys. A configured backup folder may be shared by several machines, so each master uses a

@@ -11,11 +11,11 @@ export {
   installBackupKeys,
   readClusterBackup,
   volumesBackupPath,
-} from "./cluster-backup.js";
-export { BackupFailed } from "./failure.js";
-export { listBackups, readBackupReason } from "./folder.js";
-export { READ_BYTES } from "./limits.js";
-export type { Backup, BackupReason } from "./plan.js";
-export { type SaveBackupOptions, saveBackup } from "./save.js";
-export { BackupScheduler, type BackupSource } from "./scheduler.js";
-export { SnapshotDamaged, writeBackup } from "./write.js";
+} from "./cluster-backup.ts";
+export { BackupFailed } from "./failure.ts";
+export { listBackups, readBackupReason } from "./folder.ts";
+export { READ_BYTES } from "./limits.ts";
+export type { Backup, BackupReason } from "./plan.ts";
+export { type SaveBackupOptions, saveBackup } from "./save.ts";
+export { BackupScheduler, type BackupSource } from "./scheduler.ts";
+export { SnapshotDamaged, writeBackup } from "./write.ts";

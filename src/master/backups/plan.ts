@@ -1,6 +1,6 @@
-import type { BackupSettings } from "../../cluster/settings/index.js";
-import { BackupFailed, DISK_SPACE_FIX } from "./failure.js";
-import { FIRST_BACKUP_DELAY_MS, MEGABYTE, RESERVE_BYTES } from "./limits.js";
+import type { BackupSettings } from "../../cluster/settings/index.ts";
+import { BackupFailed, DISK_SPACE_FIX } from "./failure.ts";
+import { FIRST_BACKUP_DELAY_MS, MEGABYTE, RESERVE_BYTES } from "./limits.ts";
 
 // These pure functions hold the policy for a master's store backups: when the next one is due, whether it fits on the
 // disk, and which old ones to delete.

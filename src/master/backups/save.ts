@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import type { ClusterFile } from "../../cluster/directory/index.js";
-import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { buildClusterBackup } from "./cluster-backup.js";
-import { toBackupFailed } from "./failure.js";
-import { backupFileName, createFolder, readBackups, readDiskSpace, removeBackup, removeUnfinished, resolveBackupFolder } from "./folder.js";
-import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.js";
-import { type SnapshotChunks, type WriteBackupOptions, writeBackup } from "./write.js";
+import type { ClusterFile } from "../../cluster/directory/index.ts";
+import { DEFAULT_BACKUPS, VERSION } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { buildClusterBackup } from "./cluster-backup.ts";
+import { toBackupFailed } from "./failure.ts";
+import { backupFileName, createFolder, readBackups, readDiskSpace, removeBackup, removeUnfinished, resolveBackupFolder } from "./folder.ts";
+import { type BackupReason, checkDiskSpace, selectExpired } from "./plan.ts";
+import { type SnapshotChunks, type WriteBackupOptions, writeBackup } from "./write.ts";
 
 export interface SaveBackupOptions {
   /** The data directory that contains cluster.json, not the store member's subdirectory. */

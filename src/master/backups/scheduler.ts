@@ -1,14 +1,14 @@
-import type { BackupStatus } from "../../cluster/control/index.js";
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { type BackupSettings, type ClusterSpec, VERSION } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { DelayedTask, type Host } from "../../lib/host/index.js";
-import { BackupFailed, toBackupFailed } from "./failure.js";
-import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.js";
-import { OVERDUE_AFTER_MS, RETRY_DELAY_MS, SCAN_INTERVAL_MS, STOP_TIMEOUT_MS } from "./limits.js";
-import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.js";
-import { type SaveBackupOptions, saveBackup } from "./save.js";
-import type { SnapshotChunks } from "./write.js";
+import type { BackupStatus } from "../../cluster/control/index.ts";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { type BackupSettings, type ClusterSpec, VERSION } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { DelayedTask, type Host } from "../../lib/host/index.ts";
+import { BackupFailed, toBackupFailed } from "./failure.ts";
+import { readBackups, removeUnfinished, resolveBackupFolder } from "./folder.ts";
+import { OVERDUE_AFTER_MS, RETRY_DELAY_MS, SCAN_INTERVAL_MS, STOP_TIMEOUT_MS } from "./limits.ts";
+import { type BackupReason, findLatestBackup, type NextBackup, planNextBackup, type SizedBackup } from "./plan.ts";
+import { type SaveBackupOptions, saveBackup } from "./save.ts";
+import type { SnapshotChunks } from "./write.ts";
 
 /** The store member that runs in this process. */
 export interface BackupSource {

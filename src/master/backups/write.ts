@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { withFailedPath } from "../../lib/host/folders/index.js";
-import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
-import { READ_BYTES, SYNC_INTERVAL_BYTES } from "./limits.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { withFailedPath } from "../../lib/host/folders/index.ts";
+import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.ts";
+import { READ_BYTES, SYNC_INTERVAL_BYTES } from "./limits.ts";
 
 // This module writes a store snapshot, and optionally its companion `.cluster` file (settings and keys), so that a
 // crash never leaves an incomplete file under the final name.

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { listNamedClusters, pkiDirectory, readClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterSpec, effectiveKeys, formatEffectiveValue, VERSION } from "../../cluster/settings/index.js";
-import type { About, CertificateFrame, Setting } from "../../dashboard/server/feed/index.js";
+import { listNamedClusters, pkiDirectory, readClusterFile } from "../../cluster/directory/index.ts";
+import { type ClusterSpec, effectiveKeys, formatEffectiveValue, VERSION } from "../../cluster/settings/index.ts";
+import type { About, CertificateFrame, Setting } from "../../dashboard/server/feed/index.ts";
 
 /** What a search for a fault begins with. Nothing in it is a secret. */
 export function aboutCluster(dataDir: string): About {

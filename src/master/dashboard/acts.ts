@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { detectClusterKind, readClusterFile, signal } from "../../cluster/directory/index.js";
+import { detectClusterKind, readClusterFile, signal } from "../../cluster/directory/index.ts";
 import {
   type ClusterView,
   checkFault,
@@ -12,14 +12,14 @@ import {
   restartMasters,
   startMasters,
   stopsWrites,
-} from "../../cluster/members/index.js";
-import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
-import { advise, nameClusterInHint } from "../../cluster/settings/index.js";
-import type { MasterActionName } from "../../dashboard/server/feed/index.js";
-import { killNode, restartNode, startNode } from "../../node/lifecycle/index.js";
-import { runDetachedCli } from "./command.js";
-import { ANSWER_LEAVES_MS } from "./limits.js";
-import { observeCluster } from "./quorum.js";
+} from "../../cluster/members/index.ts";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.ts";
+import { advise, nameClusterInHint } from "../../cluster/settings/index.ts";
+import type { MasterActionName } from "../../dashboard/server/feed/index.ts";
+import { killNode, restartNode, startNode } from "../../node/lifecycle/index.ts";
+import { runDetachedCli } from "./command.ts";
+import { ANSWER_LEAVES_MS } from "./limits.ts";
+import { observeCluster } from "./quorum.ts";
 
 /** What cannot be done, in words for the page. */
 export class ActionRejectedError extends Error {

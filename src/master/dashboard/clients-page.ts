@@ -7,14 +7,14 @@ import {
   observeClients,
   pollUntil,
   setClientFault,
-} from "../../cluster/members/index.js";
-import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.js";
-import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.js";
-import { parseJson } from "../../lib/base/index.js";
-import { ActionRejectedError } from "./acts.js";
-import { runDetachedCli } from "./command.js";
-import { COMMAND_START_MS_MAX } from "./limits.js";
-import { observeCluster } from "./quorum.js";
+} from "../../cluster/members/index.ts";
+import { type ClientsFrame, type FaultCommand, toFaultCliArguments } from "../../dashboard/server/feed/index.ts";
+import { type ClientFault, killsClient, validateFault } from "../../faults/table/index.ts";
+import { parseJson } from "../../lib/base/index.ts";
+import { ActionRejectedError } from "./acts.ts";
+import { runDetachedCli } from "./command.ts";
+import { COMMAND_START_MS_MAX } from "./limits.ts";
+import { observeCluster } from "./quorum.ts";
 
 // This is the server side of the dashboard's Clients page, which shows the requests of the cluster's clients and lets the
 // user inject faults into them. The dashboard is served by one of the cluster's masters (control-plane processes).

@@ -1,5 +1,5 @@
-import { bundledScriptPath } from "../../cluster/processes/index.js";
-import { startChild } from "../../lib/host/programs/index.js";
+import { bundledScriptPath } from "../../cluster/processes/index.ts";
+import { startChild } from "../../lib/host/programs/index.ts";
 
 /**
  * Runs the `trimast` CLI in a detached process, for dashboard actions during which this master (the control-plane process

@@ -1,8 +1,8 @@
-import { encryptedBy } from "../../control-plane/apiserver/index.js";
-import { type Change, changeOf, type Difference, type HistoryPage, type Value } from "../../dashboard/server/history/index.js";
-import { hideSecretValues } from "../../kube/secrets/index.js";
-import { asBuffer, type Bytes, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
-import { type EtcdApi, prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../store/etcd/api/index.js";
+import { encryptedBy } from "../../control-plane/apiserver/index.ts";
+import { type Change, changeOf, type Difference, type HistoryPage, type Value } from "../../dashboard/server/history/index.ts";
+import { hideSecretValues } from "../../kube/secrets/index.ts";
+import { asBuffer, type Bytes, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
+import { type EtcdApi, prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../store/etcd/api/index.ts";
 
 const ROOT = utf8("/registry/");
 /** Changes in one answer. */

@@ -1,2 +1,2 @@
-export { quorumFrame } from "./quorum.js";
-export { type ServeDashboard, serveDashboard } from "./serve.js";
+export { quorumFrame } from "./quorum.ts";
+export { type ServeDashboard, serveDashboard } from "./serve.ts";

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { asBuffer, type Bytes } from "../../lib/base/index.js";
+import { asBuffer, type Bytes } from "../../lib/base/index.ts";
 
 // Keys are bytes, and the page needs a distinct text for each. Visible UTF-8 stays as it is, and every other byte is written as \xNN.
 

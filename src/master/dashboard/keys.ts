@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { encryptedBy } from "../../control-plane/apiserver/index.js";
+import { encryptedBy } from "../../control-plane/apiserver/index.ts";
 import {
   FEED_LIMITS,
   type KeyEntry,
@@ -7,10 +7,10 @@ import {
   type KeyLevel,
   type KeyState,
   type LeaseFrame,
-} from "../../dashboard/server/feed/index.js";
-import { asBuffer, concatBytes, hexId, NO_BYTES } from "../../lib/base/index.js";
-import { type EtcdApi, type KeyValue, prefixEnd, rangeRequest, type WatchEvent, type WatchResponse } from "../../store/etcd/api/index.js";
-import { formatKeyName, parseKeyName } from "./key-names.js";
+} from "../../dashboard/server/feed/index.ts";
+import { asBuffer, concatBytes, hexId, NO_BYTES } from "../../lib/base/index.ts";
+import { type EtcdApi, type KeyValue, prefixEnd, rangeRequest, type WatchEvent, type WatchResponse } from "../../store/etcd/api/index.ts";
+import { formatKeyName, parseKeyName } from "./key-names.ts";
 
 /** Names in one answer. */
 const ENTRIES_MAX = 200;

@@ -1,4 +1,4 @@
-import type { ListenerLimits } from "../../lib/http/types.js";
+import type { ListenerLimits } from "../../lib/http/types.ts";
 
 /** People with browsers, on this machine. */
 export const DASHBOARD_LIMITS: ListenerLimits = {

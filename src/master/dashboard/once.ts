@@ -1,6 +1,6 @@
-import { NO_LEASE, utf8 } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { type EtcdApi, putRequest } from "../../store/etcd/api/index.js";
+import { NO_LEASE, utf8 } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { type EtcdApi, putRequest } from "../../store/etcd/api/index.ts";
 
 const USED_LINKS = "/trimast.dev/dashboard/links/";
 const STORE_MS_MAX = 5_000;

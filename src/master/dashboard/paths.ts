@@ -1,6 +1,6 @@
-import { FaultRefused } from "../../cluster/members/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import type { PathHandler } from "../../control-plane/apiserver/index.js";
+import { FaultRefused } from "../../cluster/members/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import type { PathHandler } from "../../control-plane/apiserver/index.ts";
 import {
   ACTS,
   CLIENT_FAULTS_PATH,
@@ -9,20 +9,20 @@ import {
   NO_WRITE,
   type RequestsFrame,
   SLOW_WRITE,
-} from "../../dashboard/server/feed/index.js";
-import type { Sources } from "../../dashboard/server/index.js";
-import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.js";
-import type { BytesResponse } from "../../lib/http/types.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
-import { whyPod } from "../loops/index.js";
-import { aboutCluster } from "./about.js";
-import { ActionRejectedError, actOn, actOnNode, ConfirmationNeededError } from "./acts.js";
-import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients-page.js";
-import { historyFrom } from "./history.js";
-import { keyHistory, keyLevel, leasesIn } from "./keys.js";
-import { createPulse, type PulseResult } from "./pulse.js";
-import { recordedStates } from "./recorded.js";
-import { OWN_REQUESTS_PARAMETER } from "./requests.js";
+} from "../../dashboard/server/feed/index.ts";
+import type { Sources } from "../../dashboard/server/index.ts";
+import { encodeJson, parseJson, utf8, utf8Text } from "../../lib/base/index.ts";
+import type { BytesResponse } from "../../lib/http/types.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
+import { whyPod } from "../loops/index.ts";
+import { aboutCluster } from "./about.ts";
+import { ActionRejectedError, actOn, actOnNode, ConfirmationNeededError } from "./acts.ts";
+import { applyFaultCommand, FAULT_COMMAND_USAGE, parseFaultCommand } from "./clients-page.ts";
+import { historyFrom } from "./history.ts";
+import { keyHistory, keyLevel, leasesIn } from "./keys.ts";
+import { createPulse, type PulseResult } from "./pulse.ts";
+import { recordedStates } from "./recorded.ts";
+import { OWN_REQUESTS_PARAMETER } from "./requests.ts";
 
 const json = (code: number, value: object): BytesResponse => ({
   kind: "bytes",

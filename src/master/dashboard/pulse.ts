@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { controlPost, type ProbeAnswer } from "../../cluster/control/index.js";
-import { controlSocketPath, isRemoteMaster, readClusterFile } from "../../cluster/directory/index.js";
-import { PULSE_AGAIN_MS, PULSE_LATE_MS_MAX, PULSE_MS_MAX } from "./limits.js";
+import { controlPost, type ProbeAnswer } from "../../cluster/control/index.ts";
+import { controlSocketPath, isRemoteMaster, readClusterFile } from "../../cluster/directory/index.ts";
+import { PULSE_AGAIN_MS, PULSE_LATE_MS_MAX, PULSE_MS_MAX } from "./limits.ts";
 
 export type PulseResult = ProbeAnswer | "noWrite" | "slow" | "unknown";
 

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import type { MasterStatus } from "../../cluster/control/index.js";
-import { readClusterFile, withProcessStates } from "../../cluster/directory/index.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
+import { readClusterFile, withProcessStates } from "../../cluster/directory/index.ts";
 import {
   brokenNow,
   type ClusterView,
@@ -11,9 +11,9 @@ import {
   listMastersWithout,
   type MemberView,
   observeMembers,
-} from "../../cluster/members/index.js";
-import { nameClusterInHint } from "../../cluster/settings/index.js";
-import type { LinkFrame, MemberFrame, MemberNow, QuorumFrame, Remedy } from "../../dashboard/server/feed/index.js";
+} from "../../cluster/members/index.ts";
+import { nameClusterInHint } from "../../cluster/settings/index.ts";
+import type { LinkFrame, MemberFrame, MemberNow, QuorumFrame, Remedy } from "../../dashboard/server/feed/index.ts";
 
 /** All masters of this machine, as they are now. */
 export const observeCluster = (dataDir: string): Promise<ClusterView> => withClusterView(dataDir, (view) => view);

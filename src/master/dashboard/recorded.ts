@@ -1,5 +1,5 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { openRecording, readRecording } from "../../dashboard/recording/index.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { openRecording, readRecording } from "../../dashboard/recording/index.ts";
 
 /** States in one answer: longer recordings are thinned out. */
 const STATES_MAX = 1_200;

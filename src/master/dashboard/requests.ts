@@ -1,9 +1,9 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
-import type { RequestRow, RequestsFrame } from "../../dashboard/server/feed/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { REQUESTS_FRAME_MS } from "./limits.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.ts";
+import type { RequestRow, RequestsFrame } from "../../dashboard/server/feed/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { REQUESTS_FRAME_MS } from "./limits.ts";
 
 /** With this parameter, `/trimast/requests` reports only the master that gets the request. */
 export const OWN_REQUESTS_PARAMETER = "own";

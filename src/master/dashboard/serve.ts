@@ -1,21 +1,21 @@
-import { controlGet } from "../../cluster/control/index.js";
-import { controlSocketPath } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { readBundledFolder } from "../../cluster/processes/index.js";
-import type { ApiRequest, RunningApiServer } from "../../control-plane/apiserver/index.js";
-import type { RequestsFrame, StoreFrame } from "../../dashboard/server/feed/index.js";
-import type { Access, Dashboard, Sources } from "../../dashboard/server/index.js";
-import { endpointOf, type Host } from "../../lib/host/index.js";
-import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
-import { mayUseRoute, serveRoutes } from "../routes/index.js";
-import { buildClientsFrame } from "./clients-page.js";
-import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS, REQUESTS_FRAME_MS } from "./limits.js";
-import { onceIn } from "./once.js";
-import { dashboardPaths } from "./paths.js";
-import { quorumFrame, withPastableFixes } from "./quorum.js";
-import { readAllRequests } from "./requests.js";
-import { createEndedSessions } from "./sessions.js";
+import { controlGet } from "../../cluster/control/index.ts";
+import { controlSocketPath } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { readBundledFolder } from "../../cluster/processes/index.ts";
+import type { ApiRequest, RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import type { RequestsFrame, StoreFrame } from "../../dashboard/server/feed/index.ts";
+import type { Access, Dashboard, Sources } from "../../dashboard/server/index.ts";
+import { endpointOf, type Host } from "../../lib/host/index.ts";
+import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
+import { mayUseRoute, serveRoutes } from "../routes/index.ts";
+import { buildClientsFrame } from "./clients-page.ts";
+import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS, REQUESTS_FRAME_MS } from "./limits.ts";
+import { onceIn } from "./once.ts";
+import { dashboardPaths } from "./paths.ts";
+import { quorumFrame, withPastableFixes } from "./quorum.ts";
+import { readAllRequests } from "./requests.ts";
+import { createEndedSessions } from "./sessions.ts";
 
 export interface ServeDashboard {
   readonly api: Pick<RunningApiServer, "server" | "serve" | "recent">;
@@ -87,7 +87,7 @@ async function loaded(
   sources: Sources,
   port: number,
 ): Promise<Dashboard> {
-  const { Dashboard } = await import("../../dashboard/server/index.js");
+  const { Dashboard } = await import("../../dashboard/server/index.ts");
   const { clock } = host;
   return new Dashboard({
     pageFiles: readBundledFolder("page"),

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isRemoteMaster, ownedPath, readClusterFile } from "../../cluster/directory/index.js";
-import { FILE_MODE } from "../../cluster/limits/index.js";
-import type { EndedSessions } from "../../dashboard/server/index.js";
-import { SESSION_MS } from "../../dashboard/server/seal/index.js";
-import { encodeJson, utf8 } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { type EtcdApi, rangeRequest } from "../../store/etcd/api/index.js";
-import { onceIn } from "./once.js";
+import { isRemoteMaster, ownedPath, readClusterFile } from "../../cluster/directory/index.ts";
+import { FILE_MODE } from "../../cluster/limits/index.ts";
+import type { EndedSessions } from "../../dashboard/server/index.ts";
+import { SESSION_MS } from "../../dashboard/server/seal/index.ts";
+import { encodeJson, utf8 } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { type EtcdApi, rangeRequest } from "../../store/etcd/api/index.ts";
+import { onceIn } from "./once.ts";
 
 const KEY_PREFIX = "/trimast.dev/dashboard/ended-sessions/";
 const FILE_PREFIX = "ended-session-";

@@ -1,8 +1,8 @@
-import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../faults/chaos/index.js";
-import type { StoreState } from "../../faults/findings/index.js";
-import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faults/resumption/index.js";
-import { type Bytes, hexId, maxOf, minOf, utf8Text } from "../../lib/base/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
+import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../faults/chaos/index.ts";
+import type { StoreState } from "../../faults/findings/index.ts";
+import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faults/resumption/index.ts";
+import { type Bytes, hexId, maxOf, minOf, utf8Text } from "../../lib/base/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
 
 // The fault-injection tools record what each client did in a journal. To judge whether a client missed events, they
 // compare that journal with the store's MVCC history, which these functions read.

@@ -1,8 +1,8 @@
-import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.js";
-import { startJournalFile } from "../../faults/journal/index.js";
-import type { FaultView } from "../../faults/table/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { openSharedCounters } from "./shared-counters.js";
+import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../faults/injector/index.ts";
+import { startJournalFile } from "../../faults/journal/index.ts";
+import type { FaultView } from "../../faults/table/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { openSharedCounters } from "./shared-counters.ts";
 
 /** The main thread's interface to the fault injector that runs in the Kubernetes API server's worker thread. */
 export interface ApiInjector {

@@ -1,4 +1,4 @@
-import type { Clock } from "../../lib/host/index.js";
+import type { Clock } from "../../lib/host/index.ts";
 
 /**
  * Wraps a clock so that `trimast clock` can inject a jump of the wall clock. `offsetMs` has one element, which another

@@ -1,6 +1,6 @@
-import type { DiskFault } from "../../cluster/control/index.js";
-import type { Disk, DiskFile } from "../../lib/host/index.js";
-import type { Backend } from "../../store/backend/index.js";
+import type { DiskFault } from "../../cluster/control/index.ts";
+import type { Disk, DiskFile } from "../../lib/host/index.ts";
+import type { Backend } from "../../store/backend/index.ts";
 
 /**
  * Simulates a slow or hung disk for fault injection, by delaying the store's writes and syncs. The delayed calls cannot pile up,

@@ -1,8 +1,8 @@
-import type { DiskFault, OwnFaults } from "../../cluster/control/index.js";
-import { type MemberId, omitUndefined } from "../../lib/base/index.js";
-import type { PeerFault, Peers } from "../../store/etcd/peer/index.js";
-import { ClientFaults } from "./clients.js";
-import { DiskFaultInjector } from "./disk.js";
+import type { DiskFault, OwnFaults } from "../../cluster/control/index.ts";
+import { type MemberId, omitUndefined } from "../../lib/base/index.ts";
+import type { PeerFault, Peers } from "../../store/etcd/peer/index.ts";
+import { ClientFaults } from "./clients.ts";
+import { DiskFaultInjector } from "./disk.ts";
 
 type PeerLinks = Pick<Peers, "setFault" | "views">;
 

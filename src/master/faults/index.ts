@@ -1,5 +1,5 @@
-export { countMatchingEvents, readChangedKeys, readStoreState } from "./changes.js";
-export type { ApiInjector } from "./clients.js";
-export { offsetClock } from "./clock.js";
-export { MasterFaults } from "./faults.js";
-export { openSharedCounters } from "./shared-counters.js";
+export { countMatchingEvents, readChangedKeys, readStoreState } from "./changes.ts";
+export type { ApiInjector } from "./clients.ts";
+export { offsetClock } from "./clock.ts";
+export { MasterFaults } from "./faults.ts";
+export { openSharedCounters } from "./shared-counters.ts";

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import type { FaultCounters, SharedCountersLocation } from "../../faults/injector/index.js";
+import type { FaultCounters, SharedCountersLocation } from "../../faults/injector/index.ts";
 
 // An injected client fault may be limited to a number of hits (affected requests) across all masters (control-plane processes) on a
 // machine. The masters count the hits in a shared file, in which each byte is one of the following markers.

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { FrontRefused, listMasterHosts } from "../../cluster/directory/index.js";
-import { type ClusterSpec, isLoopback } from "../../cluster/settings/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, unmappedBytes } from "../../lib/base/ip/index.js";
-import { findProgram } from "../../lib/host/programs/index.js";
+import { FrontRefused, listMasterHosts } from "../../cluster/directory/index.ts";
+import { type ClusterSpec, isLoopback } from "../../cluster/settings/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, unmappedBytes } from "../../lib/base/ip/index.ts";
+import { findProgram } from "../../lib/host/programs/index.ts";
 
 // Clients reach the Kubernetes API of any master at the URL `spec.front`. If `spec.holdFront` is set, its host is a virtual IP (VIP)
 // that moves between the masters, as with kube-vip or keepalived. This module checks that the VIP is usable, and that this machine

@@ -1,5 +1,5 @@
-import type { Ip } from "../../lib/base/ip/index.js";
-import { startProgram } from "../../lib/host/programs/index.js";
+import type { Ip } from "../../lib/base/ip/index.ts";
+import { startProgram } from "../../lib/host/programs/index.ts";
 
 // A master that stops keeps the virtual IP until its requests have finished, because their connections would not survive the move. Its
 // kernel would refuse new connections meanwhile, which fails their requests. If their first packet is dropped instead, the client's

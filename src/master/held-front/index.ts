@@ -1,2 +1,2 @@
-export { checkVip, type VipAssignment } from "./check.js";
-export { VipManager, type VipManagerOptions } from "./vip-manager.js";
+export { checkVip, type VipAssignment } from "./check.ts";
+export { VipManager, type VipManagerOptions } from "./vip-manager.ts";

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
-import type { Ip } from "../../lib/base/ip/index.js";
-import { hasEnded, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
-import type { NetworkInterface } from "./check.js";
+import type { Ip } from "../../lib/base/ip/index.ts";
+import { hasEnded, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.ts";
+import type { NetworkInterface } from "./check.ts";
 
 // This module adds the cluster's virtual IP to a network interface, removes it, and announces it to the subnet. Node.js
 // has no netlink or raw sockets, so a small Perl helper process makes the system calls.

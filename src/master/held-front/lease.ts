@@ -1,6 +1,6 @@
-import { NO_BYTES, utf8 } from "../../lib/base/index.js";
-import { type CallContext, type EtcdApi, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.js";
-import type { Lease } from "./plan.js";
+import { NO_BYTES, utf8 } from "../../lib/base/index.ts";
+import { type CallContext, type EtcdApi, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.ts";
+import type { Lease } from "./plan.ts";
 
 // Masters compete for the cluster's virtual API address (the "front") through a lease. It is an ordinary key in the store, not an
 // etcd lease, with the value "HOLDER DURATION_MS". It is changed only by compare-and-swap on its mod revision.

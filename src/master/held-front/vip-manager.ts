@@ -1,14 +1,14 @@
-import type { FrontStatus } from "../../cluster/control/index.js";
-import { hexId, omitUndefined } from "../../lib/base/index.js";
-import { formatIp } from "../../lib/base/ip/index.js";
-import type { Host, Timer } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import type { CallContext } from "../../store/etcd/api/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
-import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.js";
-import { type ConnectionHold, holdNewConnections } from "./connection-hold.js";
-import { InterfaceAddress } from "./interface-address.js";
-import { deleteLease, type LeaseStore, readLease, writeLease } from "./lease.js";
+import type { FrontStatus } from "../../cluster/control/index.ts";
+import { hexId, omitUndefined } from "../../lib/base/index.ts";
+import { formatIp } from "../../lib/base/ip/index.ts";
+import type { Host, Timer } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import type { CallContext } from "../../store/etcd/api/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
+import { findInterface, listInterfaces, type NetworkInterface, type VipAssignment } from "./check.ts";
+import { type ConnectionHold, holdNewConnections } from "./connection-hold.ts";
+import { InterfaceAddress } from "./interface-address.ts";
+import { deleteLease, type LeaseStore, readLease, writeLease } from "./lease.ts";
 import {
   addressLifetimeSeconds,
   type HeldAddress,
@@ -21,7 +21,7 @@ import {
   planStep,
   SECOND_MS,
   updateLeaseState,
-} from "./plan.js";
+} from "./plan.ts";
 
 // The cluster's Kubernetes API can have a virtual IP address (VIP) that moves between the masters, as with kube-vip. A master is a
 // control-plane process with a store member. The VIP belongs to the master that holds a lease, which is an ordinary key in the store.

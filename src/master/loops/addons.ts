@@ -1,10 +1,10 @@
-import type { LocalGroup, RunningApiServer } from "../../control-plane/apiserver/index.js";
-import type { ControllersOptions, RunningControllers } from "../../control-plane/controllers/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { InformerFactory, type RestClient } from "../../kube/client/index.js";
-import { ADDONS_KEY, hasAddon } from "../../kube/meta/index.js";
-import { DelayedTask } from "../../lib/host/index.js";
-import { ADDONS_LEASE } from "./handover.js";
+import type { LocalGroup, RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import type { ControllersOptions, RunningControllers } from "../../control-plane/controllers/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import { InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import { ADDONS_KEY, hasAddon } from "../../kube/meta/index.ts";
+import { DelayedTask } from "../../lib/host/index.ts";
+import { ADDONS_LEASE } from "./handover.ts";
 
 export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
   readonly api: Pick<RunningApiServer, "serveGroup" | "beforeDiscovery">;
@@ -28,7 +28,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
   let isStopped = false;
 
   const syncAddons = async (): Promise<void> => {
-    const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
+    const { metricsGroup, startAddonControllers } = await import("../addons/index.ts");
     if (isStopped) return;
     controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
     metrics ??= metricsGroup({ client, clock, log });

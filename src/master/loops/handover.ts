@@ -1,4 +1,4 @@
-import { RESOURCES } from "../../kube/api/index.js";
+import { RESOURCES } from "../../kube/api/index.ts";
 import {
   InformerFactory,
   isConflict,
@@ -7,8 +7,8 @@ import {
   type RestClient,
   releasedLease,
   retryOnUnknownOutcome,
-} from "../../kube/client/index.js";
-import type { Host } from "../../lib/host/index.js";
+} from "../../kube/client/index.ts";
+import type { Host } from "../../lib/host/index.ts";
 
 // The scheduler and the controllers run on whichever master holds their leader election Leases. These functions make
 // failover fast: an unhealthy master releases its Leases, and the standby masters react immediately.

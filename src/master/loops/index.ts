@@ -1,8 +1,8 @@
-import type { Links } from "../../cluster/processes/index.js";
-import type { Loop } from "../../cluster/settings/index.js";
-import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
-import { type CertificateSigner, type MasterNames, startControllers } from "../../control-plane/controllers/index.js";
-import { type Profiles, startScheduler } from "../../control-plane/scheduler/index.js";
+import type { Links } from "../../cluster/processes/index.ts";
+import type { Loop } from "../../cluster/settings/index.ts";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import { type CertificateSigner, type MasterNames, startControllers } from "../../control-plane/controllers/index.ts";
+import { type Profiles, startScheduler } from "../../control-plane/scheduler/index.ts";
 import {
   type ElectionOptions,
   type LoopbackHandle,
@@ -12,12 +12,12 @@ import {
   loopbackUser,
   RestClient,
   serviceAccountUser,
-} from "../../kube/client/index.js";
-import type { Host } from "../../lib/host/index.js";
-import { type AddonsOptions, startAddons } from "./addons.js";
-import { watchLeaseReleases } from "./handover.js";
-import { type RegistryPlace, startRegistry } from "./registry.js";
-import { readSchedulerConfig } from "./scheduler-config.js";
+} from "../../kube/client/index.ts";
+import type { Host } from "../../lib/host/index.ts";
+import { type AddonsOptions, startAddons } from "./addons.ts";
+import { watchLeaseReleases } from "./handover.ts";
+import { type RegistryPlace, startRegistry } from "./registry.ts";
+import { readSchedulerConfig } from "./scheduler-config.ts";
 
 /** The shipped declaration of `RunningApiServer` leaves this member out, so it cannot be picked from there. */
 interface BookmarkSource {
@@ -163,7 +163,7 @@ export function startLoops(options: LoopsOptions): RunningLoops {
 const profilesOf = ({ schedulerConfig }: LoopsOptions): { readonly profiles?: Profiles } =>
   schedulerConfig === undefined ? {} : { profiles: readSchedulerConfig(schedulerConfig) };
 
-export type { PodExplanation } from "../../control-plane/scheduler/index.js";
-export { releaseLeases } from "./handover.js";
-export { ApiUnreachable, whyPod } from "./why.js";
+export type { PodExplanation } from "../../control-plane/scheduler/index.ts";
+export { releaseLeases } from "./handover.ts";
+export { ApiUnreachable, whyPod } from "./why.ts";
 export { readSchedulerConfig };

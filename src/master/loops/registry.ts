@@ -1,8 +1,8 @@
-import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
-import { DelayedTask, type Host } from "../../lib/host/index.js";
-import { Catalog } from "../../node/registry/catalog/index.js";
-import type { Registry, RegistryOptions } from "../../node/registry/index.js";
-import { mayUseRoute, type RoutedApi, serveRoutes } from "../routes/index.js";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import { DelayedTask, type Host } from "../../lib/host/index.ts";
+import { Catalog } from "../../node/registry/catalog/index.ts";
+import type { Registry, RegistryOptions } from "../../node/registry/index.ts";
+import { mayUseRoute, type RoutedApi, serveRoutes } from "../routes/index.ts";
 
 export type RegistryPlace = Pick<RegistryOptions, "etcd" | "directory" | "mirrorOf" | "tls"> & {
   /** URL of this master's API. */
@@ -21,7 +21,7 @@ export function startRegistry({ api, host, name, place }: StartRegistry): { stop
   const { clock, log } = host;
   let isStopped = false;
   let opened: Promise<Registry> | undefined;
-  const open = async (): Promise<Registry> => (await import("../../node/registry/index.js")).Registry.open({ ...place, clock, log, name });
+  const open = async (): Promise<Registry> => (await import("../../node/registry/index.ts")).Registry.open({ ...place, clock, log, name });
   const registry = (): Promise<Registry> => {
     opened ??= open().catch((error: unknown) => {
       opened = undefined;

@@ -1,8 +1,8 @@
-import { isSchedulerCopy } from "../../cluster/directory/index.js";
-import { type Profiles, parseSchedulerConfig } from "../../control-plane/scheduler/index.js";
-import { encodeJson, isObject, type Json } from "../../kube/meta/index.js";
-import { parseLegacyYaml } from "../../kube/schema/index.js";
-import { readText } from "../../lib/host/text/index.js";
+import { isSchedulerCopy } from "../../cluster/directory/index.ts";
+import { type Profiles, parseSchedulerConfig } from "../../control-plane/scheduler/index.ts";
+import { encodeJson, isObject, type Json } from "../../kube/meta/index.ts";
+import { parseLegacyYaml } from "../../kube/schema/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
 
 /**
  * Reads a KubeSchedulerConfiguration file. A user's file is parsed strictly. The copy stored in a data directory may

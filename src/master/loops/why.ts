@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { readClusterFile, schedulerCopyPath } from "../../cluster/directory/index.js";
-import { explainPod, type PodExplanation, type Profiles } from "../../control-plane/scheduler/index.js";
-import { httpsTransport, RestClient, readKubeconfig, TransportError } from "../../kube/client/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
-import { readSchedulerConfig } from "./scheduler-config.js";
+import { readClusterFile, schedulerCopyPath } from "../../cluster/directory/index.ts";
+import { explainPod, type PodExplanation, type Profiles } from "../../control-plane/scheduler/index.ts";
+import { httpsTransport, RestClient, readKubeconfig, TransportError } from "../../kube/client/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
+import { readSchedulerConfig } from "./scheduler-config.ts";
 
 /** Without a quorum, the API holds reads much longer than a person waits. */
 const WHY_MS_MAX = 15_000;

@@ -1,8 +1,8 @@
-export { chooseDefaultAddress, findReplacementAddress, httpsUrl, type LinkAddress, listLocalAddresses } from "./address.js";
-export { addJoiningMember, JoinRejectedError } from "./join/add-member.js";
-export { isNameBound, releaseNodeName } from "./join/node-names.js";
-export { type JoinRequest, type MasterJoinResponse, validateMachineName, type WorkerJoinResponse } from "./join/protocol.js";
-export { handleJoin, type JoinDependencies } from "./join/route.js";
+export { chooseDefaultAddress, findReplacementAddress, httpsUrl, type LinkAddress, listLocalAddresses } from "./address.ts";
+export { addJoiningMember, JoinRejectedError } from "./join/add-member.ts";
+export { isNameBound, releaseNodeName } from "./join/node-names.ts";
+export { type JoinRequest, type MasterJoinResponse, validateMachineName, type WorkerJoinResponse } from "./join/protocol.ts";
+export { handleJoin, type JoinDependencies } from "./join/route.ts";
 export {
   computeMasterProof,
   type JoinToken,
@@ -11,11 +11,11 @@ export {
   TOKEN_SECRETS,
   type TokenSecret,
   tokenField,
-} from "./join/token.js";
-export * as MACHINE_LIMITS from "./limits.js";
-export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.js";
-export { MembershipReconciler } from "./membership-reconciler.js";
-export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.js";
+} from "./join/token.ts";
+export * as MACHINE_LIMITS from "./limits.ts";
+export { FREE_SPACE_POLL_MS, NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN, SERVICE_STOP_MS_MAX, START_FREE_BYTES_MIN } from "./limits.ts";
+export { MembershipReconciler } from "./membership-reconciler.ts";
+export { checkRecoveryIsSafe, fetchMemberStatuses } from "./recovery.ts";
 export {
   excludeCurrentMembers,
   forgetOldMaster,
@@ -26,7 +26,7 @@ export {
   readRecovery,
   toOldMasters,
   updateRecoveryRecord,
-} from "./recovery-record.js";
+} from "./recovery-record.ts";
 export {
   buildClusterSpec,
   buildMasterSpec,
@@ -38,5 +38,5 @@ export {
   settingsPath,
   toListedMasters,
   withSettingsFile,
-} from "./settings.js";
-export { isPromotionOrDemotionPossible } from "./votes.js";
+} from "./settings.ts";
+export { isPromotionOrDemotionPossible } from "./votes.ts";

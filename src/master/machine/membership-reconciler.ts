@@ -1,13 +1,13 @@
-import { isHealthy, type MasterStatus } from "../../cluster/control/index.js";
-import { promote } from "../../cluster/membership/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { DelayedTask, type Log } from "../../lib/host/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
-import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
-import { httpsUrl } from "./address.js";
-import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.js";
-import { nextPeerUrls } from "./peer-urls.js";
-import { findOwnRoleChange, type ObservedMember, type RoleChange } from "./votes.js";
+import { isHealthy, type MasterStatus } from "../../cluster/control/index.ts";
+import { promote } from "../../cluster/membership/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { DelayedTask, type Log } from "../../lib/host/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
+import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.ts";
+import { httpsUrl } from "./address.ts";
+import { ADDRESS_SEARCH_MS, CAUGHT_UP_LAG_MAX, MASTERS_MAX, MEMBERSHIP_RECONCILE_MS } from "./limits.ts";
+import { nextPeerUrls } from "./peer-urls.ts";
+import { findOwnRoleChange, type ObservedMember, type RoleChange } from "./votes.ts";
 
 export interface MembershipReconcilerOptions {
   readonly member: StoreMember;

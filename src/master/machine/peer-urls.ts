@@ -1,7 +1,7 @@
-import type { MemberId } from "../../lib/base/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
-import { httpsUrl } from "./address.js";
-import { hostOf } from "./settings.js";
+import type { MemberId } from "../../lib/base/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
+import { httpsUrl } from "./address.ts";
+import { hostOf } from "./settings.ts";
 
 type MemberEntry = Pick<Member, "id" | "peerUrls">;
 /** A placeholder port on which no master listens. */

@@ -1,8 +1,8 @@
-import type { OldMaster, RecoveryInfo } from "../../cluster/directory/index.js";
-import { NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
-import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
-import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
-import { hostOf } from "./settings.js";
+import type { OldMaster, RecoveryInfo } from "../../cluster/directory/index.ts";
+import { NO_BYTES, utf8, utf8Text } from "../../lib/base/index.ts";
+import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } from "../../store/etcd/api/index.ts";
+import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.ts";
+import { hostOf } from "./settings.ts";
 
 // `trimast recover` replaces a cluster that has lost its quorum with a new one. The new cluster keeps a record of the
 // replaced cluster IDs (`ancestors`) and of the old masters' addresses. It uses them to tell an old master that comes back

@@ -1,4 +1,4 @@
-import type { MasterStatus } from "../../cluster/control/index.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
 
 // `trimast recover` forces a new cluster from one master's data or from a backup, like etcd's --force-new-cluster, and
 // may lose writes. This module queries the surviving masters first, and rejects a recovery that is unnecessary or would

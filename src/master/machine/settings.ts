@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { type MasterSettings, ownedPath } from "../../cluster/directory/index.js";
+import { type MasterSettings, ownedPath } from "../../cluster/directory/index.ts";
 import {
   type ClusterSpec,
   type MasterSpec,
@@ -8,10 +8,10 @@ import {
   resolveSpec,
   storedSpecToLayer,
   withoutBindHosts,
-} from "../../cluster/settings/index.js";
-import { omitUndefined, parseHostAndPort } from "../../lib/base/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { httpsUrl } from "./address.js";
+} from "../../cluster/settings/index.ts";
+import { omitUndefined, parseHostAndPort } from "../../lib/base/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { httpsUrl } from "./address.ts";
 
 // A master (control-plane process) set up by `trimast init` or `trimast join` has no configuration file that lists all masters.
 // Its `ClusterSpec`, the complete description of the cluster, is built in two steps:

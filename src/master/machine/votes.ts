@@ -1,4 +1,4 @@
-import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from "./limits.js";
+import { DEMOTION_DELAY_MS, DEMOTION_DELAY_WITH_LEARNER_MS, VOTERS_MAX } from "./limits.ts";
 
 // Each master (control-plane process) runs one member of the store. The masters keep the number of Raft voters odd, and as large as
 // possible up to VOTERS_MAX, by promoting and demoting themselves. Every master evaluates the same pure rule, and acts only if the rule

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
-import { DEFAULT_STORE } from "../../cluster/settings/index.js";
-import { type Bytes, clusterId, memberId, seededRandom } from "../../lib/base/index.js";
-import { type Host, NO_NET, SILENT } from "../../lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
-import { SimDisk } from "../../lib/host/sim/index.js";
-import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../store/backend/index.js";
-import { MEMBER_LIMITS, MemberApi, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
-import { createRaft } from "../../store/raft/index.js";
-import { createAuth } from "../process/auth/index.js";
-import { MemoryLog } from "./memory-wal.js";
+import { DEFAULT_STORE } from "../../cluster/settings/index.ts";
+import { type Bytes, clusterId, memberId, seededRandom } from "../../lib/base/index.ts";
+import { type Host, NO_NET, SILENT } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.ts";
+import { SimDisk } from "../../lib/host/sim/index.ts";
+import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../store/backend/index.ts";
+import { MEMBER_LIMITS, MemberApi, type MemberConfig, StoreMember } from "../../store/etcd/member/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.ts";
+import { createRaft } from "../../store/raft/index.ts";
+import { createAuth } from "../process/auth/index.ts";
+import { MemoryLog } from "./memory-wal.ts";
 
 // Runs a member of the etcd-compatible store entirely in memory, for test clusters. Raft and the MVCC state machine are the real ones.
 // Only the database, the WAL and the disk are replaced.

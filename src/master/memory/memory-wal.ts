@@ -1,4 +1,4 @@
-import type { Wal, WalContents, WalEntry, WalHardState, WalStart } from "../../store/wal/types.js";
+import type { Wal, WalContents, WalEntry, WalHardState, WalStart } from "../../store/wal/types.ts";
 
 const RESOLVED = Promise.resolve();
 

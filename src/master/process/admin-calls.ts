@@ -1,10 +1,10 @@
-import type { ControlRoutes, MasterStatus } from "../../cluster/control/index.js";
-import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
-import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
-import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.js";
-import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.js";
-import type { BackupFailed, BackupScheduler } from "../backups/index.js";
-import type { Departure } from "./departure.js";
+import type { ControlRoutes, MasterStatus } from "../../cluster/control/index.ts";
+import { AdminService } from "../../lib/wire/gen/trimast-admin.ts";
+import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.ts";
+import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.ts";
+import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.ts";
+import type { BackupFailed, BackupScheduler } from "../backups/index.ts";
+import type { Departure } from "./departure.ts";
 
 export interface AdminDependencies {
   readonly status: () => MasterStatus;

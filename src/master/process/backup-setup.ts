@@ -1,9 +1,9 @@
-import { DEFAULT_BACKUPS, type MasterArguments } from "../../cluster/settings/index.js";
-import type { Host } from "../../lib/host/index.js";
-import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
-import { BackupScheduler } from "../backups/index.js";
-import type { Metrics } from "./metrics.js";
-import type { LaunchMode } from "./start/launch-mode.js";
+import { DEFAULT_BACKUPS, type MasterArguments } from "../../cluster/settings/index.ts";
+import type { Host } from "../../lib/host/index.ts";
+import type { MemberApi, StoreMember } from "../../store/etcd/member/index.ts";
+import { BackupScheduler } from "../backups/index.ts";
+import type { Metrics } from "./metrics.ts";
+import type { LaunchMode } from "./start/launch-mode.ts";
 
 interface BackupDependencies {
   readonly member: StoreMember;

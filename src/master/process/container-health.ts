@@ -1,5 +1,5 @@
-import { hasHealthSockets, serveHealth } from "../../cluster/control/index.js";
-import { type Served, unhealthy } from "./http.js";
+import { hasHealthSockets, serveHealth } from "../../cluster/control/index.ts";
+import { type Served, unhealthy } from "./http.ts";
 
 /** In the container image, reports what /health reports to `trimast health`. A master with an API is healthy only once that has started. */
 export async function serveContainerHealth(store: Served, apiReady: Promise<void> | undefined): Promise<{ stop(): void } | undefined> {

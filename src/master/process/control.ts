@@ -13,18 +13,18 @@ import {
   type RivalStatus,
   type StopRequest,
   serveControl,
-} from "../../cluster/control/index.js";
-import { type ServiceCommand, VERSION } from "../../cluster/settings/index.js";
-import type { StoreFrame } from "../../dashboard/server/feed/index.js";
-import type { RevisionRange } from "../../faults/chaos/index.js";
-import type { InjectorRequest } from "../../faults/injector/index.js";
-import { check, hexId, index, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.js";
-import { rangeRequest } from "../../store/etcd/api/index.js";
-import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
-import { countMatchingEvents, type MasterFaults, readChangedKeys, readStoreState } from "../faults/index.js";
-import { peekRotation } from "../rotation/index.js";
-import type { Metrics } from "./metrics.js";
-import type { PeerProber } from "./peer-prober.js";
+} from "../../cluster/control/index.ts";
+import { type ServiceCommand, VERSION } from "../../cluster/settings/index.ts";
+import type { StoreFrame } from "../../dashboard/server/feed/index.ts";
+import type { RevisionRange } from "../../faults/chaos/index.ts";
+import type { InjectorRequest } from "../../faults/injector/index.ts";
+import { check, hexId, index, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.ts";
+import { rangeRequest } from "../../store/etcd/api/index.ts";
+import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.ts";
+import { countMatchingEvents, type MasterFaults, readChangedKeys, readStoreState } from "../faults/index.ts";
+import { peekRotation } from "../rotation/index.ts";
+import type { Metrics } from "./metrics.ts";
+import type { PeerProber } from "./peer-prober.ts";
 
 /** A member, and what its master knows about it. */
 export interface WatchedMember {

@@ -1,10 +1,10 @@
-import { DRAIN_MS_MAX, LOAD_BALANCER_DELAY_MS } from "../../cluster/limits/index.js";
-import { connectedMajority } from "../../cluster/processes/index.js";
-import { pause, resolvesWithin } from "../../lib/host/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
-import { type ClientPort, OpenEndedCalls } from "../../store/etcd/rpc/index.js";
-import type { VipManager } from "../held-front/index.js";
-import type { ApiThread } from "./api/api-thread-host.js";
+import { DRAIN_MS_MAX, LOAD_BALANCER_DELAY_MS } from "../../cluster/limits/index.ts";
+import { connectedMajority } from "../../cluster/processes/index.ts";
+import { pause, resolvesWithin } from "../../lib/host/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
+import { type ClientPort, OpenEndedCalls } from "../../store/etcd/rpc/index.ts";
+import type { VipManager } from "../held-front/index.ts";
+import type { ApiThread } from "./api/api-thread-host.ts";
 
 export interface DepartureParts {
   readonly member: StoreMember;

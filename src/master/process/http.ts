@@ -1,9 +1,9 @@
 import type { RequestListener } from "node:http";
-import { EXPOSITION_TYPE, hexId } from "../../lib/base/index.js";
-import { type EtcdApi, EtcdError, rangeRequest } from "../../store/etcd/api/index.js";
-import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
-import type { Metrics } from "./metrics.js";
-import { metricsPage } from "./metrics-page.js";
+import { EXPOSITION_TYPE, hexId } from "../../lib/base/index.ts";
+import { type EtcdApi, EtcdError, rangeRequest } from "../../store/etcd/api/index.ts";
+import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION, type StoreMember } from "../../store/etcd/member/index.ts";
+import type { Metrics } from "./metrics.ts";
+import { metricsPage } from "./metrics-page.ts";
 
 /** What etcd serves beside gRPC on a client port, as a function: HTTP/1.1 and HTTP/2 servers call the same. */
 export interface HttpRequest {

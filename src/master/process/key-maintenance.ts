@@ -1,13 +1,13 @@
-import { prepareOwnCertificates, startCertificateRenewal } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { hexId, utf8 } from "../../lib/base/index.js";
-import type { Disposers, Host } from "../../lib/host/index.js";
-import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
-import type { BackupScheduler } from "../backups/index.js";
-import { KEYS_PREFIX, KeyRotationAgent } from "../rotation/index.js";
-import type { ApiThread } from "./api/api-thread-host.js";
-import type { Security } from "./security.js";
+import { prepareOwnCertificates, startCertificateRenewal } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { hexId, utf8 } from "../../lib/base/index.ts";
+import type { Disposers, Host } from "../../lib/host/index.ts";
+import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.ts";
+import type { StoreMember } from "../../store/etcd/member/index.ts";
+import type { BackupScheduler } from "../backups/index.ts";
+import { KEYS_PREFIX, KeyRotationAgent } from "../rotation/index.ts";
+import type { ApiThread } from "./api/api-thread-host.ts";
+import type { Security } from "./security.ts";
 
 export interface KeyMaintenanceOptions {
   readonly dataDir: string;

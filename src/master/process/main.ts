@@ -1,30 +1,30 @@
 import { readFileSync } from "node:fs";
-import { type ControlServer, type MasterFailure, type MasterMessage, STOPPING } from "../../cluster/control/index.js";
-import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { type ControlServer, type MasterFailure, type MasterMessage, STOPPING } from "../../cluster/control/index.ts";
+import { DirectoryLocked, StartRefused, watchForDirectoryRemoval } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
 import {
   closeStrayDescriptors,
   exitUnlessRecorded,
   keepOwnLogShort,
   receiveSockets,
   type SpawnArguments,
-} from "../../cluster/processes/index.js";
-import { longestShutdownDelayMs, type MasterArguments } from "../../cluster/settings/index.js";
-import { omitUndefined, setYoungCollector } from "../../lib/base/index.js";
-import { classifyWriteFailure, resolveIfOutsideCwd } from "../../lib/host/folders/index.js";
-import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
-import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
-import { BackendTooNew } from "../../store/backend/index.js";
-import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
-import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { type ControlledMaster, nameOf, openControl } from "./control.js";
-import { startMaster } from "./master.js";
-import type { MasterOptions, RunningMaster } from "./master-options.js";
-import { supervisorRoutes } from "./supervisor-routes.js";
-import { collectYoungGeneration } from "./young-collector.js";
+} from "../../cluster/processes/index.ts";
+import { longestShutdownDelayMs, type MasterArguments } from "../../cluster/settings/index.ts";
+import { omitUndefined, setYoungCollector } from "../../lib/base/index.ts";
+import { classifyWriteFailure, resolveIfOutsideCwd } from "../../lib/host/folders/index.ts";
+import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.ts";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
+import { createNodeLog } from "../../lib/host/node/index.ts";
+import { BackendTooNew } from "../../store/backend/index.ts";
+import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.ts";
+import { WalCorrupt, WalTooNew } from "../../store/wal/index.ts";
+import { type ControlledMaster, nameOf, openControl } from "./control.ts";
+import { startMaster } from "./master.ts";
+import type { MasterOptions, RunningMaster } from "./master-options.ts";
+import { supervisorRoutes } from "./supervisor-routes.ts";
+import { collectYoungGeneration } from "./young-collector.ts";
 
-export type { MasterArguments } from "../../cluster/settings/index.js";
+export type { MasterArguments } from "../../cluster/settings/index.ts";
 
 type ProcessArguments = MasterArguments & Pick<MasterOptions, "checkNextStart">;
 interface Hooks extends Pick<MasterOptions, "inspect" | "beforeServing"> {

@@ -1,12 +1,12 @@
-import { ownedPath } from "../../cluster/directory/index.js";
-import { apiAddress } from "../../cluster/pki/index.js";
-import { configuredDashboardUrl } from "../../cluster/processes/index.js";
-import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { ApiArguments } from "./api/api-messages.js";
-import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
-import type { StartOptions } from "./master-options.js";
-import { getServiceCommand } from "./start/launch-mode.js";
+import { ownedPath } from "../../cluster/directory/index.ts";
+import { apiAddress } from "../../cluster/pki/index.ts";
+import { configuredDashboardUrl } from "../../cluster/processes/index.ts";
+import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { ApiArguments } from "./api/api-messages.ts";
+import { type ApiThread, startApiThread } from "./api/api-thread-host.ts";
+import type { StartOptions } from "./master-options.ts";
+import { getServiceCommand } from "./start/launch-mode.ts";
 
 /** Starts the API thread, which loads its code while the store opens. Returns undefined for a master without an API. */
 export function startApiThreadIfNeeded(options: StartOptions, spec: MasterSpec): ApiThread | undefined {

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { findStoreFolder } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { MasterSpec } from "../../cluster/settings/index.js";
-import { noteRefusedUser } from "../../faults/store/index.js";
-import { type Bytes, check } from "../../lib/base/index.js";
-import type { Host, Net } from "../../lib/host/index.js";
+import { findStoreFolder } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { noteRefusedUser } from "../../faults/store/index.ts";
+import { type Bytes, check } from "../../lib/base/index.ts";
+import type { Host, Net } from "../../lib/host/index.ts";
 import {
   createLocalUserFilter,
   createNodeClock,
@@ -13,25 +13,25 @@ import {
   grpcNet,
   type WireNetOptions,
   wireNet,
-} from "../../lib/host/node/index.js";
-import { openLevelBackend } from "../../store/backend/index.js";
-import { setAside } from "../../store/disposal/index.js";
-import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
-import { MEMBER_LIST_PATH, PEER_STATUS_PATH, StartGuard } from "../../store/etcd/guard/index.js";
-import { deriveTimeouts, MEMBER_LIMITS, type MemberConfig, StoreMember } from "../../store/etcd/member/index.js";
-import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
-import { createRaft } from "../../store/raft/index.js";
-import { createWal, openWal } from "../../store/wal/index.js";
-import { offsetClock } from "../faults/index.js";
-import { createAuth } from "./auth/index.js";
-import type { StartOptions } from "./master-options.js";
-import type { Metrics } from "./metrics.js";
-import { loadTlsConfig } from "./security.js";
-import { createEtcdPeerWarning } from "./start/etcd-peer-warning.js";
-import { buildGuardDependencies } from "./start/guard-dependencies.js";
-import { sha1 } from "./start/ids.js";
-import { getServiceCommand } from "./start/launch-mode.js";
+} from "../../lib/host/node/index.ts";
+import { openLevelBackend } from "../../store/backend/index.ts";
+import { setAside } from "../../store/disposal/index.ts";
+import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.ts";
+import { MEMBER_LIST_PATH, PEER_STATUS_PATH, StartGuard } from "../../store/etcd/guard/index.ts";
+import { deriveTimeouts, MEMBER_LIMITS, type MemberConfig, StoreMember } from "../../store/etcd/member/index.ts";
+import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.ts";
+import { createRaft } from "../../store/raft/index.ts";
+import { createWal, openWal } from "../../store/wal/index.ts";
+import { offsetClock } from "../faults/index.ts";
+import { createAuth } from "./auth/index.ts";
+import type { StartOptions } from "./master-options.ts";
+import type { Metrics } from "./metrics.ts";
+import { loadTlsConfig } from "./security.ts";
+import { createEtcdPeerWarning } from "./start/etcd-peer-warning.ts";
+import { buildGuardDependencies } from "./start/guard-dependencies.ts";
+import { sha1 } from "./start/ids.ts";
+import { getServiceCommand } from "./start/launch-mode.ts";
 
 const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
 check(

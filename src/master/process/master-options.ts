@@ -1,11 +1,11 @@
-import type { MasterArguments } from "../../cluster/settings/index.js";
-import type { Log } from "../../lib/host/index.js";
-import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
-import type { ClientPort } from "../../store/etcd/rpc/index.js";
-import type { BackupScheduler } from "../backups/index.js";
-import type { MasterFaults } from "../faults/index.js";
-import type { ControlledMaster } from "./control.js";
-import type { LaunchFields, LaunchMode } from "./start/launch-mode.js";
+import type { MasterArguments } from "../../cluster/settings/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import type { MemberApi, StoreMember } from "../../store/etcd/member/index.ts";
+import type { ClientPort } from "../../store/etcd/rpc/index.ts";
+import type { BackupScheduler } from "../backups/index.ts";
+import type { MasterFaults } from "../faults/index.ts";
+import type { ControlledMaster } from "./control.ts";
+import type { LaunchFields, LaunchMode } from "./start/launch-mode.ts";
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;

@@ -1,17 +1,17 @@
-import { type ClusterSpec, type MasterSpec, toClientBindUrls } from "../../cluster/settings/index.js";
-import { withClientFaults } from "../../faults/store/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { getMemoryBudget, ResponseQueue } from "../../lib/wire/socket/index.js";
-import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
-import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
-import type { MasterFaults } from "../faults/index.js";
-import { type Instance, listInstances, withInstanceUrls } from "./client-ports/instances.js";
-import { openClientPorts, type ServeClients, toServerOptions } from "./client-ports/ports.js";
-import type { Departure } from "./departure.js";
-import { handleHttp, type Served } from "./http.js";
-import { type Metrics, sumTraffic } from "./metrics.js";
-import type { Security } from "./security.js";
-import { createSlowRequestLogger } from "./slow-requests.js";
+import { type ClusterSpec, type MasterSpec, toClientBindUrls } from "../../cluster/settings/index.ts";
+import { withClientFaults } from "../../faults/store/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { getMemoryBudget, ResponseQueue } from "../../lib/wire/socket/index.ts";
+import type { MemberApi, StoreMember } from "../../store/etcd/member/index.ts";
+import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.ts";
+import type { MasterFaults } from "../faults/index.ts";
+import { type Instance, listInstances, withInstanceUrls } from "./client-ports/instances.ts";
+import { openClientPorts, type ServeClients, toServerOptions } from "./client-ports/ports.ts";
+import type { Departure } from "./departure.ts";
+import { handleHttp, type Served } from "./http.ts";
+import { type Metrics, sumTraffic } from "./metrics.ts";
+import type { Security } from "./security.ts";
+import { createSlowRequestLogger } from "./slow-requests.ts";
 
 interface PortDependencies extends Pick<ServeClients, "admit"> {
   /** The health pages read through this API, which a learner serves too, as in etcd. */

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type { BackupStatus } from "../../cluster/control/index.js";
-import { Histogram, hexId, type Labels, type MetricType, sampleLine } from "../../lib/base/index.js";
-import { activeResources } from "../../lib/host/process/index.js";
-import { CLUSTER_VERSION, ETCD_VERSION, type StoreMember } from "../../store/etcd/member/index.js";
-import type { CallCounts, Metrics } from "./metrics.js";
+import type { BackupStatus } from "../../cluster/control/index.ts";
+import { Histogram, hexId, type Labels, type MetricType, sampleLine } from "../../lib/base/index.ts";
+import { activeResources } from "../../lib/host/process/index.ts";
+import { CLUSTER_VERSION, ETCD_VERSION, type StoreMember } from "../../store/etcd/member/index.ts";
+import type { CallCounts, Metrics } from "./metrics.ts";
 
 /** Names of gRPC's codes as grpc-go's metrics spell them. */
 const CODES =

@@ -1,8 +1,8 @@
-import type { BackupStatus } from "../../cluster/control/index.js";
-import { doubling, Histogram, type Labels, type MemberId } from "../../lib/base/index.js";
-import type { Backend } from "../../store/backend/index.js";
-import type { RpcMethod } from "../../store/etcd/rpc/index.js";
-import type { Wal } from "../../store/wal/index.js";
+import type { BackupStatus } from "../../cluster/control/index.ts";
+import { doubling, Histogram, type Labels, type MemberId } from "../../lib/base/index.ts";
+import type { Backend } from "../../store/backend/index.ts";
+import type { RpcMethod } from "../../store/etcd/rpc/index.ts";
+import type { Wal } from "../../store/wal/index.ts";
 
 const TYPES = { unary: "unary", serverStream: "server_stream", bidi: "bidi_stream" } as const;
 

@@ -1,8 +1,8 @@
-import type { LinkState } from "../../cluster/control/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.js";
-import type { Timer } from "../../lib/host/index.js";
-import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
+import type { LinkState } from "../../cluster/control/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { hexId, type MemberId, omitUndefined } from "../../lib/base/index.ts";
+import type { Timer } from "../../lib/host/index.ts";
+import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.ts";
 
 // Monitors a member's links (its connections to its peers), like etcd's prober, for the log and for `trimast status`. In each round it
 // pings every peer, because followers send each other nothing until they need to vote. Both ends ping, so the direction of a broken

@@ -4,12 +4,12 @@ import { mkdir, readFile } from "node:fs/promises";
 import { isIP, type Socket } from "node:net";
 import { dirname } from "node:path";
 import type { TLSSocket } from "node:tls";
-import { clusterCertificate, ownCertificate, replaceFile } from "../../cluster/directory/index.js";
-import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
-import { endpointOf, isSecure, type Log, type TlsFiles, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
-import type { PeerSecurity } from "../../lib/host/node/index.js";
-import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.js";
-import type { Secure } from "../../store/etcd/rpc/index.js";
+import { clusterCertificate, ownCertificate, replaceFile } from "../../cluster/directory/index.ts";
+import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.ts";
+import { endpointOf, isSecure, type Log, type TlsFiles, type TlsSettings, type TlsSide } from "../../lib/host/index.ts";
+import type { PeerSecurity } from "../../lib/host/node/index.ts";
+import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.ts";
+import type { Secure } from "../../store/etcd/rpc/index.ts";
 
 /** A secure address and no certificates for it. */
 export class CertificatesMissing extends Error {
@@ -72,7 +72,7 @@ function warnOfUnused(spec: MasterSpec, log: Log): void {
 }
 
 export async function loadTlsCredentials(files: TlsFiles, versions: TlsSettings | undefined, log: Log) {
-  const [tls, { revokedSerials }] = await Promise.all([import("../../lib/host/node/tls/index.js"), import("../../lib/pki/codec/index.js")]);
+  const [tls, { revokedSerials }] = await Promise.all([import("../../lib/host/node/tls/index.ts"), import("../../lib/pki/codec/index.ts")]);
   const credentials = new tls.Credentials({ files, versions: versions ?? {}, log, readRevoked: revokedSerials });
   return { tls, credentials };
 }

@@ -1,6 +1,6 @@
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
-import { loadTlsCredentials } from "./security.js";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { createNodeLog } from "../../lib/host/node/index.ts";
+import { loadTlsCredentials } from "./security.ts";
 
 /**
  * Validates the files that a cluster's settings refer to (TLS certificates, and the API server's configuration files),
@@ -14,5 +14,5 @@ export async function checkSettingFiles(spec: ClusterSpec): Promise<void> {
   const hasApiServer = spec.loops !== undefined;
   // Import lazily, because a master runs the API server in a worker thread, and its main thread does not otherwise need that
   // code.
-  if (hasApiServer) (await import("./api/api-settings.js")).readSettingFiles(spec);
+  if (hasApiServer) (await import("./api/api-settings.ts")).readSettingFiles(spec);
 }

@@ -1,7 +1,7 @@
 import { networkInterfaces } from "node:os";
-import { type ClusterSpec, longestShutdownDelayMs, type MasterSpec } from "../../cluster/settings/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { lookupAll } from "../../lib/host/lookup/index.js";
+import { type ClusterSpec, longestShutdownDelayMs, type MasterSpec } from "../../cluster/settings/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { lookupAll } from "../../lib/host/lookup/index.ts";
 
 /**
  * Returns how long this master keeps serving after it has begun to report itself unready. By default that is needed only behind a load

@@ -1,5 +1,5 @@
-import type { Log } from "../../lib/host/index.js";
-import type { RpcMethod } from "../../store/etcd/rpc/index.js";
+import type { Log } from "../../lib/host/index.ts";
+import type { RpcMethod } from "../../store/etcd/rpc/index.ts";
 
 /** When the store is slow, all its clients wait: logging must not add to that. */
 const LINES_MAX = 10;

@@ -1,6 +1,6 @@
-import type { ControlRoutes, MasterProgram, SuccessorResponse } from "../../cluster/control/index.js";
-import { borrowSocket, startDetachedSupervisor } from "../../cluster/processes/index.js";
-import type { MasterArguments } from "../../cluster/settings/index.js";
+import type { ControlRoutes, MasterProgram, SuccessorResponse } from "../../cluster/control/index.ts";
+import { borrowSocket, startDetachedSupervisor } from "../../cluster/processes/index.ts";
+import type { MasterArguments } from "../../cluster/settings/index.ts";
 
 /** Returns the control route with which a master that has the shared socket replaces a missing supervisor. */
 export function supervisorRoutes({ clusterDir, dashboardFd }: MasterArguments, frontFd: () => number | undefined): ControlRoutes {

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { holdFreeBuffers } from "../../lib/base/index.js";
+import { holdFreeBuffers } from "../../lib/base/index.ts";
 
 /** Free buffers are kept for this long after heavy traffic. */
 const HOLD_MS = 3_000;

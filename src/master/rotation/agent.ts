@@ -1,14 +1,14 @@
 import { statSync } from "node:fs";
-import { pkiDirectory } from "../../cluster/directory/index.js";
-import { KeyRing } from "../../cluster/pki/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import { publicKeyHash } from "../../lib/pki/index.js";
-import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.js";
-import { POLL_MS, STORE_REQUEST_TIMEOUT_MS } from "./limits.js";
-import { KEYS_BY_ROTATION_KIND } from "./phases.js";
-import { type NewKeys, type Report, type Rotation, type RotationState, RotationStore } from "./record.js";
-import { hasRenewedCa, syncRenewedCas } from "./renewed-cas.js";
-import { Recipient } from "./sealed.js";
+import { pkiDirectory } from "../../cluster/directory/index.ts";
+import { KeyRing } from "../../cluster/pki/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import { publicKeyHash } from "../../lib/pki/index.ts";
+import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.ts";
+import { POLL_MS, STORE_REQUEST_TIMEOUT_MS } from "./limits.ts";
+import { KEYS_BY_ROTATION_KIND } from "./phases.ts";
+import { type NewKeys, type Report, type Rotation, type RotationState, RotationStore } from "./record.ts";
+import { hasRenewedCa, syncRenewedCas } from "./renewed-cas.ts";
+import { Recipient } from "./sealed.ts";
 
 // `trimast rotate` replaces the cluster's CAs (certificate authorities) or its token signing key, in three phases:
 // 1. "trust": the new key is accepted in addition to the old one.

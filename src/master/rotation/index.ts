@@ -1,5 +1,5 @@
-export { KeyRotationAgent } from "./agent.js";
-export * as ROTATION_LIMITS from "./limits.js";
+export { KeyRotationAgent } from "./agent.ts";
+export * as ROTATION_LIMITS from "./limits.ts";
 export {
   decideNextAction,
   KEYS_BY_ROTATION_KIND,
@@ -10,6 +10,6 @@ export {
   type RotationKind,
   type RotationProgress,
   TASKS_BY_PHASE,
-} from "./phases.js";
-export { KEYS_PREFIX, type NewKeys, peekRotation, type Rotation, type RotationState, RotationStore } from "./record.js";
-export { seal } from "./sealed.js";
+} from "./phases.ts";
+export { KEYS_PREFIX, type NewKeys, peekRotation, type Rotation, type RotationState, RotationStore } from "./record.ts";
+export { seal } from "./sealed.ts";

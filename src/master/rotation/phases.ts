@@ -1,4 +1,4 @@
-import type { KeyRingName } from "../../cluster/pki/index.js";
+import type { KeyRingName } from "../../cluster/pki/index.ts";
 
 // `trimast rotate` replaces the service account signing key ("tokens") or the certificate authorities ("authority")
 // without downtime, in three phases. This module defines the phases, and the pure function that decides the command's next

@@ -1,8 +1,8 @@
-import type { KeyRingName, RingKey } from "../../cluster/pki/index.js";
-import { hexId, NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
-import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.js";
-import type { Phase, RotationKind } from "./phases.js";
-import type { Sealed } from "./sealed.js";
+import type { KeyRingName, RingKey } from "../../cluster/pki/index.ts";
+import { hexId, NO_BYTES, utf8, utf8Text } from "../../lib/base/index.ts";
+import { type CallContext, type EtcdApi, prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../store/etcd/api/index.ts";
+import type { Phase, RotationKind } from "./phases.ts";
+import type { Sealed } from "./sealed.ts";
 
 // `trimast rotate` and the masters (control-plane processes) coordinate a key rotation through entries in the store. The command writes
 // the current phase: "trust" the new key, "sign" with it, or "drop" the old one. Each master responds with a status report. A master

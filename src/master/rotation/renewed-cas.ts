@@ -1,8 +1,8 @@
 import type { X509Certificate } from "node:crypto";
-import { isValidForAtLeast, KeyRing } from "../../cluster/pki/index.js";
-import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.js";
-import { KEYS_BY_ROTATION_KIND } from "./phases.js";
-import type { RotationState, RotationStore } from "./record.js";
+import { isValidForAtLeast, KeyRing } from "../../cluster/pki/index.ts";
+import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.ts";
+import { KEYS_BY_ROTATION_KIND } from "./phases.ts";
+import type { RotationState, RotationStore } from "./record.ts";
 
 // A master renews a CA certificate that expires soon, keeping the same key. Masters on different machines exchange
 // these certificates through the store, so that all end up with the same one.

@@ -1,6 +1,6 @@
-import type { PathHandler, RunningApiServer } from "../../control-plane/apiserver/index.js";
-import { failure } from "../../kube/meta/index.js";
-import { findRoute, type Route } from "../access/index.js";
+import type { PathHandler, RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import { failure } from "../../kube/meta/index.ts";
+import { findRoute, type Route } from "../access/index.ts";
 
 type User = Parameters<PathHandler>[2];
 export interface RoutedApi extends Pick<RunningApiServer, "serve"> {

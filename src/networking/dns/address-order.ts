@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import type { Answer, ResourceRecord } from "./message/index.js";
+import type { Answer, ResourceRecord } from "./message/index.ts";
 
 /** Orders of one answer that are kept: enough for clients that take the first address to spread. */
 const ORDERS_MAX = 8;

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { type Bytes, latin1 } from "../../lib/base/index.js";
+import { type Bytes, latin1 } from "../../lib/base/index.ts";
 
 /** Cached answers to recent questions. */
 const ENTRIES_MAX = 4_096;

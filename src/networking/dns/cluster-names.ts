@@ -1,10 +1,10 @@
-import { type ConfigMap, type EndpointSlice, type Namespace, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
-import type { InformerFactory } from "../../kube/client/index.js";
-import { parseJson } from "../../lib/base/index.js";
+import { type ConfigMap, type EndpointSlice, type Namespace, type Node, RESOURCES, type Service } from "../../kube/api/index.ts";
+import type { InformerFactory } from "../../kube/client/index.ts";
+import { parseJson } from "../../lib/base/index.ts";
 
-import type { ServerAddress } from "./forwarder.js";
-import type { OtherServers } from "./resolver.js";
-import type { ZoneData } from "./zone/index.js";
+import type { ServerAddress } from "./forwarder.ts";
+import type { OtherServers } from "./resolver.ts";
+import type { ZoneData } from "./zone/index.ts";
 
 const [BY_SERVICE, BY_ADDRESS] = ["dns-service", "dns-address"];
 

@@ -1,6 +1,6 @@
-import { type Bytes, CounterVec, counters, doubling, type Family, gauge, Histogram, histograms } from "../../lib/base/index.js";
-import type { Transport } from "./forwarder.js";
-import { questionType, read16, TYPE } from "./message/index.js";
+import { type Bytes, CounterVec, counters, doubling, type Family, gauge, Histogram, histograms } from "../../lib/base/index.ts";
+import type { Transport } from "./forwarder.ts";
+import { questionType, read16, TYPE } from "./message/index.ts";
 
 /** Packets of one question and its answer. */
 export interface Answered {

@@ -2,15 +2,15 @@ import type { Socket as UdpSocket } from "node:dgram";
 import { createServer } from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { type Bytes, concatBytes, EXPOSITION_TYPE, familiesText, NO_BYTES } from "../../lib/base/index.js";
-import { type AddressAndPort, HttpSockets, type Listener, type NodeNetwork, OpenSockets } from "../network/index.js";
-import { ordersOf, reordered } from "./address-order.js";
-import { AnswerCache } from "./answer-cache.js";
-import { type Answered, DnsMetrics } from "./dns-metrics.js";
-import { framed, type Transport } from "./forwarder.js";
-import { METRICS_CONNECTIONS_MAX, TCP_CONNECTIONS_MAX, TCP_IDLE_MS_MAX } from "./limits.js";
-import { CODE, read16, readQuery, udpBytesMax, writeAnswer, writeRefusal } from "./message/index.js";
-import { answerOf, Resolver, type ResolverOptions } from "./resolver.js";
+import { type Bytes, concatBytes, EXPOSITION_TYPE, familiesText, NO_BYTES } from "../../lib/base/index.ts";
+import { type AddressAndPort, HttpSockets, type Listener, type NodeNetwork, OpenSockets } from "../network/index.ts";
+import { ordersOf, reordered } from "./address-order.ts";
+import { AnswerCache } from "./answer-cache.ts";
+import { type Answered, DnsMetrics } from "./dns-metrics.ts";
+import { framed, type Transport } from "./forwarder.ts";
+import { METRICS_CONNECTIONS_MAX, TCP_CONNECTIONS_MAX, TCP_IDLE_MS_MAX } from "./limits.ts";
+import { CODE, read16, readQuery, udpBytesMax, writeAnswer, writeRefusal } from "./message/index.ts";
+import { answerOf, Resolver, type ResolverOptions } from "./resolver.ts";
 
 export interface DnsServerOptions extends ResolverOptions {
   readonly network: NodeNetwork;

@@ -1,10 +1,10 @@
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
-import { type Bytes, concatBytes, minOf } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { CACHE_ENTRIES_MAX, CACHE_SECONDS_MAX, DNS_PORT, FORWARD_MS_MAX, FORWARD_TOTAL_MS_MAX, FORWARDED_MAX } from "./limits.js";
-import { HEADER_BYTES, read16, readName, readRecords, TYPE } from "./message/index.js";
+import { type Bytes, concatBytes, minOf } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { CACHE_ENTRIES_MAX, CACHE_SECONDS_MAX, DNS_PORT, FORWARD_MS_MAX, FORWARD_TOTAL_MS_MAX, FORWARDED_MAX } from "./limits.ts";
+import { HEADER_BYTES, read16, readName, readRecords, TYPE } from "./message/index.ts";
 
 export type Transport = "udp" | "tcp";
 /** `10.0.0.1` or `10.0.0.1:5353`. */

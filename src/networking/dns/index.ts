@@ -1,5 +1,5 @@
-export { clusterNames, otherServers } from "./cluster-names.js";
-export { type DnsPlaces, DnsServer, type DnsServerOptions } from "./dns-server.js";
-export type { ServerAddress } from "./forwarder.js";
-export type { OtherServers } from "./resolver.js";
-export type { ZoneData } from "./zone/index.js";
+export { clusterNames, otherServers } from "./cluster-names.ts";
+export { type DnsPlaces, DnsServer, type DnsServerOptions } from "./dns-server.ts";
+export type { ServerAddress } from "./forwarder.ts";
+export type { OtherServers } from "./resolver.ts";
+export type { ZoneData } from "./zone/index.ts";

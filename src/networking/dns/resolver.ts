@@ -1,9 +1,9 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import { Forwarder, type ServerAddress, type Transport } from "./forwarder.js";
-import { type Answer, CODE, type Question, type ResourceRecord, read16, readAddresses, TYPE, writeQuery } from "./message/index.js";
-import { answerFromZone, nextNames, type ZoneData } from "./zone/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { Forwarder, type ServerAddress, type Transport } from "./forwarder.ts";
+import { type Answer, CODE, type Question, type ResourceRecord, read16, readAddresses, TYPE, writeQuery } from "./message/index.ts";
+import { answerFromZone, nextNames, type ZoneData } from "./zone/index.ts";
 
 /** Servers for names outside the cluster. */
 export interface OtherServers {

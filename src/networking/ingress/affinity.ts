@@ -1,6 +1,6 @@
-import type { Clock } from "../../lib/host/index.js";
-import type { AddressAndPort } from "../network/index.js";
-import type { ServiceRule } from "../proxy/rules/index.js";
+import type { Clock } from "../../lib/host/index.ts";
+import type { AddressAndPort } from "../network/index.ts";
+import type { ServiceRule } from "../proxy/rules/index.ts";
 
 /** At most this many clients are remembered for all Services together. Beyond that, the least recently seen one is evicted. */
 const CLIENTS_MAX = 65_535;

@@ -1,4 +1,4 @@
-import type { Service } from "../../kube/api/index.js";
+import type { Service } from "../../kube/api/index.ts";
 
 /**
  * The service that has a TCP port of the machine's address, by its status: also while its listener is not open yet. Without that, the port would

@@ -1,8 +1,8 @@
 import { createSecureContext } from "node:tls";
-import { RESOURCES, type Secret } from "../../kube/api/index.js";
-import type { Informer, InformerFactory } from "../../kube/client/index.js";
-import type { ServerCertificate } from "./front/index.js";
-import { TLS_SECRET_SELECTOR, type TlsSecretWatcher, WATCHED_SECRETS_MAX } from "./named-secrets.js";
+import { RESOURCES, type Secret } from "../../kube/api/index.ts";
+import type { Informer, InformerFactory } from "../../kube/client/index.ts";
+import type { ServerCertificate } from "./front/index.ts";
+import { TLS_SECRET_SELECTOR, type TlsSecretWatcher, WATCHED_SECRETS_MAX } from "./named-secrets.ts";
 
 type Read = { readonly certificate: ServerCertificate } | { readonly problem: string };
 

@@ -1,6 +1,6 @@
-import { type IngressClass, RESOURCES } from "../../kube/api/index.js";
-import { isAlreadyExists, isNotFound, type RestClient } from "../../kube/client/index.js";
-import { INGRESS_CLASS } from "../../kube/meta/index.js";
+import { type IngressClass, RESOURCES } from "../../kube/api/index.ts";
+import { isAlreadyExists, isNotFound, type RestClient } from "../../kube/client/index.ts";
+import { INGRESS_CLASS } from "../../kube/meta/index.ts";
 
 const CONTROLLER = "trimast.dev/ingress";
 const DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import type { Listener } from "../network/index.js";
-import type { Directions, HttpFront, Received, ServerCertificate } from "./front/index.js";
-import type { Port, Ports } from "./routes/index.js";
+import type { Listener } from "../network/index.ts";
+import type { Directions, HttpFront, Received, ServerCertificate } from "./front/index.ts";
+import type { Port, Ports } from "./routes/index.ts";
 
 export interface EntrancesOptions {
   readonly front: HttpFront;

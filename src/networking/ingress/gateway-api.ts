@@ -1,4 +1,4 @@
-import { type ApiObject, type Namespace, RESOURCES } from "../../kube/api/index.js";
+import { type ApiObject, type Namespace, RESOURCES } from "../../kube/api/index.ts";
 import {
   InformerFactory,
   type InformerFactoryOptions,
@@ -8,9 +8,9 @@ import {
   type Resource,
   resource,
   timeText,
-} from "../../kube/client/index.js";
-import { equalJson, type JsonObject } from "../../kube/meta/index.js";
-import { DelayedTask } from "../../lib/host/index.js";
+} from "../../kube/client/index.ts";
+import { equalJson, type JsonObject } from "../../kube/meta/index.ts";
+import { DelayedTask } from "../../lib/host/index.ts";
 import {
   CONTROLLER,
   classStatus,
@@ -24,7 +24,7 @@ import {
   type PlannedRoute,
   type ReferenceGrant,
   routeStatus,
-} from "./gateway/index.js";
+} from "./gateway/index.ts";
 
 export interface GatewayApiOptions extends InformerFactoryOptions {
   /** What is followed anyway. */

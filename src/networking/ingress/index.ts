@@ -1,3 +1,3 @@
-export { ensureIngressClass } from "./class.js";
-export { HttpFront } from "./front/index.js";
-export { IngressController, type IngressOptions } from "./ingress.js";
+export { ensureIngressClass } from "./class.ts";
+export { HttpFront } from "./front/index.ts";
+export { IngressController, type IngressOptions } from "./ingress.ts";

@@ -1,20 +1,20 @@
 import type { Socket } from "node:net";
-import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import { addonFingerprint, hasTrimastIngressClass, isAddonDisabled, type PortReport } from "../../kube/meta/index.js";
-import { DelayedTask, type Log } from "../../lib/host/index.js";
-import { type AddressAndPort, type Listener, listenOnMachine, machineNetwork, type NodeNetwork } from "../network/index.js";
-import { balancerAt } from "./balanced-ports.js";
-import { Certificates } from "./certificates.js";
-import { Entrances, type OpenPorts } from "./entrances.js";
-import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.js";
-import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, readReportedExposure } from "./gateway/index.js";
-import { GatewayApi } from "./gateway-api.js";
-import { TlsSecretWatcher } from "./named-secrets.js";
-import { OwnAddresses } from "./own-addresses.js";
-import { PORTS, Reports, type Served } from "./reports.js";
-import { decide, type Port, type PortSource, type Ports, portsOf, secretFor, sourceOf } from "./routes/index.js";
-import { BackendSelector, type BackendSelectorOptions } from "./services.js";
+import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import { addonFingerprint, hasTrimastIngressClass, isAddonDisabled, type PortReport } from "../../kube/meta/index.ts";
+import { DelayedTask, type Log } from "../../lib/host/index.ts";
+import { type AddressAndPort, type Listener, listenOnMachine, machineNetwork, type NodeNetwork } from "../network/index.ts";
+import { balancerAt } from "./balanced-ports.ts";
+import { Certificates } from "./certificates.ts";
+import { Entrances, type OpenPorts } from "./entrances.ts";
+import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.ts";
+import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, readReportedExposure } from "./gateway/index.ts";
+import { GatewayApi } from "./gateway-api.ts";
+import { TlsSecretWatcher } from "./named-secrets.ts";
+import { OwnAddresses } from "./own-addresses.ts";
+import { PORTS, Reports, type Served } from "./reports.ts";
+import { decide, type Port, type PortSource, type Ports, portsOf, secretFor, sourceOf } from "./routes/index.ts";
+import { BackendSelector, type BackendSelectorOptions } from "./services.ts";
 
 export interface IngressOptions extends BackendSelectorOptions {
   readonly client: RestClient;

@@ -1,6 +1,6 @@
-import { RESOURCES, type Secret } from "../../kube/api/index.js";
-import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
-import { pause } from "../../lib/host/index.js";
+import { RESOURCES, type Secret } from "../../kube/api/index.ts";
+import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { pause } from "../../lib/host/index.ts";
 
 export const TLS_SECRET_SELECTOR = "type=kubernetes.io/tls";
 /** The number is limited because each Secret needs its own watch. */

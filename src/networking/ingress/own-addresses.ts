@@ -1,8 +1,8 @@
-import { type EndpointSlice, RESOURCES, type Service } from "../../kube/api/index.js";
-import { type InformerFactory, isNotFound, type RestClient } from "../../kube/client/index.js";
-import { encodeJson } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import type { Gateway } from "./gateway/index.js";
+import { type EndpointSlice, RESOURCES, type Service } from "../../kube/api/index.ts";
+import { type InformerFactory, isNotFound, type RestClient } from "../../kube/client/index.ts";
+import { encodeJson } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import type { Gateway } from "./gateway/index.ts";
 
 export interface OwnAddressesOptions {
   readonly client: RestClient;

@@ -1,5 +1,5 @@
-import type { Ingress } from "../../kube/api/index.js";
-import type { EventRecorder } from "../../kube/client/index.js";
+import type { Ingress } from "../../kube/api/index.ts";
+import type { EventRecorder } from "../../kube/client/index.ts";
 
 export interface Problem {
   readonly reason: "PortNotOpen" | "CertificateNotUsable";

@@ -1,13 +1,13 @@
-import { type Ingress, type Node, RESOURCES } from "../../kube/api/index.js";
-import { CoreEventRecorder, type InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
-import { readPortReport } from "../../kube/meta/index.js";
-import type { Certificates } from "./certificates.js";
-import type { OpenPorts } from "./entrances.js";
-import type { PlannedGateway, PlannedRoute } from "./gateway/index.js";
-import type { GatewayApi } from "./gateway-api.js";
-import type { OwnAddresses } from "./own-addresses.js";
-import { type Problem, Problems } from "./problems.js";
-import { sourceOf } from "./routes/index.js";
+import { type Ingress, type Node, RESOURCES } from "../../kube/api/index.ts";
+import { CoreEventRecorder, type InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { readPortReport } from "../../kube/meta/index.ts";
+import type { Certificates } from "./certificates.ts";
+import type { OpenPorts } from "./entrances.ts";
+import type { PlannedGateway, PlannedRoute } from "./gateway/index.ts";
+import type { GatewayApi } from "./gateway-api.ts";
+import type { OwnAddresses } from "./own-addresses.ts";
+import { type Problem, Problems } from "./problems.ts";
+import { sourceOf } from "./routes/index.ts";
 
 export interface ReportsOptions extends InformerFactoryOptions {
   readonly informers: InformerFactory;

@@ -1,12 +1,12 @@
-import { type Endpoint, type EndpointSlice, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
-import type { InformerFactory, Lister } from "../../kube/client/index.js";
-import type { Random } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { AddressAndPort } from "../network/index.js";
-import { type NodeTopology, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.js";
-import { SessionAffinity } from "./affinity.js";
-import { type Backend, protocolOf, type Received } from "./front/index.js";
-import type { RouteBackend } from "./routes/index.js";
+import { type Endpoint, type EndpointSlice, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.ts";
+import type { InformerFactory, Lister } from "../../kube/client/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { AddressAndPort } from "../network/index.ts";
+import { type NodeTopology, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.ts";
+import { SessionAffinity } from "./affinity.ts";
+import { type Backend, protocolOf, type Received } from "./front/index.ts";
+import type { RouteBackend } from "./routes/index.ts";
 
 export interface BackendSelectorOptions {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import type { Socket } from "node:dgram";
-import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.ts";
 
 /** Clients of one port. A new one takes the place of the one that was silent longest. */
 const CLIENTS_MAX = 1_024;

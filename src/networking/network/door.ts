@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
-import { joinSockets } from "../../lib/host/node/index.js";
-import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
+import { joinSockets } from "../../lib/host/node/index.ts";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.ts";
 
 /**
  * A unix socket through which other processes of the same user reach pods and services in a network that is not the machine's. A connection begins

@@ -1,8 +1,8 @@
 import type { Socket as UdpSocket } from "node:dgram";
 import { type Server, Socket, type SocketConstructorOpts } from "node:net";
-import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
-import { CONNECT_MS, connected, NO_PORTS, type NodeNetwork } from "./node-network.js";
-import { SocketSource } from "./socket-source.js";
+import { runProgram, tryProgram } from "../../lib/host/programs/index.ts";
+import { CONNECT_MS, connected, NO_PORTS, type NodeNetwork } from "./node-network.ts";
+import { SocketSource } from "./socket-source.ts";
 
 /** Another network namespace, by its file. This process needs the rights to enter it, and stays where it is. */
 export function heldNetwork(file: string, reservedPorts = NO_PORTS): NodeNetwork {

@@ -1,6 +1,6 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { OpenSockets } from "./open-sockets.js";
+import { OpenSockets } from "./open-sockets.ts";
 
 /** Gives an HTTP server the sockets of listeners in any network: a limited number at a time. */
 export class HttpSockets {

@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { connect, createServer } from "node:net";
-import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
-import { CONNECT_MS, connected, NO_PORTS, type NodeNetwork } from "./node-network.js";
+import { runProgram, tryProgram } from "../../lib/host/programs/index.ts";
+import { CONNECT_MS, connected, NO_PORTS, type NodeNetwork } from "./node-network.ts";
 
 const [first, rest] = [(command: readonly string[]) => command[0] ?? "", (command: readonly string[]) => command.slice(1)];
 

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
-import { relayDatagrams } from "./datagrams.js";
-import { machineNetwork } from "./machine-network.js";
-import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.js";
-import { openRelay, relayTo } from "./relay.js";
+import { relayDatagrams } from "./datagrams.ts";
+import { machineNetwork } from "./machine-network.ts";
+import type { AddressAndPort, Listener, NodeNetwork } from "./node-network.ts";
+import { openRelay, relayTo } from "./relay.ts";
 
 /** Connections through one port at a time. */
 const CONNECTIONS_MAX = 1_024;

@@ -1,6 +1,6 @@
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import type { NodeNetwork } from "./node-network.js";
-import { NFT_TIMEOUT_MS, Ruleset, SerialQueue } from "./ruleset.js";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import type { NodeNetwork } from "./node-network.ts";
+import { NFT_TIMEOUT_MS, Ruleset, SerialQueue } from "./ruleset.ts";
 
 /** How often to check for rules that other programs have removed. This is shorter than kube-proxy's 30 s sync period. */
 export const RECHECK_MS = 10_000;

@@ -1,6 +1,6 @@
 import type { Socket as UdpSocket } from "node:dgram";
 import type { Socket } from "node:net";
-import type { ProgramOptions, ProgramResult } from "../../lib/host/programs/index.js";
+import type { ProgramOptions, ProgramResult } from "../../lib/host/programs/index.ts";
 
 /** IPv4 address and port. */
 export interface AddressAndPort {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { joinSockets } from "../../lib/host/node/index.js";
-import type { Listener } from "./node-network.js";
-import { OpenSockets } from "./open-sockets.js";
+import { joinSockets } from "../../lib/host/node/index.ts";
+import type { Listener } from "./node-network.ts";
+import { OpenSockets } from "./open-sockets.ts";
 
 interface Bounds {
   /** Connections at a time; further ones are closed. */

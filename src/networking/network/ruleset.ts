@@ -1,4 +1,4 @@
-import type { NodeNetwork } from "./node-network.js";
+import type { NodeNetwork } from "./node-network.ts";
 
 /** `nft` reads all of the machine's rules first, which takes long if there are many. */
 export const NFT_TIMEOUT_MS = 30_000;

@@ -1,5 +1,5 @@
-import { type Child, signalChild, startChild, whyNotStarted } from "../../lib/host/programs/index.js";
-import type { AddressAndPort } from "./node-network.js";
+import { type Child, signalChild, startChild, whyNotStarted } from "../../lib/host/programs/index.ts";
+import type { AddressAndPort } from "./node-network.ts";
 
 /**
  * Sockets belong to the network in which they were made, whichever process uses them later. So a small program inside of another network makes them, and

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { connect, createServer, type Socket } from "node:net";
-import { OpenSockets } from "./open-sockets.js";
+import { OpenSockets } from "./open-sockets.ts";
 
 /** Of several processes of this machine, one at a time has it. The system takes it from a process that ends, however that happens. */
 export interface Turn {

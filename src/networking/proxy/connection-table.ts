@@ -1,5 +1,5 @@
-import { type Clock, DelayedTask } from "../../lib/host/index.js";
-import { CONNECTION_FILES, connectionProblem, type NodeNetwork } from "../network/index.js";
+import { type Clock, DelayedTask } from "../../lib/host/index.ts";
+import { CONNECTION_FILES, connectionProblem, type NodeNetwork } from "../network/index.ts";
 
 const LOOK_MS = 15_000;
 /** It is told of anew after it was less full than this. */

@@ -1,4 +1,4 @@
-import type { NodeNetwork } from "../network/index.js";
+import type { NodeNetwork } from "../network/index.ts";
 
 const SYSCTL_PATH = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
 /** kube-proxy sets the same value. */

@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { CounterVec, encodeJson, type Family } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
-import { OpenPorts } from "./open-ports.js";
-import type { ProxyHealth } from "./proxy-health.js";
-import type { ServiceHealth } from "./rules/index.js";
+import { CounterVec, encodeJson, type Family } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.ts";
+import { OpenPorts } from "./open-ports.ts";
+import type { ProxyHealth } from "./proxy-health.ts";
+import type { ServiceHealth } from "./rules/index.ts";
 
 const [OK, NOT_FOUND, UNAVAILABLE] = [200, 404, 503];
 const codeOf = (isHealthy: boolean): number => (isHealthy ? OK : UNAVAILABLE);

@@ -1,8 +1,8 @@
-export { ConnectionTable } from "./connection-table.js";
-export { NetworkPolicies } from "./network-policies.js";
-export { EXIT_MARK, MASQUERADE } from "./nftables/index.js";
-export { hasNftables, NftablesPlane } from "./nftables-plane.js";
-export type { DataPlane, DesiredTraffic } from "./plane.js";
-export type { Backend, OwnServices, ServiceRule } from "./rules/index.js";
-export { nodesOfMachine, ServiceProxy, type ServiceProxyOptions } from "./service-proxy.js";
-export { UserspacePlane } from "./userspace-plane.js";
+export { ConnectionTable } from "./connection-table.ts";
+export { NetworkPolicies } from "./network-policies.ts";
+export { EXIT_MARK, MASQUERADE } from "./nftables/index.ts";
+export { hasNftables, NftablesPlane } from "./nftables-plane.ts";
+export type { DataPlane, DesiredTraffic } from "./plane.ts";
+export type { Backend, OwnServices, ServiceRule } from "./rules/index.ts";
+export { nodesOfMachine, ServiceProxy, type ServiceProxyOptions } from "./service-proxy.ts";
+export { UserspacePlane } from "./userspace-plane.ts";

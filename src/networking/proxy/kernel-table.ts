@@ -1,6 +1,6 @@
-import { ManagedNftTable, type NodeNetwork } from "../network/index.js";
-import { DIALECTS, NO_CONTENT, type TableContent, tableChanges } from "./nftables/index.js";
-import type { Family } from "./rules/index.js";
+import { ManagedNftTable, type NodeNetwork } from "../network/index.ts";
+import { DIALECTS, NO_CONTENT, type TableContent, tableChanges } from "./nftables/index.ts";
+import type { Family } from "./rules/index.ts";
 
 export interface KernelTableOptions {
   readonly network: NodeNetwork;

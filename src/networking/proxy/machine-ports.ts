@@ -1,7 +1,7 @@
-import type { Clock, Log } from "../../lib/host/index.js";
-import { type NodeNetwork, openMachinePort } from "../network/index.js";
-import { OpenPorts } from "./open-ports.js";
-import type { ServiceRule } from "./rules/index.js";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { type NodeNetwork, openMachinePort } from "../network/index.ts";
+import { OpenPorts } from "./open-ports.ts";
+import type { ServiceRule } from "./rules/index.ts";
 
 export interface MachinePortsOptions {
   readonly network: NodeNetwork;

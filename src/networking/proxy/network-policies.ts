@@ -1,12 +1,12 @@
-import { type Namespace, type NetworkPolicy, type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
-import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.js";
-import { encodeJson } from "../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import type { ManagedNftTable, NodeNetwork } from "../network/index.js";
-import { KernelTable } from "./kernel-table.js";
-import { type FrameFacts, policyContent, policyFrame } from "./nftables/index.js";
-import { policyRules } from "./policies/index.js";
-import type { Family } from "./rules/index.js";
+import { type Namespace, type NetworkPolicy, type Node, type Pod, RESOURCES } from "../../kube/api/index.ts";
+import { type Informer, InformerFactory, type InformerFactoryOptions } from "../../kube/client/index.ts";
+import { encodeJson } from "../../lib/base/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import type { ManagedNftTable, NodeNetwork } from "../network/index.ts";
+import { KernelTable } from "./kernel-table.ts";
+import { type FrameFacts, policyContent, policyFrame } from "./nftables/index.ts";
+import { policyRules } from "./policies/index.ts";
+import type { Family } from "./rules/index.ts";
 
 export interface NetworkPoliciesOptions extends InformerFactoryOptions, Omit<FrameFacts, "exit"> {
   readonly clock: Clock;

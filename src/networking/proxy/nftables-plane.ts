@@ -1,7 +1,7 @@
-import { type ManagedNftTable, NFT_TIMEOUT_MS, type NodeNetwork } from "../network/index.js";
-import { KernelTable } from "./kernel-table.js";
-import { type FrameFacts, tableContent, tableFrame } from "./nftables/index.js";
-import type { DataPlane, DesiredTraffic } from "./plane.js";
+import { type ManagedNftTable, NFT_TIMEOUT_MS, type NodeNetwork } from "../network/index.ts";
+import { KernelTable } from "./kernel-table.ts";
+import { type FrameFacts, tableContent, tableFrame } from "./nftables/index.ts";
+import type { DataPlane, DesiredTraffic } from "./plane.ts";
 
 export interface NftablesOptions extends FrameFacts {
   readonly network: NodeNetwork;

@@ -1,5 +1,5 @@
-import type { Clock, Log, Timer } from "../../lib/host/index.js";
-import type { Listener } from "../network/index.js";
+import type { Clock, Log, Timer } from "../../lib/host/index.ts";
+import type { Listener } from "../network/index.ts";
 
 export interface OpenPortsOptions {
   readonly clock: Clock;

@@ -1,4 +1,4 @@
-import type { ServiceRule } from "./rules/index.js";
+import type { ServiceRule } from "./rules/index.ts";
 
 /** All that a node has to carry out. */
 export interface DesiredTraffic {

@@ -1,7 +1,7 @@
-import type { Node } from "../../kube/api/index.js";
-import { maxOf } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { Family } from "./rules/index.js";
+import type { Node } from "../../kube/api/index.ts";
+import { maxOf } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { Family } from "./rules/index.ts";
 
 /** A change that is not carried out after this time makes the proxy unhealthy. Source: kube-proxy, twice its syncPeriod. */
 const LATE_MS = 60_000;

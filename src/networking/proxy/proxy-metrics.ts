@@ -1,9 +1,9 @@
-import type { EndpointSlice } from "../../kube/api/index.js";
-import { msOf } from "../../kube/client/index.js";
-import { TRIGGER_TIME } from "../../kube/meta/index.js";
-import { CounterVec, counter, doubling, type Family, gauge, HistogramVec } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { Family as AddressFamily } from "./rules/index.js";
+import type { EndpointSlice } from "../../kube/api/index.ts";
+import { msOf } from "../../kube/client/index.ts";
+import { TRIGGER_TIME } from "../../kube/meta/index.ts";
+import { CounterVec, counter, doubling, type Family, gauge, HistogramVec } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { Family as AddressFamily } from "./rules/index.ts";
 
 /** Upper bounds. Source: kube-proxy's histograms. */
 const SYNC_SECONDS = doubling(0.001, 15);

@@ -1,16 +1,16 @@
 import { networkInterfaces } from "node:os";
-import { type EndpointSlice, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../kube/api/index.js";
-import type { ApiObject, Informer, InformerFactory, Lister } from "../../kube/client/index.js";
-import { isHollowNode } from "../../kube/meta/index.js";
-import { type Family as MetricFamily, pushAll } from "../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import type { NodeNetwork } from "../network/index.js";
-import { raiseCloseWaitTimeout } from "./half-closed.js";
-import { HealthServer } from "./health-server.js";
-import { MachinePorts } from "./machine-ports.js";
-import type { DataPlane, DesiredTraffic } from "./plane.js";
-import { isEligible, ProxyHealth } from "./proxy-health.js";
-import { ProxyMetrics } from "./proxy-metrics.js";
+import { type EndpointSlice, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../kube/api/index.ts";
+import type { ApiObject, Informer, InformerFactory, Lister } from "../../kube/client/index.ts";
+import { isHollowNode } from "../../kube/meta/index.ts";
+import { type Family as MetricFamily, pushAll } from "../../lib/base/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import type { NodeNetwork } from "../network/index.ts";
+import { raiseCloseWaitTimeout } from "./half-closed.ts";
+import { HealthServer } from "./health-server.ts";
+import { MachinePorts } from "./machine-ports.ts";
+import type { DataPlane, DesiredTraffic } from "./plane.ts";
+import { isEligible, ProxyHealth } from "./proxy-health.ts";
+import { ProxyMetrics } from "./proxy-metrics.ts";
 import {
   type Family,
   familyOf,
@@ -21,9 +21,9 @@ import {
   type ServiceRule,
   withExpected,
   withoutSpared,
-} from "./rules/index.js";
-import { StaleFlowDeleter } from "./stale-flows.js";
-import { StatusServer } from "./status-server.js";
+} from "./rules/index.ts";
+import { StaleFlowDeleter } from "./stale-flows.ts";
+import { StatusServer } from "./status-server.ts";
 
 export interface ServiceProxyOptions {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import { isIPv6, SocketAddress } from "node:net";
-import type { NodeNetwork } from "../network/index.js";
-import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
+import type { NodeNetwork } from "../network/index.ts";
+import { type Backend, familyOf, type ServiceRule } from "./rules/index.ts";
 
 // Deletes the conntrack entries that a change of the Service rules has made stale: UDP flows, as kube-proxy does, and TCP connections
 // whose SYN got no response. A new connection that reuses the source port of such an entry would go to its backend, and prolong it.

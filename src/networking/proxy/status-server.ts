@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { EXPOSITION_TYPE, type Family, familiesText } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
+import { EXPOSITION_TYPE, type Family, familiesText } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.ts";
 
 const [OK, NOT_FOUND] = [200, 404];
 const CONNECTIONS_MAX = 64;

@@ -1,7 +1,7 @@
-import type { Log } from "../../lib/host/index.js";
-import { type AddressAndPort, type Listener, type NodeNetwork, relayDatagrams, relayTo } from "../network/index.js";
-import type { DataPlane, DesiredTraffic } from "./plane.js";
-import type { Backend, ServiceRule, Target } from "./rules/index.js";
+import type { Log } from "../../lib/host/index.ts";
+import { type AddressAndPort, type Listener, type NodeNetwork, relayDatagrams, relayTo } from "../network/index.ts";
+import type { DataPlane, DesiredTraffic } from "./plane.ts";
+import type { Backend, ServiceRule, Target } from "./rules/index.ts";
 
 export interface UserspaceOptions {
   readonly network: NodeNetwork;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import type { Container, ContainerState, ContainerStatus, Image, Labels, PodSandbox, PodSandboxStatus } from "../cri/api/index.js";
-import type { StoredImage } from "../images/index.js";
-import type { ContainerEnd, ContainerRecord, PodRecord } from "./records.js";
+import type { Container, ContainerState, ContainerStatus, Image, Labels, PodSandbox, PodSandboxStatus } from "../cri/api/index.ts";
+import type { StoredImage } from "../images/index.ts";
+import type { ContainerEnd, ContainerRecord, PodRecord } from "./records.ts";
 
 /** Records as the interface's answers. */
 

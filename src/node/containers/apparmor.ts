@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { findProgram, runProgram } from "../../lib/host/programs/index.js";
-import type { MachineCheck } from "./machine-checks.js";
+import { findProgram, runProgram } from "../../lib/host/programs/index.ts";
+import type { MachineCheck } from "./machine-checks.ts";
 
 /** Containers that name no profile are held by this one, as those of containerd are by its own. */
 const NAME = "trimast-default";

@@ -1,6 +1,6 @@
-import { CriError } from "../cri/api/index.js";
-import type { HighestIds } from "../images/index.js";
-import type { OciUser } from "./oci/index.js";
+import { CriError } from "../cri/api/index.ts";
+import type { HighestIds } from "../images/index.ts";
+import type { OciUser } from "./oci/index.ts";
 
 /** A command that gives more ids to the user that runs it (not to root), for the users of images. */
 export const MORE_USERS = "usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $(id -un)";

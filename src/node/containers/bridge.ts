@@ -1,6 +1,6 @@
-import { type PipedChild, startProgram } from "../../lib/host/programs/index.js";
-import { CriError } from "../cri/api/index.js";
-import { requireProgram } from "./programs.js";
+import { type PipedChild, startProgram } from "../../lib/host/programs/index.ts";
+import { CriError } from "../cri/api/index.ts";
+import { requireProgram } from "./programs.ts";
 
 /**
  * Two things that Node.js cannot do: speak to a socket of packets, and connect inside of a pod's network. Perl can, and Debian's own tools need it, so it

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { cgroups } from "../../lib/host/cgroups/index.js";
-import type { PodRecord } from "./records.js";
+import { cgroups } from "../../lib/host/cgroups/index.ts";
+import type { PodRecord } from "./records.ts";
 
 const OWN = `${cgroups.base}/trimast/`;
 

@@ -2,9 +2,9 @@ import { constants } from "node:fs";
 import { mkdir, open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { identify, type ProcessRef } from "../../lib/host/process/index.js";
-import { startProgram } from "../../lib/host/programs/index.js";
-import type { OciProgram } from "./oci-program.js";
+import { identify, type ProcessRef } from "../../lib/host/process/index.ts";
+import { startProgram } from "../../lib/host/programs/index.ts";
+import type { OciProgram } from "./oci-program.ts";
 
 export interface SupervisedContainer {
   readonly id: string;

@@ -1,18 +1,18 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile } from "node:fs/promises";
 import { basename, join, posix, relative } from "node:path";
-import { cgroups } from "../../lib/host/cgroups/index.js";
-import { type ContainerConfig, CriError, type Mount } from "../cri/api/index.js";
-import { findInRoot, type ImageStore, makeInRoot, type RootUsers, type StoredImage } from "../images/index.js";
-import { availableUser } from "./available-user.js";
-import { cgroupPathOf } from "./cgroup-paths.js";
-import { machineDevices, toDevice } from "./devices.js";
-import { CAPABILITIES, type ContainerParts, type OciUsers, resolveUser, type UserFiles } from "./oci/index.js";
-import type { Pods } from "./pods.js";
-import type { PodRecord } from "./records.js";
-import { refuseUnshared } from "./sharing.js";
-import { possibleLimits, type Surroundings } from "./surroundings.js";
-import { makeMappedPlace, mountMapped, removeMappedPlaces, rootIdOf } from "./user-namespaces.js";
+import { cgroups } from "../../lib/host/cgroups/index.ts";
+import { type ContainerConfig, CriError, type Mount } from "../cri/api/index.ts";
+import { findInRoot, type ImageStore, makeInRoot, type RootUsers, type StoredImage } from "../images/index.ts";
+import { availableUser } from "./available-user.ts";
+import { cgroupPathOf } from "./cgroup-paths.ts";
+import { machineDevices, toDevice } from "./devices.ts";
+import { CAPABILITIES, type ContainerParts, type OciUsers, resolveUser, type UserFiles } from "./oci/index.ts";
+import type { Pods } from "./pods.ts";
+import type { PodRecord } from "./records.ts";
+import { refuseUnshared } from "./sharing.ts";
+import { possibleLimits, type Surroundings } from "./surroundings.ts";
+import { makeMappedPlace, mountMapped, removeMappedPlaces, rootIdOf } from "./user-namespaces.ts";
 
 export interface NewContainer {
   readonly directory: string;

@@ -1,7 +1,7 @@
 import { type Dirent, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Device } from "../cri/api/index.js";
-import type { OciDevice } from "./oci/index.js";
+import type { Device } from "../cri/api/index.ts";
+import type { OciDevice } from "./oci/index.ts";
 
 /** Directories of /dev that every container has for itself, or that hold no devices. */
 const OWN_DIRECTORIES = new Set(["pts", "shm", "fd", "mqueue", "console", ".lxc", ".lxd-mounts", ".udev"]);

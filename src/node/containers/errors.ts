@@ -1,5 +1,5 @@
-import { type CriCode, CriError } from "../cri/api/index.js";
-import { ImageFormatError, type RegistryCode, RegistryError } from "../images/index.js";
+import { type CriCode, CriError } from "../cri/api/index.ts";
+import { ImageFormatError, type RegistryCode, RegistryError } from "../images/index.ts";
 
 const OF_REGISTRY: Readonly<Record<RegistryCode, CriCode>> = { notFound: "notFound", unauthorized: "unknown", unavailable: "unavailable" };
 

@@ -1,7 +1,7 @@
 import { existsSync, type FSWatcher, readFileSync, statSync, watch } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Clock, Timer } from "../../lib/host/index.js";
+import type { Clock, Timer } from "../../lib/host/index.ts";
 
 export interface Exit {
   readonly exitCode: number;

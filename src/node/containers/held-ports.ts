@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
-import { type Listener, type NodeNetwork, refuseReserved } from "../../networking/network/index.js";
-import { CriError, type PortMapping } from "../cri/api/index.js";
-import { forwardsOf, secondForwardsOf } from "./host-ports.js";
+import { type Listener, type NodeNetwork, refuseReserved } from "../../networking/network/index.ts";
+import { CriError, type PortMapping } from "../cri/api/index.ts";
+import { forwardsOf, secondForwardsOf } from "./host-ports.ts";
 
 interface PodPorts {
   readonly ports: readonly PortMapping[];

@@ -1,4 +1,4 @@
-import type { PortMapping } from "../cri/api/index.js";
+import type { PortMapping } from "../cri/api/index.ts";
 
 export interface ForwardedPod {
   /** Also the name of the link to the pod. */

@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { cgroups, delegatedControllers } from "../../lib/host/cgroups/index.js";
-import { findProgram, packageOf, tryProgram } from "../../lib/host/programs/index.js";
-import { CONNECTION_FILES, connectionProblem, ROUTE_PROTOCOL } from "../../networking/network/index.js";
-import { checkProfiles } from "./apparmor.js";
-import { MORE_USERS } from "./available-user.js";
-import { checkNfs } from "./nfs-check.js";
-import { checkRoutes } from "./route-checks.js";
-import { checkSharing } from "./sharing.js";
+import { cgroups, delegatedControllers } from "../../lib/host/cgroups/index.ts";
+import { findProgram, packageOf, tryProgram } from "../../lib/host/programs/index.ts";
+import { CONNECTION_FILES, connectionProblem, ROUTE_PROTOCOL } from "../../networking/network/index.ts";
+import { checkProfiles } from "./apparmor.ts";
+import { MORE_USERS } from "./available-user.ts";
+import { checkNfs } from "./nfs-check.ts";
+import { checkRoutes } from "./route-checks.ts";
+import { checkSharing } from "./sharing.ts";
 
 /** One thing that containers use here. */
 export interface MachineCheck {

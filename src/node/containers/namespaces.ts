@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { runProgram } from "../../lib/host/programs/index.js";
+import { runProgram } from "../../lib/host/programs/index.ts";
 
 const KINDS = ["net", "ipc", "uts", "user"] as const;
 export type NamespaceKind = (typeof KINDS)[number];

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
-import type { MachineCheck } from "./machine-checks.js";
+import type { MachineCheck } from "./machine-checks.ts";
 
 /** Whether root can mount folders of other machines here. */
 export function checkNfs(has: (program: string) => boolean, isInKernel = kernelHasNfs): MachineCheck {

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { useNodeUmask } from "../../lib/host/folders/index.js";
-import { ImageStore, type LayerId, type PullOptions } from "../images/index.js";
-import { type ImageService, type NodeImages, nodeImages, serveImages } from "../images/service/index.js";
-import { type ContainerRecord, Records } from "./records.js";
+import { useNodeUmask } from "../../lib/host/folders/index.ts";
+import { ImageStore, type LayerId, type PullOptions } from "../images/index.ts";
+import { type ImageService, type NodeImages, nodeImages, serveImages } from "../images/service/index.ts";
+import { type ContainerRecord, Records } from "./records.ts";
 
 export const imageSocket = (directory: string): string => join(directory, "images.sock");
 

@@ -1,4 +1,4 @@
-import { tryProgram } from "../../lib/host/programs/index.js";
+import { tryProgram } from "../../lib/host/programs/index.ts";
 
 /** The option that makes a mount read-only with all that is mounted below it. */
 const READ_ONLY_BELOW = "rro";

@@ -1,7 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
-import type { OciConfig, toOciResources } from "./oci/index.js";
+import { runProgram, tryProgram } from "../../lib/host/programs/index.ts";
+import type { OciConfig, toOciResources } from "./oci/index.ts";
 
 /** `runc` or `crun`: both have the same commands. */
 export class OciProgram {

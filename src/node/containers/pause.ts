@@ -1,11 +1,11 @@
 import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { identify, type ProcessRef } from "../../lib/host/process/index.js";
-import { CriError } from "../cri/api/index.js";
-import { pauseProgram } from "./held/index.js";
-import { mappingsOf, type OciConfig, type OciUsers, userNamespace } from "./oci/index.js";
-import { type OciProgram, writeConfig } from "./oci-program.js";
-import { mountMapped } from "./user-namespaces.js";
+import { identify, type ProcessRef } from "../../lib/host/process/index.ts";
+import { CriError } from "../cri/api/index.ts";
+import { pauseProgram } from "./held/index.ts";
+import { mappingsOf, type OciConfig, type OciUsers, userNamespace } from "./oci/index.ts";
+import { type OciProgram, writeConfig } from "./oci-program.ts";
+import { mountMapped } from "./user-namespaces.ts";
 
 /** The runtime program's name for a pod's process 1. */
 export const pauseName = (podId: string): string => `${podId}-pause`;

@@ -1,9 +1,9 @@
 import { basename, dirname } from "node:path";
-import { runProgram } from "../../lib/host/programs/index.js";
-import { type Listener, ManagedNftTable, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
-import { CriError, type PortMapping } from "../cri/api/index.js";
-import { holdPorts } from "./held-ports.js";
-import { forwardsOf, hostPortRules, secondHostPortRules } from "./host-ports.js";
+import { runProgram } from "../../lib/host/programs/index.ts";
+import { type Listener, ManagedNftTable, type NodeNetwork, openMachinePort } from "../../networking/network/index.ts";
+import { CriError, type PortMapping } from "../cri/api/index.ts";
+import { holdPorts } from "./held-ports.ts";
+import { forwardsOf, hostPortRules, secondHostPortRules } from "./host-ports.ts";
 
 export interface PodLink {
   /** The pod's. */

@@ -1,6 +1,6 @@
 import { Duplex, type Readable, type Writable } from "node:stream";
-import type { Bytes } from "../../lib/base/index.js";
-import { type PipedChild, signalChild } from "../../lib/host/programs/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { type PipedChild, signalChild } from "../../lib/host/programs/index.ts";
 
 /** A connection that another process holds: its standard input and output are the connection's bytes. */
 export class PortConnection extends Duplex {

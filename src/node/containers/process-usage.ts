@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
-import type { CgroupUsage } from "../../lib/host/cgroups/index.js";
+import type { CgroupUsage } from "../../lib/host/cgroups/index.ts";
 
 /** What the kernel counts in, whatever its own clock is. */
 const TICK_NANOS = 1e9 / 100;

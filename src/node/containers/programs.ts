@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { findProgram, notInstalled } from "../../lib/host/programs/index.js";
-import { CriError } from "../cri/api/index.js";
+import { findProgram, notInstalled } from "../../lib/host/programs/index.ts";
+import { CriError } from "../cri/api/index.ts";
 
 export async function requireProgram(name: string): Promise<string> {
   const path = findProgram(name);

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import { type ProcessRef, reviveRef } from "../../lib/host/process/index.js";
-import type { ContainerConfig, PodSandboxConfig, TimeMs } from "../cri/api/index.js";
-import type { LayerId } from "../images/index.js";
-import type { OciUser } from "./oci/index.js";
+import { ignoreFullDisk } from "../../lib/host/folders/index.ts";
+import { type ProcessRef, reviveRef } from "../../lib/host/process/index.ts";
+import type { ContainerConfig, PodSandboxConfig, TimeMs } from "../cri/api/index.ts";
+import type { LayerId } from "../images/index.ts";
+import type { OciUser } from "./oci/index.ts";
 
 export interface PodRecord {
   readonly id: string;

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { readdir, rm, rmdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { FOLDER_MARK } from "../../lib/host/folders/index.js";
-import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
-import { unmountAll } from "../images/index.js";
-import { isSocketListening } from "../images/service/index.js";
-import { removeLogFolders } from "../kubelet/log-folders/index.js";
-import { hasLivePods } from "./held/index.js";
-import { imageSocket } from "./node-images.js";
+import { FOLDER_MARK } from "../../lib/host/folders/index.ts";
+import { runProgram, tryProgram } from "../../lib/host/programs/index.ts";
+import { unmountAll } from "../images/index.ts";
+import { isSocketListening } from "../images/service/index.ts";
+import { removeLogFolders } from "../kubelet/log-folders/index.ts";
+import { hasLivePods } from "./held/index.ts";
+import { imageSocket } from "./node-images.ts";
 
 /** Arguments of `unshare` that make an ordinary user root over all of its own ids, as in a node's namespace. */
 export async function userNamespaceArguments(): Promise<readonly string[]> {

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import type { DnsConfig } from "../cri/api/index.js";
+import type { DnsConfig } from "../cri/api/index.ts";
 
 /** The second one names the servers behind a cache on the machine's loopback, which pods do not reach. */
 const MACHINE_FILES = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];

@@ -1,4 +1,4 @@
-import type { MachineCheck } from "./machine-checks.js";
+import type { MachineCheck } from "./machine-checks.ts";
 
 /** Addresses that a cluster's services and pods have on this machine. */
 const OURS = [

@@ -3,10 +3,10 @@ import { chmod } from "node:fs/promises";
 import { release } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { Duplex } from "node:stream";
-import { cgroups } from "../../lib/host/cgroups/index.js";
-import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/folders/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
+import { cgroups } from "../../lib/host/cgroups/index.ts";
+import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/folders/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
 import {
   heldNetwork,
   linkGroup,
@@ -14,7 +14,7 @@ import {
   type NodeNetwork,
   type ReservedPorts,
   startRepairLoop,
-} from "../../networking/network/index.js";
+} from "../../networking/network/index.ts";
 import {
   type Container,
   type ContainerConfig,
@@ -34,29 +34,29 @@ import {
   type ProcessStreams,
   type RegistryCredentials,
   type RuntimeInfo,
-} from "../cri/api/index.js";
-import { type ImageStore, type PullOptions, readHighestIds } from "../images/index.js";
-import type { ImageService } from "../images/service/index.js";
-import { containerOf, containerStatusOf, imageOf, podOf, podStatusOf, selects } from "./answers.js";
-import { loadDefaultProfile } from "./apparmor.js";
-import { CDI_FOLDERS } from "./cdi/index.js";
-import { cgroupPathOf, isOwnCgroup, supervisorsPathOf } from "./cgroup-paths.js";
-import { tellSupervisor } from "./conmon.js";
-import { Containers } from "./containers.js";
-import { criErrors } from "./errors.js";
-import { Exits } from "./exits.js";
-import { openImages } from "./node-images.js";
-import { canMountReadOnlyBelow } from "./oci-features.js";
-import { OciProgram } from "./oci-program.js";
-import { PodNetwork } from "./pod-network.js";
-import { Pods } from "./pods.js";
-import { Processes } from "./processes.js";
-import { chooseProgram, neededPrograms, requireAll, requireProgram } from "./programs.js";
-import type { ContainerRecord } from "./records.js";
-import { lookAround, type Surroundings } from "./surroundings.js";
-import { removeTerminals } from "./terminals.js";
-import { UsageReader } from "./usage.js";
-import { whyNoUserNamespaces } from "./user-namespaces.js";
+} from "../cri/api/index.ts";
+import { type ImageStore, type PullOptions, readHighestIds } from "../images/index.ts";
+import type { ImageService } from "../images/service/index.ts";
+import { containerOf, containerStatusOf, imageOf, podOf, podStatusOf, selects } from "./answers.ts";
+import { loadDefaultProfile } from "./apparmor.ts";
+import { CDI_FOLDERS } from "./cdi/index.ts";
+import { cgroupPathOf, isOwnCgroup, supervisorsPathOf } from "./cgroup-paths.ts";
+import { tellSupervisor } from "./conmon.ts";
+import { Containers } from "./containers.ts";
+import { criErrors } from "./errors.ts";
+import { Exits } from "./exits.ts";
+import { openImages } from "./node-images.ts";
+import { canMountReadOnlyBelow } from "./oci-features.ts";
+import { OciProgram } from "./oci-program.ts";
+import { PodNetwork } from "./pod-network.ts";
+import { Pods } from "./pods.ts";
+import { Processes } from "./processes.ts";
+import { chooseProgram, neededPrograms, requireAll, requireProgram } from "./programs.ts";
+import type { ContainerRecord } from "./records.ts";
+import { lookAround, type Surroundings } from "./surroundings.ts";
+import { removeTerminals } from "./terminals.ts";
+import { UsageReader } from "./usage.ts";
+import { whyNoUserNamespaces } from "./user-namespaces.ts";
 
 export interface ContainerRuntimeOptions {
   /** Holds all images, containers and pods. One process has it open at a time. */

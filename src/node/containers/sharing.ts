@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
-import { CriError, type Mount } from "../cri/api/index.js";
-import type { MachineCheck } from "./machine-checks.js";
+import { CriError, type Mount } from "../cri/api/index.ts";
+import type { MachineCheck } from "./machine-checks.ts";
 
 const MOUNTS = "/proc/self/mountinfo";
 const FIX = "mount --make-rshared /";

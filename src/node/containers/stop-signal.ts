@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { CriError } from "../cri/api/index.js";
+import { CriError } from "../cri/api/index.ts";
 
 /** What C libraries leave to programs; systemd in a container ends with the third after the first. */
 const REAL_TIME = { first: 34, last: 64, plusMax: 15, minusMax: 14 } as const;

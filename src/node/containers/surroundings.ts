@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
-import { cgroups, delegatedGroup } from "../../lib/host/cgroups/index.js";
-import { hasIpv6 } from "../../networking/network/index.js";
-import { CriError, type LinuxResources, type SecurityContext } from "../cri/api/index.js";
-import { type HighestIds, machinePlatform, readHighestIds, readUserIds, type UserIds } from "../images/index.js";
-import { capabilityNames } from "./oci/index.js";
+import { cgroups, delegatedGroup } from "../../lib/host/cgroups/index.ts";
+import { hasIpv6 } from "../../networking/network/index.ts";
+import { CriError, type LinuxResources, type SecurityContext } from "../cri/api/index.ts";
+import { type HighestIds, machinePlatform, readHighestIds, readUserIds, type UserIds } from "../images/index.ts";
+import { capabilityNames } from "./oci/index.ts";
 
 /** What this process may do to containers. */
 export interface Surroundings {

@@ -3,10 +3,10 @@ import { readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Duplex, Readable, Writable } from "node:stream";
-import { identify, type ProcessRef, signal } from "../../lib/host/process/index.js";
-import { type Child, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
-import { CriError } from "../cri/api/index.js";
-import { connected, startBridge } from "./bridge.js";
+import { identify, type ProcessRef, signal } from "../../lib/host/process/index.ts";
+import { type Child, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.ts";
+import { CriError } from "../cri/api/index.ts";
+import { connected, startBridge } from "./bridge.ts";
 import {
   ANSWER_DESCRIPTOR,
   type ConmonDirectories,
@@ -15,8 +15,8 @@ import {
   supervisorArguments,
   tellSupervisor,
   whyOf,
-} from "./conmon.js";
-import type { OciProgram } from "./oci-program.js";
+} from "./conmon.ts";
+import type { OciProgram } from "./oci-program.ts";
 
 interface TerminalSession {
   readonly containerId: string;

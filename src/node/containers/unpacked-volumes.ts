@@ -1,5 +1,5 @@
-import { ProgramError } from "../../lib/host/programs/index.js";
-import { runInUserNamespace } from "./volume-archive.js";
+import { ProgramError } from "../../lib/host/programs/index.ts";
+import { runInUserNamespace } from "./volume-archive.ts";
 
 // These are the file operations on volumes that a restore has unpacked from a backup. A rootless node's volumes belong
 // to several subordinate UIDs, so the commands run as root in a user namespace that maps all of them. Paths are

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { cgroups } from "../../lib/host/cgroups/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { tryProgram } from "../../lib/host/programs/index.js";
-import type { ContainerUsage } from "../cri/api/index.js";
-import { ProcessTable } from "./process-usage.js";
-import type { ContainerRecord } from "./records.js";
+import { cgroups } from "../../lib/host/cgroups/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { tryProgram } from "../../lib/host/programs/index.ts";
+import type { ContainerUsage } from "../cri/api/index.ts";
+import { ProcessTable } from "./process-usage.ts";
+import type { ContainerRecord } from "./records.ts";
 
 interface DiskUsage {
   readonly bytes: number;

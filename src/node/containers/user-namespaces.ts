@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { chown, mkdir, mkdtemp, readdir, rm, rmdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import { runProgram, signalChild, startProgram } from "../../lib/host/programs/index.js";
-import { CriError, type IdRange, type Namespaces } from "../cri/api/index.js";
-import { type ImageStore, type MappedMount, mountIdMapped, readUserIds, unmountAll } from "../images/index.js";
-import type { NamespaceFiles } from "./namespaces.js";
-import type { OciUsers } from "./oci/index.js";
+import { ignoreFullDisk } from "../../lib/host/folders/index.ts";
+import { runProgram, signalChild, startProgram } from "../../lib/host/programs/index.ts";
+import { CriError, type IdRange, type Namespaces } from "../cri/api/index.ts";
+import { type ImageStore, type MappedMount, mountIdMapped, readUserIds, unmountAll } from "../images/index.ts";
+import type { NamespaceFiles } from "./namespaces.ts";
+import type { OciUsers } from "./oci/index.ts";
 
 /** The users of user namespaces may not enter the runtime's own directories: what they see of the machine is mounted here. */
 const PLACES = "/run/trimast-pods";

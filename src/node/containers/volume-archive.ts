@@ -1,8 +1,8 @@
 import { lstat, mkdtemp, open, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { ProgramError, tryProgram } from "../../lib/host/programs/index.js";
-import { userNamespaceArguments } from "./remove-nodes.js";
+import { ProgramError, tryProgram } from "../../lib/host/programs/index.ts";
+import { userNamespaceArguments } from "./remove-nodes.ts";
 
 /** First in the archive: which snapshot it belongs to. */
 const INDEX = "trimast-volumes.json";

@@ -1,12 +1,12 @@
-import { type ServiceError, SocketCalls, statusName } from "../../lib/wire/calls/index.js";
+import { type ServiceError, SocketCalls, statusName } from "../../lib/wire/calls/index.ts";
 import {
   type NodeExpandVolumeRequestInit as Growing,
   NodeService,
   type NodePublishVolumeRequestInit as Publishing,
   type NodeStageVolumeRequestInit as Staging,
-} from "../../lib/wire/gen/csi-csi.js";
-import type { PluginKind } from "../plugins/index.js";
-import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.js";
+} from "../../lib/wire/gen/csi-csi.ts";
+import type { PluginKind } from "../plugins/index.ts";
+import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.ts";
 
 /** What a driver may do besides publishing. Numbers of the interface. */
 const CAPABILITIES = { stages: 1, grows: 3, sharesOnNode: 5, setsGroup: 6 } as const;

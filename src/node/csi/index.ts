@@ -1,2 +1,2 @@
-export { type DriverVolume, inlineVolume, volumeOfClaim } from "./objects.js";
-export { DriverVolumes, type DriverVolumesOptions, NoRoomError, type PublishedVolume } from "./volumes.js";
+export { type DriverVolume, inlineVolume, volumeOfClaim } from "./objects.ts";
+export { DriverVolumes, type DriverVolumesOptions, NoRoomError, type PublishedVolume } from "./volumes.ts";

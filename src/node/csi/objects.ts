@@ -1,8 +1,8 @@
-import type { CSIDriver, CSINodeDriver, PersistentVolume, PersistentVolumeSpec, Pod, Volume } from "../../kube/api/index.js";
-import { inlineHandle, type VolumeOfDriver } from "../../kube/csi/names/index.js";
-import { volumeInPod, volumeOfDriver } from "../../kube/csi/translation/index.js";
-import type { VolumeCapabilityInit } from "../../lib/wire/gen/csi-csi.js";
-import type { Driver } from "./driver.js";
+import type { CSIDriver, CSINodeDriver, PersistentVolume, PersistentVolumeSpec, Pod, Volume } from "../../kube/api/index.ts";
+import { inlineHandle, type VolumeOfDriver } from "../../kube/csi/names/index.ts";
+import { volumeInPod, volumeOfDriver } from "../../kube/csi/translation/index.ts";
+import type { VolumeCapabilityInit } from "../../lib/wire/gen/csi-csi.ts";
+import type { Driver } from "./driver.ts";
 
 /** A volume of a driver: of a PersistentVolume, or written in the pod itself. */
 export interface DriverVolume extends VolumeOfDriver {

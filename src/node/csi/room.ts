@@ -1,8 +1,8 @@
-import { type CSIDriver, RESOURCES } from "../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../kube/client/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import type { Driver } from "./driver.js";
-import { ROOM_LOOK_MS } from "./limits.js";
+import { type CSIDriver, RESOURCES } from "../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../kube/client/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import type { Driver } from "./driver.ts";
+import { ROOM_LOOK_MS } from "./limits.ts";
 
 export interface DriverRoomOptions {
   readonly client: RestClient;

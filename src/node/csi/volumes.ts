@@ -1,15 +1,15 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type CSIDriver, type CSINode, type Node, type Pod, RESOURCES, type Secret, type VolumeAttachment } from "../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../kube/client/index.js";
-import { attachmentName, folderName, uniqueName } from "../../kube/csi/names/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
-import { PluginRegistry } from "../plugins/index.js";
-import { type Driver, VOLUME_DRIVERS } from "./driver.js";
-import { ATTACH_LOOK_MS, ATTACH_WAIT_MS } from "./limits.js";
-import { capabilityOf, checkLifecycle, type DriverVolume, needsGroup, nodeDriverOf, podContext, type SecretRef } from "./objects.js";
-import { DriverRoom } from "./room.js";
+import { type CSIDriver, type CSINode, type Node, type Pod, RESOURCES, type Secret, type VolumeAttachment } from "../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../kube/client/index.ts";
+import { attachmentName, folderName, uniqueName } from "../../kube/csi/names/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
+import { PluginRegistry } from "../plugins/index.ts";
+import { type Driver, VOLUME_DRIVERS } from "./driver.ts";
+import { ATTACH_LOOK_MS, ATTACH_WAIT_MS } from "./limits.ts";
+import { capabilityOf, checkLifecycle, type DriverVolume, needsGroup, nodeDriverOf, podContext, type SecretRef } from "./objects.ts";
+import { DriverRoom } from "./room.ts";
 
 export interface DriverVolumesOptions {
   readonly client: RestClient;

@@ -1,2 +1,2 @@
-export { type DeviceParts, NodeDevices, type NodeDevicesOptions } from "./node-devices.js";
-export { PodResourcesServer, removeUsualFolders } from "./pod-resources.js";
+export { type DeviceParts, NodeDevices, type NodeDevicesOptions } from "./node-devices.ts";
+export { PodResourcesServer, removeUsualFolders } from "./pod-resources.ts";

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Container, Pod } from "../../kube/api/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import type { ContainerAllocateResponse } from "../../lib/wire/gen/devices-plugin.js";
-import type { Plugin } from "./plugin.js";
-import { Plugins } from "./plugins.js";
+import type { Container, Pod } from "../../kube/api/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import type { ContainerAllocateResponse } from "../../lib/wire/gen/devices-plugin.ts";
+import type { Plugin } from "./plugin.ts";
+import { Plugins } from "./plugins.ts";
 
 export interface NodeDevicesOptions {
   readonly clock: Clock;

@@ -1,11 +1,11 @@
-import { shortSocketPath } from "../../lib/http/index.js";
-import { SocketCalls } from "../../lib/wire/calls/index.js";
+import { shortSocketPath } from "../../lib/http/index.ts";
+import { SocketCalls } from "../../lib/wire/calls/index.ts";
 import {
   type ContainerAllocateResponse,
   type DevicePluginOptions,
   DevicePluginService as SERVICE,
-} from "../../lib/wire/gen/devices-plugin.js";
-import { CALL_MS_MAX, MESSAGE_BYTES_MAX } from "./limits.js";
+} from "../../lib/wire/gen/devices-plugin.ts";
+import { CALL_MS_MAX, MESSAGE_BYTES_MAX } from "./limits.ts";
 
 export interface PluginEvents {
   readonly changed: () => void;

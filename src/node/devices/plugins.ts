@@ -1,12 +1,12 @@
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
-import type { Clock, Log, Timer } from "../../lib/host/index.js";
-import { shortSocketPath } from "../../lib/http/index.js";
-import { answerCalls, STATUS } from "../../lib/wire/calls/index.js";
-import { Empty, RegisterRequest, RegistrationService } from "../../lib/wire/gen/devices-plugin.js";
-import { GONE_MS_MAX, MESSAGE_BYTES_MAX, PLUGINS_MAX } from "./limits.js";
-import { Plugin } from "./plugin.js";
+import type { Clock, Log, Timer } from "../../lib/host/index.ts";
+import { shortSocketPath } from "../../lib/http/index.ts";
+import { answerCalls, STATUS } from "../../lib/wire/calls/index.ts";
+import { Empty, RegisterRequest, RegistrationService } from "../../lib/wire/gen/devices-plugin.ts";
+import { GONE_MS_MAX, MESSAGE_BYTES_MAX, PLUGINS_MAX } from "./limits.ts";
+import { Plugin } from "./plugin.ts";
 
 export interface PluginsOptions {
   readonly clock: Clock;

@@ -1,18 +1,18 @@
 import { mkdir, rm, rmdir } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { dirname, join } from "node:path";
-import type { Pod } from "../../kube/api/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { shortSocketPath } from "../../lib/http/index.js";
-import { answerCalls, type ServedCall, STATUS } from "../../lib/wire/calls/index.js";
+import type { Pod } from "../../kube/api/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { shortSocketPath } from "../../lib/http/index.ts";
+import { answerCalls, type ServedCall, STATUS } from "../../lib/wire/calls/index.ts";
 import {
   type ContainerDevicesInit,
   GetPodResourcesRequest,
   PodResourcesListerService as LISTER,
   type PodResourcesInit,
-} from "../../lib/wire/gen/devices-pod-resources.js";
-import { MESSAGE_BYTES_MAX } from "./limits.js";
-import type { GivenDevice, NodeDevices } from "./node-devices.js";
+} from "../../lib/wire/gen/devices-pod-resources.ts";
+import { MESSAGE_BYTES_MAX } from "./limits.ts";
+import type { GivenDevice, NodeDevices } from "./node-devices.ts";
 
 export interface PodResourcesOptions {
   readonly log: Log;

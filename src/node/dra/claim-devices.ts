@@ -1,12 +1,12 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Container, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import type { Clock, Log, Timer } from "../../lib/host/index.js";
-import { PluginRegistry } from "../plugins/index.js";
-import { CLAIM_DRIVERS, type ClaimDriver, type ClaimName } from "./driver.js";
-import { AWAY_MS_MAX } from "./limits.js";
-import { claimsOf, refuseClaim, requestsOf } from "./pod-claims.js";
+import { type Container, type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../kube/api/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import type { Clock, Log, Timer } from "../../lib/host/index.ts";
+import { PluginRegistry } from "../plugins/index.ts";
+import { CLAIM_DRIVERS, type ClaimDriver, type ClaimName } from "./driver.ts";
+import { AWAY_MS_MAX } from "./limits.ts";
+import { claimsOf, refuseClaim, requestsOf } from "./pod-claims.ts";
 
 export interface ClaimDevicesOptions {
   readonly client: RestClient;

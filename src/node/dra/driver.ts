@@ -1,7 +1,7 @@
-import { type ServiceError, SocketCalls, statusName } from "../../lib/wire/calls/index.js";
-import { type Device, DRAPluginService } from "../../lib/wire/gen/dra-dra.js";
-import type { Announcement, PluginKind } from "../plugins/index.js";
-import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.js";
+import { type ServiceError, SocketCalls, statusName } from "../../lib/wire/calls/index.ts";
+import { type Device, DRAPluginService } from "../../lib/wire/gen/dra-dra.ts";
+import type { Announcement, PluginKind } from "../plugins/index.ts";
+import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.ts";
 
 /** How drivers are told which claim is meant. */
 export interface ClaimName {

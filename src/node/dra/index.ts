@@ -1,1 +1,1 @@
-export { ClaimDevices, type ClaimDevicesOptions } from "./claim-devices.js";
+export { ClaimDevices, type ClaimDevicesOptions } from "./claim-devices.ts";

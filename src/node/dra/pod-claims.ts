@@ -1,4 +1,4 @@
-import type { Container, Pod, ResourceClaim } from "../../kube/api/index.js";
+import type { Container, Pod, ResourceClaim } from "../../kube/api/index.ts";
 
 /** A claim of a pod. */
 export interface PodClaim {

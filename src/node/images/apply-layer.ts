@@ -14,14 +14,14 @@ import {
   symlinkSync,
   writeSync,
 } from "node:fs";
-import { runProgram } from "../../lib/host/programs/index.js";
-import type { ByteSource } from "./blob-store.js";
-import { DiskRoom } from "./disk-room.js";
-import { FileAttributes } from "./file-attributes.js";
-import { fileName, ImageFormatError, layerEntryOf, type TarEvent, type TarHeader, TarReader, toLayerPath } from "./format/index.js";
-import { LayerRoot, statOf } from "./layer-root.js";
-import { LoopYielder } from "./loop-yielder.js";
-import { readHighestIds, type UserIds } from "./user-ids.js";
+import { runProgram } from "../../lib/host/programs/index.ts";
+import type { ByteSource } from "./blob-store.ts";
+import { DiskRoom } from "./disk-room.ts";
+import { FileAttributes } from "./file-attributes.ts";
+import { fileName, ImageFormatError, layerEntryOf, type TarEvent, type TarHeader, TarReader, toLayerPath } from "./format/index.ts";
+import { LayerRoot, statOf } from "./layer-root.ts";
+import { LoopYielder } from "./loop-yielder.ts";
+import { readHighestIds, type UserIds } from "./user-ids.ts";
 
 const ENTRIES_MAX = 2_000_000;
 /** Each needs another program, which takes a hundred times as long as a file. */

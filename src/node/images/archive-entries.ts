@@ -1,7 +1,7 @@
-import type { Bytes } from "../../lib/base/index.js";
-import type { ByteSource } from "./blob-store.js";
-import { type TarEvent, type TarHeader, TarReader } from "./format/index.js";
-import { LoopYielder } from "./loop-yielder.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { ByteSource } from "./blob-store.ts";
+import { type TarEvent, type TarHeader, TarReader } from "./format/index.ts";
+import { LoopYielder } from "./loop-yielder.ts";
 
 export interface ArchiveEntry {
   readonly header: TarHeader;

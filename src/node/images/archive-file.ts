@@ -1,9 +1,9 @@
 import { createReadStream, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Writable } from "node:stream";
-import { startProgram } from "../../lib/host/programs/index.js";
-import type { ByteSource } from "./blob-store.js";
-import { ImageFormatError } from "./format/index.js";
+import { startProgram } from "../../lib/host/programs/index.ts";
+import type { ByteSource } from "./blob-store.ts";
+import { ImageFormatError } from "./format/index.ts";
 
 const READ_BYTES = 256 * 1024;
 

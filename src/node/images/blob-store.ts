@@ -3,9 +3,9 @@ import { createReadStream } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import type { Bytes } from "../../lib/base/index.js";
-import { DiskRoom, NoRoomError } from "./disk-room.js";
-import { type Digest, hexOf, ImageFormatError, MANIFEST_BYTES_MAX } from "./format/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { DiskRoom, NoRoomError } from "./disk-room.ts";
+import { type Digest, hexOf, ImageFormatError, MANIFEST_BYTES_MAX } from "./format/index.ts";
 
 export interface BlobLimits {
   /** Undefined: whatever the bytes say. */

@@ -1,5 +1,5 @@
-import { runProgram } from "../../lib/host/programs/index.js";
-import { fileName, ImageFormatError } from "./format/index.js";
+import { runProgram } from "../../lib/host/programs/index.ts";
+import { fileName, ImageFormatError } from "./format/index.ts";
 
 /** An extended attribute of a file that a layer made. */
 export interface FileAttribute {

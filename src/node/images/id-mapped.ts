@@ -1,4 +1,4 @@
-import { runProgram } from "../../lib/host/programs/index.js";
+import { runProgram } from "../../lib/host/programs/index.ts";
 
 /** Files and directories that are mounted a second time. */
 export interface MappedMount {

@@ -1,11 +1,11 @@
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { assertDefined } from "../../lib/base/index.js";
-import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import type { AppliedLayer } from "./apply-layer.js";
-import { openArchiveFile } from "./archive-file.js";
-import { BlobStore, type ByteSource } from "./blob-store.js";
-import { NoRoomError } from "./disk-room.js";
+import { assertDefined } from "../../lib/base/index.ts";
+import { ignoreFullDisk } from "../../lib/host/folders/index.ts";
+import type { AppliedLayer } from "./apply-layer.ts";
+import { openArchiveFile } from "./archive-file.ts";
+import { BlobStore, type ByteSource } from "./blob-store.ts";
+import { NoRoomError } from "./disk-room.ts";
 import {
   type Digest,
   decodeConfig,
@@ -17,13 +17,13 @@ import {
   parseReference,
   repositoryName,
   taggedName,
-} from "./format/index.js";
-import { importArchive } from "./import-archive.js";
-import { type LayerId, LayerStore, type RootUsers } from "./layer-store.js";
-import { machinePlatform, resolveManifest } from "./platform-manifest.js";
-import { pullImage } from "./registry/pull.js";
-import { pushImage } from "./registry/push.js";
-import type { PullOptions } from "./registry/repository.js";
+} from "./format/index.ts";
+import { importArchive } from "./import-archive.ts";
+import { type LayerId, LayerStore, type RootUsers } from "./layer-store.ts";
+import { machinePlatform, resolveManifest } from "./platform-manifest.ts";
+import { pullImage } from "./registry/pull.ts";
+import { pushImage } from "./registry/push.ts";
+import type { PullOptions } from "./registry/repository.ts";
 
 export interface StoredImage {
   /** Digest of its configuration. */

@@ -1,6 +1,6 @@
-import { utf8 } from "../../lib/base/index.js";
-import { archiveEntries } from "./archive-entries.js";
-import type { AddedBlob, BlobStore, ByteSource } from "./blob-store.js";
+import { utf8 } from "../../lib/base/index.ts";
+import { archiveEntries } from "./archive-entries.ts";
+import type { AddedBlob, BlobStore, ByteSource } from "./blob-store.ts";
 import {
   type Digest,
   type DockerArchiveImage,
@@ -13,9 +13,9 @@ import {
   parseReference,
   repositoryName,
   taggedName,
-} from "./format/index.js";
-import type { NamedManifest } from "./image-store.js";
-import { uncompressed } from "./uncompressed.js";
+} from "./format/index.ts";
+import type { NamedManifest } from "./image-store.ts";
+import { uncompressed } from "./uncompressed.ts";
 
 /** Files of an archive by name. Their content lies in the blob store. */
 type ArchiveFiles = ReadonlyMap<string, AddedBlob>;

@@ -1,7 +1,7 @@
 import { chownSync, existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, type Stats, unlinkSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { fileName, ImageFormatError, type LayerPath, nameText } from "./format/index.js";
+import { fileName, ImageFormatError, type LayerPath, nameText } from "./format/index.ts";
 
 const LINKS_MAX = 40;
 /** Parts of a path and of the links in it. The kernel takes no path with more than 2048. */

@@ -2,16 +2,16 @@ import { createHash, type Hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chown, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Bytes } from "../../lib/base/index.js";
-import { runProgram } from "../../lib/host/programs/index.js";
-import { type AppliedLayer, applyLayer } from "./apply-layer.js";
-import type { BlobStore, ByteSource } from "./blob-store.js";
-import { DiskRoom } from "./disk-room.js";
-import { type Digest, hexOf, ImageFormatError } from "./format/index.js";
-import { mountIdMapped } from "./id-mapped.js";
-import { type Overlay, probeOverlay } from "./overlay.js";
-import { uncompressed } from "./uncompressed.js";
-import { readUserIds, type UserIds } from "./user-ids.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { runProgram } from "../../lib/host/programs/index.ts";
+import { type AppliedLayer, applyLayer } from "./apply-layer.ts";
+import type { BlobStore, ByteSource } from "./blob-store.ts";
+import { DiskRoom } from "./disk-room.ts";
+import { type Digest, hexOf, ImageFormatError } from "./format/index.ts";
+import { mountIdMapped } from "./id-mapped.ts";
+import { type Overlay, probeOverlay } from "./overlay.ts";
+import { uncompressed } from "./uncompressed.ts";
+import { readUserIds, type UserIds } from "./user-ids.ts";
 
 /** A layer as it is transferred, and as it is once uncompressed. */
 export interface LayerSource {

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { classifyWriteFailure, freeBytesAt } from "../../lib/host/folders/index.js";
-import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
-import type { UserIds } from "./user-ids.js";
+import { classifyWriteFailure, freeBytesAt } from "../../lib/host/folders/index.ts";
+import { runProgram, tryProgram } from "../../lib/host/programs/index.ts";
+import type { UserIds } from "./user-ids.ts";
 
 export interface OverlayPaths {
   /** Names of directories in `layers`, lowest first. */

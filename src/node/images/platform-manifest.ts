@@ -1,5 +1,5 @@
-import type { BlobStore } from "./blob-store.js";
-import { choosePlatform, type Descriptor, type Digest, decodeManifest, ImageFormatError, type Platform } from "./format/index.js";
+import type { BlobStore } from "./blob-store.ts";
+import { choosePlatform, type Descriptor, type Digest, decodeManifest, ImageFormatError, type Platform } from "./format/index.ts";
 
 /** Images name processors as Go does. */
 const GO_ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { link, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { IMAGES_FILE, type NamedManifest } from "./image-store.js";
+import { IMAGES_FILE, type NamedManifest } from "./image-store.ts";
 
 /**
  * Gives a store that was never opened the images that people imported into another one on the same disk, which may be in use. Blobs never change, so they

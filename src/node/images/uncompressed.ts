@@ -1,8 +1,8 @@
 import { pipeline, Readable, type Transform } from "node:stream";
 import * as zlib from "node:zlib";
-import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
-import type { ByteSource } from "./blob-store.js";
-import { beginsZstdFrame, ImageFormatError, ZstdFrames } from "./format/index.js";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.ts";
+import type { ByteSource } from "./blob-store.ts";
+import { beginsZstdFrame, ImageFormatError, ZstdFrames } from "./format/index.ts";
 
 const CHUNKS = { chunkSize: 128 * 1024 };
 const GZIP = Buffer.from([0x1f, 0x8b]);

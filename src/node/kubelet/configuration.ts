@@ -1,6 +1,6 @@
-import { LEASE_RENEW_MS, LEASE_SECONDS, PODS_MAX, STATUS_MS } from "./agent/limits.js";
-import { LOG_BYTES_MAX, LOG_FILES_MAX } from "./logs/index.js";
-import type { NodeContext } from "./pods/context.js";
+import { LEASE_RENEW_MS, LEASE_SECONDS, PODS_MAX, STATUS_MS } from "./agent/limits.ts";
+import { LOG_BYTES_MAX, LOG_FILES_MAX } from "./logs/index.ts";
+import type { NodeContext } from "./pods/context.ts";
 
 /** What is in force on a node, in the words of a KubeletConfiguration. */
 export const configurationOf = ({ dns, hostIp, logs, hasLogQuery }: NodeContext, port: number): object => ({

@@ -1,9 +1,9 @@
-import { EXPOSITION_TYPE, encodeJson, type Family, familiesText, gauge } from "../../lib/base/index.js";
-import { processFamilies } from "../../lib/host/process/index.js";
-import { configurationOf } from "./configuration.js";
-import type { NodeContext } from "./pods/context.js";
-import type { NodePods } from "./pods/pods.js";
-import type { NodeDocument } from "./server/runtime.js";
+import { EXPOSITION_TYPE, encodeJson, type Family, familiesText, gauge } from "../../lib/base/index.ts";
+import { processFamilies } from "../../lib/host/process/index.ts";
+import { configurationOf } from "./configuration.ts";
+import type { NodeContext } from "./pods/context.ts";
+import type { NodePods } from "./pods/pods.ts";
+import type { NodeDocument } from "./server/runtime.ts";
 import {
   cadvisorFamilies,
   KernelDetails,
@@ -12,7 +12,7 @@ import {
   scrapeErrorFamily,
   summaryOf,
   type UsageMeter,
-} from "./usage/index.js";
+} from "./usage/index.ts";
 
 export interface DocumentSources {
   readonly context: NodeContext;

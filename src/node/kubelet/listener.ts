@@ -1,5 +1,5 @@
-import { type Listener, type ListenerTls, listen } from "../../lib/http/index.js";
-import type { BodyErrors, Handle, ListenerLimits } from "../../lib/http/types.js";
+import { type Listener, type ListenerTls, listen } from "../../lib/http/index.ts";
+import type { BodyErrors, Handle, ListenerLimits } from "../../lib/http/types.ts";
 
 /** The kubelet has no limits of its own for most of these; ours fit the sockets and the memory of one process. */
 const LIMITS: ListenerLimits = {

@@ -1,1 +1,1 @@
-export { killNode, restartNode, startNode, stopNode, stopProcesses } from "./node-life.js";
+export { killNode, restartNode, startNode, stopNode, stopProcesses } from "./node-life.ts";

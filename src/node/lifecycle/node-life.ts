@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import type { ClusterFile, ComponentProcess } from "../../cluster/directory/index.js";
-import { findLiveSupervisor, listLiveProcesses, updateClusterFileUnlessDiskFull } from "../../cluster/directory/index.js";
-import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.js";
+import type { ClusterFile, ComponentProcess } from "../../cluster/directory/index.ts";
+import { findLiveSupervisor, listLiveProcesses, updateClusterFileUnlessDiskFull } from "../../cluster/directory/index.ts";
+import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.ts";
 import {
   containerNodes,
   endProcesses,
@@ -10,7 +10,7 @@ import {
   processPlans,
   removeLeftoverPods,
   startComponent,
-} from "../../cluster/processes/index.js";
+} from "../../cluster/processes/index.ts";
 
 // Starts, stops, kills and restarts the container nodes of a cluster that `trimast up` runs on this machine. A container node runs
 // real containers, unlike a simulated node. Each node is one process, and its containers keep running if only that process dies.
@@ -103,6 +103,6 @@ export async function stopProcesses(dataDir: string): Promise<void> {
  */
 export async function hasLeftoverPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
   // Import the container runtime lazily, so that clusters without container nodes do not load its code.
-  const { hasAbandonedPods } = await import("../containers/index.js");
+  const { hasAbandonedPods } = await import("../containers/index.ts");
   return hasAbandonedPods(resolve(dataDir, NODES_FOLDER, name));
 }

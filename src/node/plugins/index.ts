@@ -1,1 +1,1 @@
-export { type Announcement, type Plugin, type PluginKind, PluginRegistry, type PluginRegistryOptions } from "./registry.js";
+export { type Announcement, type Plugin, type PluginKind, PluginRegistry, type PluginRegistryOptions } from "./registry.ts";

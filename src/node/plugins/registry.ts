@@ -1,10 +1,10 @@
 import { type FSWatcher, watch } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import { type ServiceError, SocketCalls } from "../../lib/wire/calls/index.js";
-import { RegistrationService } from "../../lib/wire/gen/csi-registration.js";
-import { ANSWER_BYTES_MAX, CALL_MS_MAX, LOOK_MS, PLUGINS_MAX } from "./limits.js";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import { type ServiceError, SocketCalls } from "../../lib/wire/calls/index.ts";
+import { RegistrationService } from "../../lib/wire/gen/csi-registration.ts";
+import { ANSWER_BYTES_MAX, CALL_MS_MAX, LOOK_MS, PLUGINS_MAX } from "./limits.ts";
 
 /** A registered plugin. */
 export interface Plugin {

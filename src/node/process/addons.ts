@@ -1,8 +1,8 @@
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import { ADDONS_KEY, type Addon, INGRESS_CLASS, OPEN_PORTS_KEY, type PortReport } from "../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.js";
-import { isHollowClass } from "../kubelet/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import { ADDONS_KEY, type Addon, INGRESS_CLASS, OPEN_PORTS_KEY, type PortReport } from "../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log, pause } from "../../lib/host/index.ts";
+import { isHollowClass } from "../kubelet/index.ts";
 
 export interface NodeAddonsOptions {
   readonly client: RestClient;

@@ -1,7 +1,7 @@
-import { isForbidden, type RestClient, TransportError } from "../../kube/client/index.js";
-import { StatusError } from "../../kube/meta/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import { pause } from "../../lib/host/index.js";
+import { isForbidden, type RestClient, TransportError } from "../../kube/client/index.ts";
+import { StatusError } from "../../kube/meta/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import { pause } from "../../lib/host/index.ts";
 
 // A node may start before the control plane is up. These functions retry its first requests until the API server
 // responds, and fail early on errors that waiting cannot fix.

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { linkGroup, machineNetwork } from "../../networking/network/index.js";
-import { imageSocket, runtimeDirectory } from "../containers/index.js";
-import { isSocketListening } from "../images/service/index.js";
-import { removeMachineLeftovers } from "../kubelet/index.js";
-import { killNodePods } from "./end-pods.js";
-import { removeNodeNetworking } from "./traffic/leftovers.js";
+import { linkGroup, machineNetwork } from "../../networking/network/index.ts";
+import { imageSocket, runtimeDirectory } from "../containers/index.ts";
+import { isSocketListening } from "../images/service/index.ts";
+import { removeMachineLeftovers } from "../kubelet/index.ts";
+import { killNodePods } from "./end-pods.ts";
+import { removeNodeNetworking } from "./traffic/leftovers.ts";
 
 /**
  * Removes everything that stopped nodes have left on this machine: their pods, network rules, and other leftovers.

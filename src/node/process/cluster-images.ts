@@ -1,5 +1,5 @@
-import type { HttpsOptions } from "../../kube/client/index.js";
-import type { RegistryEndpoint } from "../images/index.js";
+import type { HttpsOptions } from "../../kube/client/index.ts";
+import type { RegistryEndpoint } from "../images/index.ts";
 
 /**
  * The masters serve the images that are named after any master's address. They also mirror other registries, for images that users pushed

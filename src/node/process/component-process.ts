@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { serveControl } from "../../cluster/control/index.js";
-import { watchForDirectoryRemoval } from "../../cluster/directory/index.js";
+import { serveControl } from "../../cluster/control/index.ts";
+import { watchForDirectoryRemoval } from "../../cluster/directory/index.ts";
 import {
   closeStrayDescriptors,
   exitUnlessRecorded,
@@ -9,19 +9,19 @@ import {
   type NodesArguments,
   type ProcessArguments,
   type ProcessMessage,
-} from "../../cluster/processes/index.js";
-import type { ChildProcessComponent } from "../../cluster/settings/index.js";
-import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
-import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.js";
-import type { OwnNodeArguments } from "./own-node.js";
+} from "../../cluster/processes/index.ts";
+import type { ChildProcessComponent } from "../../cluster/settings/index.ts";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
+import { createNodeLog } from "../../lib/host/node/index.ts";
+import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.ts";
+import type { OwnNodeArguments } from "./own-node.ts";
 
 /** Resolves or calls `ready` when the component works; it goes on until its process is ended. */
 type Start = (args: never, ready: () => void) => Promise<void>;
 
 /** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
 const STARTS: Readonly<Record<ChildProcessComponent, Start>> = {
-  "hollow nodes": async (args: NodesArguments, ready) => (await import("./index.js")).runNodes(args, ready),
+  "hollow nodes": async (args: NodesArguments, ready) => (await import("./index.ts")).runNodes(args, ready),
   "container node": startNode,
 };
 const OWN_NODE_FOLDER = "node";
@@ -30,7 +30,7 @@ const OWN_NODE_FOLDER = "node";
 async function startNode(args: OwnNodeArguments): Promise<void> {
   const root = join(dirname(args.kubeconfig), OWN_NODE_FOLDER);
   if (needsNamespaces()) return runInNamespaces(root, args.attached);
-  const { endPodsOf, runOwnNode } = await import("./index.js");
+  const { endPodsOf, runOwnNode } = await import("./index.ts");
   const place = { root, network: heldNetwork() };
   if (args.endsPods !== true) return runOwnNode(args, place);
   await endPodsOf(args, place);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Node, type PersistentVolume, type Pod, RESOURCES } from "../../kube/api/index.js";
+import { type Node, type PersistentVolume, type Pod, RESOURCES } from "../../kube/api/index.ts";
 import {
   changeOnce,
   type HttpsOptions,
@@ -8,8 +8,8 @@ import {
   isTooManyRequests,
   outcomeOf,
   type RestClient,
-} from "../../kube/client/index.js";
-import { withClient } from "./with-client.js";
+} from "../../kube/client/index.ts";
+import { withClient } from "./with-client.ts";
 
 const MIRROR = "kubernetes.io/config.mirror";
 const AGAIN_MS = 500;

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { ContainerRuntime } from "../containers/index.js";
-import { unmountBelow } from "../kubelet/index.js";
-import { removeTables } from "./traffic/table-name.js";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { ContainerRuntime } from "../containers/index.ts";
+import { unmountBelow } from "../kubelet/index.ts";
+import { removeTables } from "./traffic/table-name.ts";
 
 /** What a machine that loses power does to a node's pods. Its process was killed before. `folder`: the node's, absolute. */
 export async function killNodePods(folder: string, nodeNetwork: string | undefined): Promise<void> {

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile } from "../../cluster/directory/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { InformerFactory, type RestClient } from "../../kube/client/index.js";
-import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
-import type { NodeNetwork } from "../../networking/network/index.js";
+import { replaceFile } from "../../cluster/directory/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import { InformerFactory, type RestClient } from "../../kube/client/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import type { Clock, Log } from "../../lib/host/index.ts";
+import type { NodeNetwork } from "../../networking/network/index.ts";
 
 export interface EngineNetworkOptions {
   readonly client: RestClient;

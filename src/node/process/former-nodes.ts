@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
-import { deleteByName, isNotFound, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
-import { withClient } from "./with-client.js";
+import { type Node, type Pod, RESOURCES } from "../../kube/api/index.ts";
+import { deleteByName, isNotFound, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.ts";
+import { withClient } from "./with-client.ts";
 
 export interface FormerNodesOptions {
   readonly kubeconfig: string;

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
-import type { ProcessMessage } from "../../cluster/processes/index.js";
-import { DELEGATED_GROUP, groupStarter } from "../../lib/host/cgroups/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { signalChild, startProgram } from "../../lib/host/programs/index.js";
-import { takeTurn } from "../../networking/network/index.js";
-import { holdNamespaces, releaseNamespaces } from "../containers/held/index.js";
+import type { ProcessMessage } from "../../cluster/processes/index.ts";
+import { DELEGATED_GROUP, groupStarter } from "../../lib/host/cgroups/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { signalChild, startProgram } from "../../lib/host/programs/index.ts";
+import { takeTurn } from "../../networking/network/index.ts";
+import { holdNamespaces, releaseNamespaces } from "../containers/held/index.ts";
 
 /** Set for the process inside: file of the network namespace that its pods are joined to. */
 const NETWORK = "TRIMAST_NODE_NETWORK";

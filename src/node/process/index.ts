@@ -1,10 +1,10 @@
-import type { NodeGroup } from "../../cluster/directory/index.js";
-import type { NodesArguments } from "../../cluster/processes/index.js";
-import { VERSION } from "../../cluster/settings/index.js";
-import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
-import { selfSigned } from "../../lib/pki/index.js";
+import type { NodeGroup } from "../../cluster/directory/index.ts";
+import type { NodesArguments } from "../../cluster/processes/index.ts";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
+import { selfSigned } from "../../lib/pki/index.ts";
 import {
   type Access,
   ApiReviewAuthorizer,
@@ -18,12 +18,12 @@ import {
   type Stage,
   type StoredStages,
   serveNode,
-} from "../kubelet/index.js";
-import { watchKubeconfig } from "./identity/credentials.js";
-import { NodeKeyRotator } from "./identity/trust.js";
-import { ApiServerTracker } from "./masters.js";
-import { type Surroundings, surroundHollow } from "./surroundings.js";
-import { serveUsage } from "./usage.js";
+} from "../kubelet/index.ts";
+import { watchKubeconfig } from "./identity/credentials.ts";
+import { NodeKeyRotator } from "./identity/trust.ts";
+import { ApiServerTracker } from "./masters.ts";
+import { type Surroundings, surroundHollow } from "./surroundings.ts";
+import { serveUsage } from "./usage.ts";
 
 /** The nodes' own addresses do not exist; their endpoint is this machine's. */
 interface Endpoint {
@@ -128,21 +128,21 @@ async function serveEndpoint(
   return { ...server, trust: (next) => server.setTls({ ...tls, ca: next }) };
 }
 
-export { retryUntilReachable } from "./api-wait.js";
-export { drainNode, findStrandedClaims } from "./drain.js";
-export { deleteFormerNodes } from "./former-nodes.js";
-export { isSavedCertificateRefused, loadNodeCredentials, renewIfDue, switchApiServer } from "./identity/credentials.js";
-export { enrollNode } from "./identity/enroll.js";
-export { findPlace, type Place } from "./identity/join.js";
-export { computeCaPin, ensureBootstrapKubeconfig, isPinned } from "./identity/short-token.js";
-export { createBootstrapToken, kubeconfigText } from "./identity/token.js";
-export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
-export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";
-export { answeringAddresses, type ServiceAddress } from "./service-address.js";
-export { withClient } from "./with-client.js";
+export { retryUntilReachable } from "./api-wait.ts";
+export { drainNode, findStrandedClaims } from "./drain.ts";
+export { deleteFormerNodes } from "./former-nodes.ts";
+export { isSavedCertificateRefused, loadNodeCredentials, renewIfDue, switchApiServer } from "./identity/credentials.ts";
+export { enrollNode } from "./identity/enroll.ts";
+export { findPlace, type Place } from "./identity/join.ts";
+export { computeCaPin, ensureBootstrapKubeconfig, isPinned } from "./identity/short-token.ts";
+export { createBootstrapToken, kubeconfigText } from "./identity/token.ts";
+export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.ts";
+export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.ts";
+export { answeringAddresses, type ServiceAddress } from "./service-address.ts";
+export { withClient } from "./with-client.ts";
 
 /**
  * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It
  * runs as root, and rejects if a node's process is still running. The nodes' files are left for `removeNodes` to delete.
  */
-export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).cleanUpStoppedNodes(root);
+export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.ts")).cleanUpStoppedNodes(root);

@@ -1,17 +1,17 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
-import { VERSION } from "../../cluster/settings/index.js";
-import { ClientMetrics, componentTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import { ADDONS, type Addon, KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
-import { hasIpv6, linkGroup, machineNetwork } from "../../networking/network/index.js";
-import type { ContainerRuntime, ContainerRuntimeOptions } from "../containers/index.js";
-import type { CriApi } from "../cri/api/index.js";
-import { RemoteCri } from "../cri/client/index.js";
-import type { CriServer } from "../cri/server/index.js";
-import { claimsFolder } from "../kubelet/claims/folder/index.js";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { ClientMetrics, componentTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import { ADDONS, type Addon, KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
+import { hasIpv6, linkGroup, machineNetwork } from "../../networking/network/index.ts";
+import type { ContainerRuntime, ContainerRuntimeOptions } from "../containers/index.ts";
+import type { CriApi } from "../cri/api/index.ts";
+import { RemoteCri } from "../cri/client/index.ts";
+import type { CriServer } from "../cri/server/index.ts";
+import { claimsFolder } from "../kubelet/claims/folder/index.ts";
 import {
   ApiReviewAuthorizer,
   type Kubelet,
@@ -20,21 +20,21 @@ import {
   startKubelet,
   USUAL_ROOT,
   unmountBelow,
-} from "../kubelet/index.js";
-import { NodeAddons } from "./addons.js";
-import { retryUntilReachable, waitForApiReady } from "./api-wait.js";
-import { clusterMirrors } from "./cluster-images.js";
-import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
-import { CertificateMetrics } from "./identity/certificate-metrics.js";
-import { loadNodeCredentials, startCredentialRenewal, wrapUnauthorizedError } from "./identity/credentials.js";
-import { NodeKeyRotator } from "./identity/trust.js";
-import { ApiServerTracker } from "./masters.js";
-import { claimNodeDirectory } from "./node-folder.js";
-import { startProcessAnnotations } from "./process-annotations.js";
-import { reservedMasterPorts } from "./reserved-ports.js";
-import { ServingCertificate } from "./serving.js";
-import type { NodeNetworkingOptions } from "./traffic/options.js";
-import type { Traffic } from "./traffic/traffic.js";
+} from "../kubelet/index.ts";
+import { NodeAddons } from "./addons.ts";
+import { retryUntilReachable, waitForApiReady } from "./api-wait.ts";
+import { clusterMirrors } from "./cluster-images.ts";
+import { ensureEngineNetwork, otherProxy } from "./engine-network.ts";
+import { CertificateMetrics } from "./identity/certificate-metrics.ts";
+import { loadNodeCredentials, startCredentialRenewal, wrapUnauthorizedError } from "./identity/credentials.ts";
+import { NodeKeyRotator } from "./identity/trust.ts";
+import { ApiServerTracker } from "./masters.ts";
+import { claimNodeDirectory } from "./node-folder.ts";
+import { startProcessAnnotations } from "./process-annotations.ts";
+import { reservedMasterPorts } from "./reserved-ports.ts";
+import { ServingCertificate } from "./serving.ts";
+import type { NodeNetworkingOptions } from "./traffic/options.ts";
+import type { Traffic } from "./traffic/traffic.ts";
 
 /** Where tools expect a node that does not say otherwise. */
 const KUBELET_PORT = 10_250;
@@ -130,8 +130,8 @@ async function openRuntime(
   if (options.directory.includes(","))
     throw new Error(`runc accepts no comma in ${options.directory}: choose another directory for the node`);
   // Loaded for those that use it.
-  const { ContainerRuntime } = await import("../containers/index.js");
-  const { NoRoomError, seedImages } = await import("../images/index.js");
+  const { ContainerRuntime } = await import("../containers/index.ts");
+  const { NoRoomError, seedImages } = await import("../images/index.ts");
   const unseeded = ({ message }: Error): void => log.warn("cannot take over images from another node", { why: message });
   for (const from of choice.importedAt ?? []) await seedImages(join(options.directory, "images"), from).catch(unseeded);
   // Under disk pressure a node may have removed all of its images, and must still start.
@@ -279,8 +279,8 @@ async function engineTraffic(
 }
 
 /** Loaded for those that use it. */
-const loadTraffic = () => import("./traffic/index.js");
-const loadServer = () => import("../cri/server/index.js");
+const loadTraffic = () => import("./traffic/index.ts");
+const loadServer = () => import("../cri/server/index.ts");
 const carryTraffic = async (options: NodeNetworkingOptions): Promise<Traffic> => (await loadTraffic()).carryTraffic(options);
 /** For `crictl`. */
 const serveRuntime = async (cri: CriApi, path: string): Promise<CriServer> => (await loadServer()).serveCri(cri, path);

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile } from "../../cluster/directory/index.js";
-import { isLoopback } from "../../cluster/settings/index.js";
-import { type EndpointSlice, RESOURCES } from "../../kube/api/index.js";
-import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.js";
-import { FRONT_ANNOTATION } from "../../kube/meta/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
+import { replaceFile } from "../../cluster/directory/index.ts";
+import { isLoopback } from "../../cluster/settings/index.ts";
+import { type EndpointSlice, RESOURCES } from "../../kube/api/index.ts";
+import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.ts";
+import { FRONT_ANNOTATION } from "../../kube/meta/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
 
 const CACHE_FILE = "masters.json";
 

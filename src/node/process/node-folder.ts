@@ -1,6 +1,6 @@
 import { chmodSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { takeFolder, useNodeUmask } from "../../lib/host/folders/index.js";
+import { takeFolder, useNodeUmask } from "../../lib/host/folders/index.ts";
 
 /** What people, drivers and the restoration of a backup put there before a node starts for the first time. */
 const PREPARED = ["manifests", "plugins", "plugins_registry", "device-plugins", "claims"];

@@ -1,11 +1,11 @@
 import { dirname, join, resolve } from "node:path";
-import { readClusterFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { ProcessArguments } from "../../cluster/processes/index.js";
-import { containerNodeNames } from "../../cluster/processes/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
-import { deleteFormerNodes } from "./former-nodes.js";
-import { runKubelet } from "./kubelet.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import type { ProcessArguments } from "../../cluster/processes/index.ts";
+import { containerNodeNames } from "../../cluster/processes/index.ts";
+import { createNodeLog } from "../../lib/host/node/index.ts";
+import { deleteFormerNodes } from "./former-nodes.ts";
+import { runKubelet } from "./kubelet.ts";
 
 export interface OwnNodeArguments extends ProcessArguments {
   /** Archives of images that pods may use. */
@@ -62,7 +62,7 @@ export async function runOwnNode(args: OwnNodeArguments, place: OwnNodePlace): P
 /** After the node's process was killed, as its machine would have been. */
 export async function endPodsOf({ kubeconfig, number = 1 }: OwnNodeArguments, { root, network }: OwnNodePlace): Promise<void> {
   // Loaded for those that use it.
-  const { killNodePods } = await import("./end-pods.js");
+  const { killNodePods } = await import("./end-pods.ts");
   await killNodePods(resolve(root, nameOf(kubeconfig, number)), network);
 }
 const nameOf = (kubeconfig: string, number: number): string => containerNodeNames(dirname(kubeconfig), number)[number - 1] as string;

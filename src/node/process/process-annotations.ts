@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { NODE_ANNOTATIONS, WORKER_VARIABLE } from "../../cluster/processes/index.js";
-import { VERSION } from "../../cluster/settings/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import type { InformerFactory, InformerFactoryOptions } from "../../kube/client/index.js";
-import { DelayedTask } from "../../lib/host/index.js";
+import { NODE_ANNOTATIONS, WORKER_VARIABLE } from "../../cluster/processes/index.ts";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import type { InformerFactory, InformerFactoryOptions } from "../../kube/client/index.ts";
+import { DelayedTask } from "../../lib/host/index.ts";
 
 const RESYNC_INTERVAL_MS = 5_000;
 const CLEANUP_TIMEOUT_MS = 1_000;

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { clusterFilePath, readClusterFile } from "../../cluster/directory/index.js";
-import { portsOfCluster } from "../../cluster/processes/index.js";
-import type { ReservedPorts } from "../../networking/network/index.js";
+import { clusterFilePath, readClusterFile } from "../../cluster/directory/index.ts";
+import { portsOfCluster } from "../../cluster/processes/index.ts";
+import type { ReservedPorts } from "../../networking/network/index.ts";
 
 /**
  * Returns a function that lists the ports of the masters (control-plane processes) on this node's machine, which the

@@ -1,9 +1,9 @@
 import { networkInterfaces } from "node:os";
-import { type Node, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
-import { readKubeconfig } from "../../kube/client/index.js";
-import { isHollowNode } from "../../kube/meta/index.js";
-import { type AddressAndPort, machineNetwork } from "../../networking/network/index.js";
-import { withClient } from "./with-client.js";
+import { type Node, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.ts";
+import { readKubeconfig } from "../../kube/client/index.ts";
+import { isHollowNode } from "../../kube/meta/index.ts";
+import { type AddressAndPort, machineNetwork } from "../../networking/network/index.ts";
+import { withClient } from "./with-client.ts";
 
 export interface ServiceAddress {
   /** Name of the service's port. */

@@ -1,10 +1,10 @@
 import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
-import type { CertificateSigningRequest } from "../../kube/api/index.js";
-import { isForbidden, type RestClient } from "../../kube/client/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
-import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.js";
-import { certificateFiles, nodeSubject, type Pair, remainingLifetimeFraction, requestCertificate } from "./identity/certificates.js";
+import type { CertificateSigningRequest } from "../../kube/api/index.ts";
+import { isForbidden, type RestClient } from "../../kube/client/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.ts";
+import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.ts";
+import { certificateFiles, nodeSubject, type Pair, remainingLifetimeFraction, requestCertificate } from "./identity/certificates.ts";
 
 const KEPT = certificateFiles("serving");
 /** As for the node's other certificate. */

@@ -1,5 +1,5 @@
-import type { HollowAddressesOptions } from "../../control-plane/cloud/index.js";
-import { hollowVolumeBackend, startProvisioner } from "../kubelet/index.js";
+import type { HollowAddressesOptions } from "../../control-plane/cloud/index.ts";
+import { hollowVolumeBackend, startProvisioner } from "../kubelet/index.ts";
 
 export interface Surroundings {
   stop(): Promise<void>;
@@ -8,7 +8,7 @@ export interface Surroundings {
 /** What a cluster has beside its control plane, for one whose nodes are hollow: volumes for claims, and addresses for load balancers. */
 export async function surroundHollow(options: HollowAddressesOptions, isOwnNode: (name: string) => boolean): Promise<Surroundings> {
   // Loaded when the nodes are ready.
-  const { startHollowAddresses } = await import("../../control-plane/cloud/index.js");
+  const { startHollowAddresses } = await import("../../control-plane/cloud/index.ts");
   const parts = [
     await startProvisioner({ ...options, backend: hollowVolumeBackend(isOwnNode), hollow: true }),
     startHollowAddresses(options),

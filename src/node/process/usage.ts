@@ -1,9 +1,9 @@
-import type { Pod } from "../../kube/api/index.js";
-import { type ApiServers, componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
-import { selfSigned } from "../../lib/pki/index.js";
-import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../kubelet/index.js";
-import { watchKubeconfig } from "./identity/credentials.js";
+import type { Pod } from "../../kube/api/index.ts";
+import { type ApiServers, componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.ts";
+import { selfSigned } from "../../lib/pki/index.ts";
+import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../kubelet/index.ts";
+import { watchKubeconfig } from "./identity/credentials.ts";
 
 export interface UsageEndpoint {
   readonly host: string;

@@ -1,4 +1,4 @@
-import type { IncomingRequest } from "../../lib/http/types.js";
+import type { IncomingRequest } from "../../lib/http/types.ts";
 
 /**
  * Whether the client may send such a request. The API server looked at the path alone; a request that means other repositories too, or instead, is

@@ -1,15 +1,15 @@
-import type { HttpResponse, IncomingRequest } from "../../lib/http/types.js";
-import { type Digest, isDigest, isRepository } from "../images/format/index.js";
-import type { BlobStore } from "../images/index.js";
-import type { Asked } from "./access.js";
-import type { BlobRecord, Catalog } from "./catalog/index.js";
-import type { Copies } from "./copies.js";
-import { Refusal } from "./errors.js";
-import type { Holdings } from "./holdings.js";
-import { GRACE_MS } from "./maintenance.js";
-import { bodyOf, empty, headOnly, queryOf, rangeOf, streamedFrom } from "./responses.js";
-import { PREFIX, type Route } from "./route.js";
-import type { Uploads } from "./uploads.js";
+import type { HttpResponse, IncomingRequest } from "../../lib/http/types.ts";
+import { type Digest, isDigest, isRepository } from "../images/format/index.ts";
+import type { BlobStore } from "../images/index.ts";
+import type { Asked } from "./access.ts";
+import type { BlobRecord, Catalog } from "./catalog/index.ts";
+import type { Copies } from "./copies.ts";
+import { Refusal } from "./errors.ts";
+import type { Holdings } from "./holdings.ts";
+import { GRACE_MS } from "./maintenance.ts";
+import { bodyOf, empty, headOnly, queryOf, rangeOf, streamedFrom } from "./responses.ts";
+import { PREFIX, type Route } from "./route.ts";
+import type { Uploads } from "./uploads.ts";
 
 export interface BlobParts {
   readonly name: string;

@@ -1,13 +1,13 @@
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
-import type { Bytes } from "../../lib/base/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { type ClientTls, HttpClient } from "../../lib/http/index.js";
-import type { Digest } from "../images/format/index.js";
-import type { BlobStore } from "../images/index.js";
-import type { BlobRecord, Catalog } from "./catalog/index.js";
-import { Refusal } from "./errors.js";
-import { copyPath } from "./route.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { type ClientTls, HttpClient } from "../../lib/http/index.ts";
+import type { Digest } from "../images/format/index.ts";
+import type { BlobStore } from "../images/index.ts";
+import type { BlobRecord, Catalog } from "./catalog/index.ts";
+import { Refusal } from "./errors.ts";
+import { copyPath } from "./route.ts";
 
 /** An acknowledged blob lies on so many disks, or on all if there are fewer masters. */
 export const COPIES = 2;

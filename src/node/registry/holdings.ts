@@ -1,5 +1,5 @@
-import { type Digest, decodeManifest } from "../images/format/index.js";
-import type { Catalog } from "./catalog/index.js";
+import { type Digest, decodeManifest } from "../images/format/index.ts";
+import type { Catalog } from "./catalog/index.ts";
 
 /** Manifests whose blobs are remembered: a manifest never changes below its digest. */
 const REMEMBERED_MAX = 5_000;

@@ -1,1 +1,1 @@
-export { Registry, type RegistryOptions } from "./registry.js";
+export { Registry, type RegistryOptions } from "./registry.ts";

@@ -1,9 +1,9 @@
 import { stat } from "node:fs/promises";
-import { type Digest, decodeManifest } from "../images/format/index.js";
-import { type BlobStore, LoopYielder } from "../images/index.js";
-import type { Catalog } from "./catalog/index.js";
-import { COPIES, type Copies } from "./copies.js";
-import { PREFIX } from "./route.js";
+import { type Digest, decodeManifest } from "../images/format/index.ts";
+import { type BlobStore, LoopYielder } from "../images/index.ts";
+import type { Catalog } from "./catalog/index.ts";
+import { COPIES, type Copies } from "./copies.ts";
+import { PREFIX } from "./route.ts";
 
 /** Blobs come before the manifest that names them, and clients may send them long before. */
 export const GRACE_MS = 60 * 60_000;

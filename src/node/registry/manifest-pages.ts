@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
-import type { Bytes } from "../../lib/base/index.js";
-import type { HttpResponse, IncomingRequest } from "../../lib/http/types.js";
-import { type Digest, decodeManifest, isDigest, isForeign, isTag, MANIFEST_BYTES_MAX, manifestType } from "../images/format/index.js";
-import type { Asked } from "./access.js";
-import type { Catalog } from "./catalog/index.js";
-import { Refusal } from "./errors.js";
-import type { Holdings } from "./holdings.js";
-import { bodyOf, bytes, empty, json, queryOf } from "./responses.js";
-import { PREFIX } from "./route.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../lib/http/types.ts";
+import { type Digest, decodeManifest, isDigest, isForeign, isTag, MANIFEST_BYTES_MAX, manifestType } from "../images/format/index.ts";
+import type { Asked } from "./access.ts";
+import type { Catalog } from "./catalog/index.ts";
+import { Refusal } from "./errors.ts";
+import type { Holdings } from "./holdings.ts";
+import { bodyOf, bytes, empty, json, queryOf } from "./responses.ts";
+import { PREFIX } from "./route.ts";
 
 const LIST_MAX = 1000;
 

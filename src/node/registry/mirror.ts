@@ -4,11 +4,11 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough, type Readable } from "node:stream";
-import type { Bytes } from "../../lib/base/index.js";
-import { type Digest, hexOf, isDigest, MANIFEST_BYTES_MAX, MANIFEST_TYPES, manifestType } from "../images/format/index.js";
-import { BlobStore, openRepository, type RegistryClientOptions, readBody, registryUrl } from "../images/index.js";
-import type { StoredManifest } from "./catalog/index.js";
-import { Refusal } from "./errors.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { type Digest, hexOf, isDigest, MANIFEST_BYTES_MAX, MANIFEST_TYPES, manifestType } from "../images/format/index.ts";
+import { BlobStore, openRepository, type RegistryClientOptions, readBody, registryUrl } from "../images/index.ts";
+import type { StoredManifest } from "./catalog/index.ts";
+import { Refusal } from "./errors.ts";
 
 export interface MirrorOptions extends Pick<RegistryClientOptions, "retryDelayMs"> {
   readonly directory: string;

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
-import { type Bytes, utf8 } from "../../lib/base/index.js";
-import { streamed } from "../../lib/http/index.js";
-import type { Headers, HttpResponse, IncomingRequest } from "../../lib/http/types.js";
+import { type Bytes, utf8 } from "../../lib/base/index.ts";
+import { streamed } from "../../lib/http/index.ts";
+import type { Headers, HttpResponse, IncomingRequest } from "../../lib/http/types.ts";
 
 export const VERSION: readonly (readonly [string, string])[] = [["docker-distribution-api-version", "registry/2.0"]];
 type Fields = readonly (readonly [string, string])[];

@@ -1,4 +1,4 @@
-import { type Digest, isDigest, isRepository } from "../images/format/index.js";
+import { type Digest, isDigest, isRepository } from "../images/format/index.ts";
 
 /** What a path of the distribution API names. */
 export type Route =

@@ -4,9 +4,9 @@ import { mkdir, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { Bytes } from "../../lib/base/index.js";
-import { DiskRoom, NoRoomError } from "../images/index.js";
-import { Refusal } from "./errors.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { DiskRoom, NoRoomError } from "../images/index.ts";
+import { Refusal } from "./errors.ts";
 
 const UPLOADS_MAX = 100;
 /** An upload without requests for this long is removed. */

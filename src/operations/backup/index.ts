@@ -1,2 +1,2 @@
-export { type SavedBackup, type SaveOptions, saveBackup } from "./save.js";
-export { throwVolumesError, volumePath } from "./volumes.js";
+export { type SavedBackup, type SaveOptions, saveBackup } from "./save.ts";
+export { throwVolumesError, volumePath } from "./volumes.ts";

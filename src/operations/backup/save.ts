@@ -1,9 +1,9 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { buildClusterBackup, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
-import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.js";
-import { OperationError } from "../base/index.js";
-import { hasPushedImages, type SavedVolumes, saveVolumes } from "./volumes.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { isSpecialFile } from "../../lib/host/folders/index.ts";
+import { buildClusterBackup, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.ts";
+import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.ts";
+import { OperationError } from "../base/index.ts";
+import { hasPushedImages, type SavedVolumes, saveVolumes } from "./volumes.ts";
 
 export interface SaveOptions {
   readonly store: Pick<EtcdApi, "snapshot">;

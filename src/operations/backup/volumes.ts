@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { claimsFolder, type LocalVolume, localVolumes, masterDirectory, readClusterFile } from "../../cluster/directory/index.js";
-import { ProgramError } from "../../lib/host/programs/index.js";
-import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
-import { OperationError } from "../base/index.js";
+import { claimsFolder, type LocalVolume, localVolumes, masterDirectory, readClusterFile } from "../../cluster/directory/index.ts";
+import { ProgramError } from "../../lib/host/programs/index.ts";
+import { checksumOf, volumesBackupPath } from "../../master/backups/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // The data of local PersistentVolumes is in the data directory and not in the store, so `trimast snapshot save`
 // archives it separately.
@@ -27,7 +27,7 @@ export async function saveVolumes(snapshot: string, dataDir: string, shouldArchi
   if (volumes.length === 0) return { kind: "none" };
   if (!shouldArchive) return { kind: "leftOut", volumes };
   const file = volumesBackupPath(snapshot);
-  const { archiveVolumes } = await import("../../node/containers/index.js");
+  const { archiveVolumes } = await import("../../node/containers/index.ts");
   // The archive records the snapshot's checksum, which identifies the snapshot that it belongs to.
   const { bytes, isChanged } = await archiveVolumes(file, pathsToArchive(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);
   return { kind: "saved", volumes, file, bytes, isChanged };
@@ -53,7 +53,7 @@ export function hasPushedImages(dataDir: string): boolean {
 
 /** Rethrows a failure to read or archive the volumes as an OperationError, and any other error unchanged. */
 export async function throwVolumesError(error: unknown): Promise<never> {
-  const { VolumesUnreadable } = await import("../../node/containers/index.js");
+  const { VolumesUnreadable } = await import("../../node/containers/index.ts");
   if (error instanceof VolumesUnreadable || error instanceof ProgramError)
     throw new OperationError("volumesFailed", error.message, { cause: error });
   throw error;

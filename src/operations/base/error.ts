@@ -1,4 +1,4 @@
-import type { Fix } from "../../cluster/settings/index.js";
+import type { Fix } from "../../cluster/settings/index.ts";
 
 /** The reason why an operation failed. The CLI maps each reason to an error code, an explanation and a default suggested fix. */
 export type Reason =

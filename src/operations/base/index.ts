@@ -1,2 +1,2 @@
-export { OperationError, type Reason } from "./error.js";
-export type { Report, Warning } from "./events.js";
+export { OperationError, type Reason } from "./error.ts";
+export type { Report, Warning } from "./events.ts";

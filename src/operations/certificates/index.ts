@@ -1,1 +1,1 @@
-export { type IssuedCertificates, type IssueOptions, issueCertificates } from "./issue.js";
+export { type IssuedCertificates, type IssueOptions, issueCertificates } from "./issue.ts";

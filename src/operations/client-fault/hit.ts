@@ -1,9 +1,9 @@
-import { processState, signal as sendSignal } from "../../cluster/directory/index.js";
-import { type ClusterView, endClientFault, listClientFaults, pause } from "../../cluster/members/index.js";
-import type { FaultView } from "../../faults/table/index.js";
-import { getProcessRef, type ProcessRef } from "../../lib/host/process/index.js";
-import { OperationError } from "../base/index.js";
-import { observeLocalCluster } from "../observe/index.js";
+import { processState, signal as sendSignal } from "../../cluster/directory/index.ts";
+import { type ClusterView, endClientFault, listClientFaults, pause } from "../../cluster/members/index.ts";
+import type { FaultView } from "../../faults/table/index.ts";
+import { getProcessRef, type ProcessRef } from "../../lib/host/process/index.ts";
+import { OperationError } from "../base/index.ts";
+import { observeLocalCluster } from "../observe/index.ts";
 
 // Some faults of `trimast fault` kill the client or the Raft leader right after one of the client's writes is
 // committed. The masters hold back the response to that write and count it as a hit. This module waits for the hit and

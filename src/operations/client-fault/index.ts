@@ -1,1 +1,1 @@
-export { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "./hit.js";
+export { findTargetProcess, killTargetProcess, runOnFaultHit, type TargetProcess } from "./hit.ts";

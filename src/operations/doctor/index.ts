@@ -1,1 +1,1 @@
-export { diagnose } from "./probes.js";
+export { diagnose } from "./probes.ts";

@@ -1,8 +1,8 @@
 import { get, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
-import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { type AdmitSocket, createLocalUserFilter, testOwnConnection } from "../../lib/host/node/index.js";
+import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { type AdmitSocket, createLocalUserFilter, testOwnConnection } from "../../lib/host/node/index.ts";
 
 const RESPONSE_MS_MAX = 5_000;
 const FORBIDDEN = 403;

@@ -3,16 +3,16 @@ import { closeSync, existsSync, fdatasyncSync, mkdtempSync, openSync, rmSync, st
 import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
-import { clusterFilePath, detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import { RunsInOtherContainer } from "../../cluster/lock/index.js";
-import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, listAlarms, statusOf } from "../../cluster/members/index.js";
-import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.js";
-import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.js";
-import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.js";
-import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
-import { withApiState } from "../observe/api/index.js";
-import { observeWholeCluster } from "../observe/index.js";
-import { findLocalUserWarnings } from "./local-users.js";
+import { clusterFilePath, detectClusterKind, isRemoteMaster, listLiveMasters, readClusterFile } from "../../cluster/directory/index.ts";
+import { RunsInOtherContainer } from "../../cluster/lock/index.ts";
+import { type ClusterView, findApiProblems, findComponentProblems, isHealthy, listAlarms, statusOf } from "../../cluster/members/index.ts";
+import { describePortOwner, findPortsInUse, ownerOfPort } from "../../cluster/processes/index.ts";
+import { advise, type ClusterSpec, defaultClusterSpec, VERSION } from "../../cluster/settings/index.ts";
+import { classifyWriteFailure, existingFolder } from "../../lib/host/folders/index.ts";
+import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.ts";
+import { withApiState } from "../observe/api/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
+import { findLocalUserWarnings } from "./local-users.ts";
 
 // Implements the checks of `trimast doctor`, which reports whether this machine can run masters (control-plane processes) and containers.
 
@@ -49,7 +49,7 @@ export async function diagnose({ dataDir, env }: DoctorOptions): Promise<readonl
 
 /** Missing support for containers is only a warning, because the masters can run without it. */
 async function checkContainerSupport(): Promise<readonly Finding[]> {
-  const { checkMachine } = await import("../../node/containers/index.js");
+  const { checkMachine } = await import("../../node/containers/index.ts");
   const checks = await checkMachine();
   const passed = checks.filter(({ level }) => level === "ok").map(({ text }) => text);
   const findings = passed.length === 0 ? [] : [ok(`for containers: ${passed.join(", ")}`)];

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findProgram, runProgram, startProgram, tryProgram, waitForEnd } from "../../lib/host/programs/index.js";
-import { fullName } from "../../node/images/index.js";
-import { OperationError } from "../base/index.js";
+import { findProgram, runProgram, startProgram, tryProgram, waitForEnd } from "../../lib/host/programs/index.ts";
+import { fullName } from "../../node/images/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // `trimast image build` runs an installed image builder, and exports the result as archives that are then imported into
 // the cluster's nodes.

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { openArchiveFile } from "../../node/images/index.js";
-import type { NodeImage, NodeImages } from "../../node/images/service/index.js";
+import { openArchiveFile } from "../../node/images/index.ts";
+import type { NodeImage, NodeImages } from "../../node/images/service/index.ts";
 
 export interface ImportOptions {
   /** A stream with an archive, or the path of an archive or of an OCI image layout. */

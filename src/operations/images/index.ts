@@ -1,3 +1,3 @@
-export { buildImages, chooseEngine, ENGINES, type Engine } from "./build.js";
-export { importArchive } from "./import.js";
-export { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "./nodes.js";
+export { buildImages, chooseEngine, ENGINES, type Engine } from "./build.ts";
+export { importArchive } from "./import.ts";
+export { findNodes, type LocalNode, type NodeLocation, needsUserNamespace, withImages } from "./nodes.ts";

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { imageSocket, openStoppedImages, runtimeDirectory } from "../../node/containers/index.js";
-import { isSocketListening, type NodeImages, remoteImages } from "../../node/images/service/index.js";
-import { OperationError } from "../base/index.js";
+import { imageSocket, openStoppedImages, runtimeDirectory } from "../../node/containers/index.ts";
+import { isSocketListening, type NodeImages, remoteImages } from "../../node/images/service/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // The `trimast image` commands work on the image stores of the nodes on this machine. This module finds those nodes,
 // and opens their stores whether or not they are running.

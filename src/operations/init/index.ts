@@ -1,1 +1,1 @@
-export { type InitEvent, initMachine } from "./init.js";
+export { type InitEvent, initMachine } from "./init.ts";

@@ -9,12 +9,12 @@ import {
   readMachineFile,
   replaceFile,
   writeMachineFile,
-} from "../../cluster/directory/index.js";
-import { type ClusterSpec, DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { buildMasterSpec, MACHINE_LIMITS, settingsPath, withSettingsFile } from "../../master/machine/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { type ClusterSpec, DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { buildMasterSpec, MACHINE_LIMITS, settingsPath, withSettingsFile } from "../../master/machine/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
   alreadySetUpError,
   bootstrapCluster,
@@ -29,9 +29,9 @@ import {
   throwIfUninstalling,
   validateMachineSettingsFile,
   virtualIpSettings,
-} from "../machine/index.js";
-import { validateReferencedFiles } from "../start/index.js";
-import type { JoinCommand } from "../tokens/index.js";
+} from "../machine/index.ts";
+import { validateReferencedFiles } from "../start/index.ts";
+import type { JoinCommand } from "../tokens/index.ts";
 
 // `trimast init` sets up a machine to run a master (a control-plane process). The master's settings have two layers: the initial settings
 // in machine.json, and the operator's settings.yaml, which overrides them. Both files are in the data directory.

@@ -7,14 +7,14 @@ import {
   readStartRecord,
   replaceFile,
   writeMachineFile,
-} from "../../cluster/directory/index.js";
-import { installSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import type { HttpsOptions } from "../../kube/client/index.js";
-import { hexId, omitUndefined } from "../../lib/base/index.js";
-import { type JoinToken, type MasterJoinResponse, settingsPath, type WorkerJoinResponse } from "../../master/machine/index.js";
-import { enrollNode } from "../../node/process/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { installSharedKeys, prepareCertificates } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import type { HttpsOptions } from "../../kube/client/index.ts";
+import { hexId, omitUndefined } from "../../lib/base/index.ts";
+import { type JoinToken, type MasterJoinResponse, settingsPath, type WorkerJoinResponse } from "../../master/machine/index.ts";
+import { enrollNode } from "../../node/process/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
   readLastSpec,
   readLocalMaster,
@@ -22,11 +22,11 @@ import {
   resolveCheckedSettings,
   throwIfPortsInUse,
   throwIfSettingsUnusable,
-} from "../machine/index.js";
-import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
-import { validateNewlyReferencedFiles } from "../start/index.js";
-import { type JoinEndpoint, sendJoinRequest } from "./inviter.js";
-import { checkSecuritySettingsForJoin } from "./protections.js";
+} from "../machine/index.ts";
+import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.ts";
+import { validateNewlyReferencedFiles } from "../start/index.ts";
+import { type JoinEndpoint, sendJoinRequest } from "./inviter.ts";
+import { checkSecuritySettingsForJoin } from "./protections.ts";
 
 // These are the steps of `trimast join` that contact the cluster and change the data directory. A machine joins either as a worker, or
 // to run a master (a control-plane process with a store member).
@@ -90,7 +90,7 @@ export async function joinAsMaster(
   report: Report<JoinStepEvent>,
 ): Promise<MachineFile> {
   const { name, address } = newMachineFile;
-  const { resetToNewMember } = await import("../member-data/index.js");
+  const { resetToNewMember } = await import("../member-data/index.ts");
   const memberDirectory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(memberDirectory);
   const previousMachineFile = readMachineFileIfMaster(dataDir);
@@ -149,7 +149,7 @@ function withRetrySecret(machine: MachineFile, retrySecret: string): MachineFile
  * vote twice.
  */
 async function findUsableMemberId(directory: string): Promise<string | undefined> {
-  const { readStoredIds } = await import("../member-data/index.js");
+  const { readStoredIds } = await import("../member-data/index.ts");
   const ids = await readStoredIds(directory);
   if (ids === undefined) return undefined;
   // A member records each start outside its directory. If it has started before but has no WAL now, the WAL was lost.

@@ -1,3 +1,3 @@
-export { parseServer } from "./inviter.js";
-export { type JoinEvent, type JoinOptions, joinMachine } from "./join.js";
-export { type ReconnectResult, reconnectMachine } from "./reconnect.js";
+export { parseServer } from "./inviter.ts";
+export { type JoinEvent, type JoinOptions, joinMachine } from "./join.ts";
+export { type ReconnectResult, reconnectMachine } from "./reconnect.ts";

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { connect, isIP } from "node:net";
-import { JOIN_PATH } from "../../cluster/directory/index.js";
-import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.js";
-import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
-import { parseHostAndPort } from "../../lib/base/index.js";
-import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.js";
-import { ensureBootstrapKubeconfig, withClient } from "../../node/process/index.js";
-import { OperationError } from "../base/index.js";
-import { inTemporaryDirectory } from "../machine/index.js";
+import { JOIN_PATH } from "../../cluster/directory/index.ts";
+import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.ts";
+import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.ts";
+import { parseHostAndPort } from "../../lib/base/index.ts";
+import { httpsUrl, type JoinRequest, type JoinToken, MACHINE_LIMITS } from "../../master/machine/index.ts";
+import { ensureBootstrapKubeconfig, withClient } from "../../node/process/index.ts";
+import { OperationError } from "../base/index.ts";
+import { inTemporaryDirectory } from "../machine/index.ts";
 
 // This is the client side of the `trimast join` protocol: it connects to an existing master (the inviter), verifies
 // its CA against the hash in the token, and sends the join request.

@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { isRemovedMaster, MACHINE_FORMAT, type MachineFile, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
-import type { ClusterView } from "../../cluster/members/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { readKubeconfig } from "../../kube/client/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { type JoinToken, listLocalAddresses } from "../../master/machine/index.js";
-import { computeCaPin, isSavedCertificateRefused } from "../../node/process/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
+import { isRemovedMaster, MACHINE_FORMAT, type MachineFile, readClusterFile, readMachineFile } from "../../cluster/directory/index.ts";
+import type { ClusterView } from "../../cluster/members/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { readKubeconfig } from "../../kube/client/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { type JoinToken, listLocalAddresses } from "../../master/machine/index.ts";
+import { computeCaPin, isSavedCertificateRefused } from "../../node/process/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
   alreadySetUpError,
   chooseMachineSetup,
@@ -19,11 +19,11 @@ import {
   throwIfSetupDiffers,
   throwIfUninstalling,
   waitForVoters,
-} from "../machine/index.js";
-import { joinKubeconfigPath, nodeRoot, readServiceProcesses, throwIfServiceInOtherContainer } from "../service/index.js";
-import { deleteToken } from "../tokens/index.js";
-import { enrollWorker, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.js";
-import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.js";
+} from "../machine/index.ts";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses, throwIfServiceInOtherContainer } from "../service/index.ts";
+import { deleteToken } from "../tokens/index.ts";
+import { enrollWorker, type JoinContext, type JoinStepEvent, joinAsMaster, joinAsWorker } from "./enter.ts";
+import { connectToJoinEndpoint, type JoinEndpoint } from "./inviter.ts";
 
 // machine.json records how far a join has come. The command can find a machine in these states:
 // - New: it has no machine.json.

@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from "node:fs";
-import { type ClusterSpec, findWeakened } from "../../cluster/settings/index.js";
-import { type MasterJoinResponse, readIntendedRemovals, resolveMachineSpec, settingsPath } from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
-import { inTemporaryDirectory } from "../machine/index.js";
+import { type ClusterSpec, findWeakened } from "../../cluster/settings/index.ts";
+import { type MasterJoinResponse, readIntendedRemovals, resolveMachineSpec, settingsPath } from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
+import { inTemporaryDirectory } from "../machine/index.ts";
 
 // `trimast join` adds a master (control-plane process) to a cluster. A single master that lacks a security setting, such as encryption at
 // rest or the audit log, would weaken the whole cluster. This module therefore computes the spec (the effective settings) that the

@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
-import { ControlRefused, controlPost, type PeerAddressRequest } from "../../cluster/control/index.js";
-import { controlSocketPath, type MachineFile, type MasterSettings, signal } from "../../cluster/directory/index.js";
-import { pollUntil, statusOf } from "../../cluster/members/index.js";
-import { StatusError } from "../../kube/client/index.js";
-import { hostOf, httpsUrl } from "../../master/machine/index.js";
-import { switchApiServer } from "../../node/process/index.js";
-import { OperationError } from "../base/index.js";
-import { alreadySetUpError, throwIfSetupDiffers } from "../machine/index.js";
-import { requireClusterFile } from "../observe/index.js";
-import { createStatusFetcher } from "../observe/remote/index.js";
-import { joinKubeconfigPath, nodeRoot, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.js";
-import type { JoinOptions } from "./join.js";
+import { ControlRefused, controlPost, type PeerAddressRequest } from "../../cluster/control/index.ts";
+import { controlSocketPath, type MachineFile, type MasterSettings, signal } from "../../cluster/directory/index.ts";
+import { pollUntil, statusOf } from "../../cluster/members/index.ts";
+import { StatusError } from "../../kube/client/index.ts";
+import { hostOf, httpsUrl } from "../../master/machine/index.ts";
+import { switchApiServer } from "../../node/process/index.ts";
+import { OperationError } from "../base/index.ts";
+import { alreadySetUpError, throwIfSetupDiffers } from "../machine/index.ts";
+import { requireClusterFile } from "../observe/index.ts";
+import { createStatusFetcher } from "../observe/remote/index.ts";
+import { joinKubeconfigPath, nodeRoot, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.ts";
+import type { JoinOptions } from "./join.ts";
 
 /** The timeout for each step. It is generous because Trimast may be restarting with a new address on both this machine and the other. */
 const STEP_TIMEOUT_MS = 20_000;

@@ -1,9 +1,9 @@
-export { wrapMasterError } from "./master-errors.js";
-export { withMembershipLock } from "./membership-lock.js";
-export { restartNodes, splitNodeAndMasterNames, startNodes, wrapNodeError } from "./nodes.js";
-export { recallRetiredMaster } from "./recall.js";
-export type { ResetLosses } from "./reset.js";
-export { type DeleteOptions, deleteClusterFiles, resetCluster } from "./reset.js";
-export { readStartSettings, type StartEvent, selectLocalMembers, startCluster, startStoppedComponents } from "./start.js";
-export { stopCluster } from "./stop.js";
-export { stopNamedMasters } from "./stop-masters.js";
+export { wrapMasterError } from "./master-errors.ts";
+export { withMembershipLock } from "./membership-lock.ts";
+export { restartNodes, splitNodeAndMasterNames, startNodes, wrapNodeError } from "./nodes.ts";
+export { recallRetiredMaster } from "./recall.ts";
+export type { ResetLosses } from "./reset.ts";
+export { type DeleteOptions, deleteClusterFiles, resetCluster } from "./reset.ts";
+export { readStartSettings, type StartEvent, selectLocalMembers, startCluster, startStoppedComponents } from "./start.ts";
+export { stopCluster } from "./stop.ts";
+export { stopNamedMasters } from "./stop-masters.ts";

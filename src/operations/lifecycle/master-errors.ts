@@ -1,7 +1,7 @@
-import { MasterFailed } from "../../cluster/directory/index.js";
-import { ElectionDeadlocked, MasterEnded, MasterLacksRoom, MasterStuck, SupervisorSilent } from "../../cluster/members/index.js";
-import { OperationError } from "../base/index.js";
-import { exitedAfterStartError } from "../observe/index.js";
+import { MasterFailed } from "../../cluster/directory/index.ts";
+import { ElectionDeadlocked, MasterEnded, MasterLacksRoom, MasterStuck, SupervisorSilent } from "../../cluster/members/index.ts";
+import { OperationError } from "../base/index.ts";
+import { exitedAfterStartError } from "../observe/index.ts";
 
 /** Converts an error about a master (a control-plane process) into an OperationError. Other errors are returned unchanged. */
 function toOperationError(dataDir: string, error: unknown): unknown {

@@ -1,5 +1,5 @@
-import { CommandLockTimeout, lockCommands, type ReportWarning } from "../../cluster/directory/index.js";
-import { OperationError } from "../base/index.js";
+import { CommandLockTimeout, lockCommands, type ReportWarning } from "../../cluster/directory/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** This only lets a command that is just ending release the lock. */
 const LOCK_WAIT_MS = 1_000;

@@ -1,10 +1,10 @@
-import { type ClusterFile, findLiveSupervisor, listLiveMasters } from "../../cluster/directory/index.js";
-import type { ContainerNode } from "../../cluster/processes/index.js";
-import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { restartNode, startNode } from "../../node/lifecycle/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { requireClusterFile } from "../observe/index.js";
+import { type ClusterFile, findLiveSupervisor, listLiveMasters } from "../../cluster/directory/index.ts";
+import type { ContainerNode } from "../../cluster/processes/index.ts";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { restartNode, startNode } from "../../node/lifecycle/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { requireClusterFile } from "../observe/index.ts";
 
 // `trimast start` and `trimast restart` accept the names of masters and of container nodes, which are the local nodes
 // that run real containers rather than simulate them. This module handles the nodes.

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { findStoreFolder, hasTrimastWal, isRemovedMaster, masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
-import { type ClusterView, findRetiredTooEarly, pollUntil, START_TIMEOUT_MS } from "../../cluster/members/index.js";
-import { observeLocalCluster } from "../observe/index.js";
+import { findStoreFolder, hasTrimastWal, isRemovedMaster, masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.ts";
+import { type ClusterView, findRetiredTooEarly, pollUntil, START_TIMEOUT_MS } from "../../cluster/members/index.ts";
+import { observeLocalCluster } from "../observe/index.ts";
 
 /**
  * Lets one of these masters start once more if it has retired while the only other still needs its vote, and returns its name in a list.

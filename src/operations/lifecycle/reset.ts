@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { removeControlSocket } from "../../cluster/control/index.js";
+import { removeControlSocket } from "../../cluster/control/index.ts";
 import {
   BACKUP_FILE,
   backupsDirectory,
@@ -19,12 +19,12 @@ import {
   removeTrimastFiles,
   throwIfRestoreRuns,
   unregisterClusterName,
-} from "../../cluster/directory/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import { pause } from "../../cluster/members/index.js";
-import { OperationError } from "../base/index.js";
-import { discardVolumes } from "../restore/index.js";
-import { stopAll } from "./stop.js";
+} from "../../cluster/directory/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import { pause } from "../../cluster/members/index.ts";
+import { OperationError } from "../base/index.ts";
+import { discardVolumes } from "../restore/index.ts";
+import { stopAll } from "./stop.ts";
 
 const NODE_EXIT_TIMEOUT_MS = 30_000;
 const NODE_POLL_MS = 200;
@@ -115,7 +115,7 @@ async function deleteLockedFiles({ dataDir, masterNames, fileToDeleteLast, remov
 async function removeLocalNodes(dataDir: string): Promise<void> {
   const root = join(dataDir, "node");
   if (!existsSync(root)) return;
-  const { removeNodes } = await import("../../node/containers/index.js");
+  const { removeNodes } = await import("../../node/containers/index.ts");
   const deadlineMs = performance.now() + NODE_EXIT_TIMEOUT_MS;
   while (!(await removeNodes(root))) {
     if (performance.now() > deadlineMs)

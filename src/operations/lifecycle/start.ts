@@ -9,10 +9,10 @@ import {
   masterDirectory,
   throwIfDataLost,
   throwIfRestoreUnfinished,
-} from "../../cluster/directory/index.js";
-import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.js";
-import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { type ClusterView, findLinkProblems, hasQuorum, pollUntil, restoreSupervisor, startMasters } from "../../cluster/members/index.ts";
+import { ProcessStartTimeoutError, processPlans, startComponent } from "../../cluster/processes/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
   observeLocalCluster,
   parseMasterNames,
@@ -20,11 +20,11 @@ import {
   runsElsewhereError,
   StartedProcesses,
   throwIfCopyOfRunningCluster,
-} from "../observe/index.js";
-import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.js";
-import { wrapMasterError } from "./master-errors.js";
-import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.js";
-import { recallRetiredMaster } from "./recall.js";
+} from "../observe/index.ts";
+import { storedSettingsWarnings, syncSchedulerConfigCopy } from "../start/index.ts";
+import { wrapMasterError } from "./master-errors.ts";
+import { type NodeEvent, splitNodeAndMasterNames, startNodes } from "./nodes.ts";
+import { recallRetiredMaster } from "./recall.ts";
 
 export type StartEvent =
   | Warning

@@ -1,9 +1,9 @@
-import { withCommandLock } from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { stopMasters } from "../../cluster/members/index.js";
-import type { Report, Warning } from "../base/index.js";
-import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.js";
-import { wrapMasterError } from "./master-errors.js";
+import { withCommandLock } from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { stopMasters } from "../../cluster/members/index.ts";
+import type { Report, Warning } from "../base/index.ts";
+import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.ts";
+import { wrapMasterError } from "./master-errors.ts";
 
 /** Implements `trimast stop`: it takes the named masters through a planned stop, and leaves them down. */
 export async function stopNamedMasters(dataDir: string, names: readonly string[], report: Report<Warning>): Promise<void> {

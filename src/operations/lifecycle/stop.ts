@@ -1,4 +1,4 @@
-import { controlPost } from "../../cluster/control/index.js";
+import { controlPost } from "../../cluster/control/index.ts";
 import {
   type ClusterFile,
   CommandLockTimeout,
@@ -11,14 +11,14 @@ import {
   signal,
   updateClusterFileUnlessDiskFull,
   withoutSupervisor,
-} from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { EXIT_TIMEOUT_MS, pollUntil, stopMasterProcesses } from "../../cluster/members/index.js";
-import { killDetachedSupervisor } from "../../cluster/processes/index.js";
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
-import { stopProcesses } from "../../node/lifecycle/index.js";
-import type { Report, Warning } from "../base/index.js";
-import { wrapMasterError } from "./master-errors.js";
+} from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { EXIT_TIMEOUT_MS, pollUntil, stopMasterProcesses } from "../../cluster/members/index.ts";
+import { killDetachedSupervisor } from "../../cluster/processes/index.ts";
+import { classifyWriteFailure } from "../../lib/host/folders/index.ts";
+import { stopProcesses } from "../../node/lifecycle/index.ts";
+import type { Report, Warning } from "../base/index.ts";
+import { wrapMasterError } from "./master-errors.ts";
 
 /**
  * Implements `trimast down`: it stops all processes of a local cluster, and keeps the data. Resolves with the number of

@@ -1,15 +1,15 @@
-import { type MachineFile, masterDirectory, writeMachineFile } from "../../cluster/directory/index.js";
-import { pollUntil } from "../../cluster/members/index.js";
-import { retryStoreRequest } from "../../cluster/membership/index.js";
-import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
-import { hexId } from "../../lib/base/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { updateRecoveryRecord } from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
-import { createJoinCommand, type JoinCommand } from "../tokens/index.js";
-import { readLocalMaster, recordSpec } from "./settings.js";
+import { type MachineFile, masterDirectory, writeMachineFile } from "../../cluster/directory/index.ts";
+import { pollUntil } from "../../cluster/members/index.ts";
+import { retryStoreRequest } from "../../cluster/membership/index.ts";
+import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.ts";
+import { hexId } from "../../lib/base/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { updateRecoveryRecord } from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
+import { createJoinCommand, type JoinCommand } from "../tokens/index.ts";
+import { readLocalMaster, recordSpec } from "./settings.ts";
 
 const POLL_MS = 200;
 const API_READY_TIMEOUT_MS = 120_000;
@@ -31,7 +31,7 @@ export async function bootstrapCluster(dataDir: string, { recovery, ...machine }
   prepareCertificates(dataDir, spec, [master]);
   recordSpec(dataDir, spec);
 
-  const { startMaster } = await import("../../master/process/index.js");
+  const { startMaster } = await import("../../master/process/index.ts");
   let onFatalError: (error: unknown) => void = () => {};
   const runningMaster = await startMaster({
     cluster: toBootstrapSpec(spec),

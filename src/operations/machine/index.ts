@@ -1,5 +1,5 @@
-export { bootstrapCluster, MasterStartError } from "./founding.js";
-export { isNodeReady, type LaunchEvent, launchService } from "./launch.js";
+export { bootstrapCluster, MasterStartError } from "./founding.ts";
+export { isNodeReady, type LaunchEvent, launchService } from "./launch.ts";
 export {
   alreadySetUpError,
   chooseMachineSetup,
@@ -10,7 +10,7 @@ export {
   throwIfUninstalling,
   type UnitCommand,
   withCurrentAddress,
-} from "./place.js";
+} from "./place.ts";
 export {
   checkCanRestart,
   type LocalMaster,
@@ -21,6 +21,6 @@ export {
   throwIfSettingsUnusable,
   validateMachineSettingsFile,
   virtualIpSettings,
-} from "./settings.js";
-export { waitForVoters } from "./settled.js";
-export { inTemporaryDirectory } from "./temporary.js";
+} from "./settings.ts";
+export { waitForVoters } from "./settled.ts";
+export { inTemporaryDirectory } from "./temporary.ts";

@@ -1,13 +1,13 @@
-import { isHealthy } from "../../cluster/control/index.js";
-import { controlSocketPath, type MachineFile } from "../../cluster/directory/index.js";
-import { pollUntil, statusOf } from "../../cluster/members/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
-import { withClient } from "../../node/process/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { hasSystemd, installUnit, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.js";
-import type { UnitCommand } from "./place.js";
+import { isHealthy } from "../../cluster/control/index.ts";
+import { controlSocketPath, type MachineFile } from "../../cluster/directory/index.ts";
+import { pollUntil, statusOf } from "../../cluster/members/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.ts";
+import { withClient } from "../../node/process/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { hasSystemd, installUnit, readServiceProcesses, SYSTEMD_UNIT_NAME } from "../service/index.ts";
+import type { UnitCommand } from "./place.ts";
 
 // This is the last step of `trimast init`, `join` and `recover`: it installs and starts the machine's systemd service.
 

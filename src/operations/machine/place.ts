@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
-import { isMachineDirectory, type MachineFile, readClusterFile } from "../../cluster/directory/index.js";
-import { describePortOwner, findPortsInUse } from "../../cluster/processes/index.js";
-import type { MasterSpec } from "../../cluster/settings/index.js";
+import { isMachineDirectory, type MachineFile, readClusterFile } from "../../cluster/directory/index.ts";
+import { describePortOwner, findPortsInUse } from "../../cluster/processes/index.ts";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
 import {
   chooseDefaultAddress,
   findReplacementAddress,
@@ -11,10 +11,10 @@ import {
   type LinkAddress,
   listLocalAddresses,
   validateMachineName,
-} from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
-import { hasSystemd, UNIT_PATH, type UnitOptions, unitOwnership } from "../service/index.js";
-import { throwIfDiskFull, throwIfUnrelatedFiles } from "../start/index.js";
+} from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
+import { hasSystemd, UNIT_PATH, type UnitOptions, unitOwnership } from "../service/index.ts";
+import { throwIfDiskFull, throwIfUnrelatedFiles } from "../start/index.ts";
 
 // `trimast init`, `join` and `recover` set up a machine. This module chooses its name and address, and has the
 // preflight checks that run before anything is written.
@@ -123,7 +123,7 @@ async function checkCanRunNode(): Promise<void> {
     throw new OperationError("preflightFailed", "the machine's node needs root on Linux", {
       fix: "repeat the command with sudo, or add --no-node",
     });
-  const { checkMachine } = await import("../../node/containers/index.js");
+  const { checkMachine } = await import("../../node/containers/index.ts");
   const problem = (await checkMachine()).find(({ level }) => level === "bad");
   if (problem !== undefined)
     throw new OperationError("preflightFailed", `no pods can run here: ${problem.text}`, {

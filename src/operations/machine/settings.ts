@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { type MachineFile, type MasterSettings, machineFilePath, updateClusterFile } from "../../cluster/directory/index.js";
-import { type ClusterSpec, listReferencedFiles, type MasterSpec, type Resolution } from "../../cluster/settings/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { checkVip } from "../../master/held-front/index.js";
+import { type MachineFile, type MasterSettings, machineFilePath, updateClusterFile } from "../../cluster/directory/index.ts";
+import { type ClusterSpec, listReferencedFiles, type MasterSpec, type Resolution } from "../../cluster/settings/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { checkVip } from "../../master/held-front/index.ts";
 import {
   buildClusterSpec,
   buildMasterSpec,
@@ -13,15 +13,15 @@ import {
   settingsPath,
   toListedMasters,
   withSettingsFile,
-} from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
+} from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
 import {
   readSchedulerWarnings,
   readStoredCluster,
   throwIfCannotStartAgain,
   validateNewlyReferencedFiles,
   validateReferencedFiles,
-} from "../start/index.js";
+} from "../start/index.ts";
 
 // This module reads and validates the settings of a master (control-plane process) that was set up with `trimast init` or `join`.
 // Three files in the data directory are involved:

@@ -1,6 +1,6 @@
-import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/members/index.js";
-import { isPromotionOrDemotionPossible } from "../../master/machine/index.js";
-import { observeWholeCluster } from "../observe/index.js";
+import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/members/index.ts";
+import { isPromotionOrDemotionPossible } from "../../master/machine/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
 
 /** Promotions and demotions take only seconds, unless something blocks them. */
 const SETTLE_TIMEOUT_MS = 20_000;

@@ -1,8 +1,8 @@
 import { constants } from "node:fs";
 import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { DIRECTORY_MODE } from "../../cluster/limits/index.js";
-import { createNodeDisk } from "../../lib/host/node/index.js";
+import { DIRECTORY_MODE } from "../../cluster/limits/index.ts";
+import { createNodeDisk } from "../../lib/host/node/index.ts";
 
 /** Copies the folder of a closed backend, and resolves when the copy would survive a power cut. */
 export async function copyDurably(from: string, to: string): Promise<void> {

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { hasPlaceholder, listFolder } from "../../cluster/directory/index.js";
-import { BackupUnreadable } from "../../master/backups/index.js";
-import type { BackupRecord } from "../../master/backups/read/index.js";
-import { readAlarms, readDatabase } from "../../master/backups/read/index.js";
-import { type EtcdEntry, EtcdLogTail, LogDamaged, type RestoredMembers, readRestoredLog } from "../../store/etcd/database/index.js";
-import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
+import { hasPlaceholder, listFolder } from "../../cluster/directory/index.ts";
+import { BackupUnreadable } from "../../master/backups/index.ts";
+import type { BackupRecord } from "../../master/backups/read/index.ts";
+import { readAlarms, readDatabase } from "../../master/backups/read/index.ts";
+import { type EtcdEntry, EtcdLogTail, LogDamaged, type RestoredMembers, readRestoredLog } from "../../store/etcd/database/index.ts";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.ts";
 
 export interface ImportOptions extends NewMember {
   /** Data directory of a stopped etcd. It is only read. */

@@ -1,9 +1,9 @@
-export { type Imported, type ImportOptions, importEtcd } from "./import.js";
-export type { NewMember, Restored } from "./new-member.js";
-export type { Rejoined, RejoinOptions } from "./rejoin.js";
-export { rejoinMember } from "./rejoin.js";
-export { readStoredIds, recoverMember, resetToNewMember, type StoppedMaster, snapshotStoppedMember } from "./replacement.js";
-export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
+export { type Imported, type ImportOptions, importEtcd } from "./import.ts";
+export type { NewMember, Restored } from "./new-member.ts";
+export type { Rejoined, RejoinOptions } from "./rejoin.ts";
+export { rejoinMember } from "./rejoin.ts";
+export { readStoredIds, recoverMember, resetToNewMember, type StoppedMaster, snapshotStoppedMember } from "./replacement.ts";
+export { type Replayed, type ReplayOptions, replayRecording } from "./replay.ts";
 export {
   type BackupFacts,
   type BackupInfo,
@@ -12,9 +12,9 @@ export {
   readBackupInfo,
   restoreAnyBackup,
   restoreBackup,
-} from "./restore.js";
+} from "./restore.ts";
 
 // The public types reach this module, and must not reach the following.
 
-export { isEtcdRunning, readRestoredMembers } from "./import.js";
-export { pinIdentity, retireMember } from "./replacement.js";
+export { isEtcdRunning, readRestoredMembers } from "./import.ts";
+export { pinIdentity, retireMember } from "./replacement.ts";

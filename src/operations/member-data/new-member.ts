@@ -1,17 +1,17 @@
 import { join } from "node:path";
-import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { type ClusterId, check, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { createNodeDisk } from "../../lib/host/node/index.js";
-import { BackupUnreadable } from "../../master/backups/index.js";
-import { type BackupRecord, type BackupRecords, forEachRecord } from "../../master/backups/read/index.js";
-import { COST, clusterIdOf, createPasswords, listBootstrapMembers, memberIdOf, restoredClusterId } from "../../master/process/index.js";
-import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
-import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.js";
-import { writeIdentity } from "../../store/etcd/guard/index.js";
-import { beginIncarnation, ClusterMembers, restoredSource, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.js";
+import { RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { type ClusterId, check, hexId, type Index, index, type Term, term } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { createNodeDisk } from "../../lib/host/node/index.ts";
+import { BackupUnreadable } from "../../master/backups/index.ts";
+import { type BackupRecord, type BackupRecords, forEachRecord } from "../../master/backups/read/index.ts";
+import { COST, clusterIdOf, createPasswords, listBootstrapMembers, memberIdOf, restoredClusterId } from "../../master/process/index.ts";
+import { openLevelBackend, type Replacement } from "../../store/backend/index.ts";
+import type { EtcdTail, RestoredMembers } from "../../store/etcd/database/index.ts";
+import { writeIdentity } from "../../store/etcd/guard/index.ts";
+import { beginIncarnation, ClusterMembers, restoredSource, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.ts";
 import {
   beginLoad,
   encodeNumbers,
@@ -21,10 +21,10 @@ import {
   MVCC_TO,
   recordRevision,
   StoreContradiction,
-} from "../../store/mvcc/index.js";
-import type { HardState, LogPosition } from "../../store/raft/index.js";
-import { createWal } from "../../store/wal/index.js";
-import { copyDurably } from "./copy-durably.js";
+} from "../../store/mvcc/index.ts";
+import type { HardState, LogPosition } from "../../store/raft/index.ts";
+import { createWal } from "../../store/wal/index.ts";
+import { copyDurably } from "./copy-durably.ts";
 
 export interface NewMember {
   /** The new cluster. Every member is written from the same records with the same cluster. */

@@ -1,15 +1,15 @@
-import { findStoreFolder, hasMemberData, readStartRecord } from "../../cluster/directory/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import { hasPeerUrl } from "../../cluster/membership/index.js";
-import type { MasterSpec } from "../../cluster/settings/index.js";
-import { hexId } from "../../lib/base/index.js";
-import { createNodeDisk } from "../../lib/host/node/index.js";
-import { addJoiningMember, JoinRejectedError } from "../../master/machine/index.js";
-import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
-import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
-import { writeIdentity } from "../../store/etcd/guard/index.js";
-import { readMemberIdentity } from "../../store/etcd/member/index.js";
-import { moveDataAside } from "./replacement.js";
+import { findStoreFolder, hasMemberData, readStartRecord } from "../../cluster/directory/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import { hasPeerUrl } from "../../cluster/membership/index.ts";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { hexId } from "../../lib/base/index.ts";
+import { createNodeDisk } from "../../lib/host/node/index.ts";
+import { addJoiningMember, JoinRejectedError } from "../../master/machine/index.ts";
+import type { EtcdApi, Member } from "../../store/etcd/api/index.ts";
+import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.ts";
+import { writeIdentity } from "../../store/etcd/guard/index.ts";
+import { readMemberIdentity } from "../../store/etcd/member/index.ts";
+import { moveDataAside } from "./replacement.ts";
 
 // The core of `trimast rejoin`, which repairs a master (a control-plane process) whose store member has lost its data. That member must
 // not return under its old ID: it has forgotten its Raft votes, and could vote twice in one term. So, while the master is stopped:

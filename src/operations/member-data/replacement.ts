@@ -13,21 +13,21 @@ import {
   removeTrimastFiles,
   syncDirectory,
   writeStartRecord,
-} from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { whileLocked } from "../../cluster/lock/index.js";
-import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
-import { clusterId, hexId, memberId } from "../../lib/base/index.js";
-import { type Log, NO_NET } from "../../lib/host/index.js";
-import { createNodeClock, createNodeDisk, createNodeRandom } from "../../lib/host/node/index.js";
-import { MasterFaults } from "../../master/faults/index.js";
-import { Metrics, memberConfig, openMember, successorClusterId } from "../../master/process/index.js";
-import type { SnapshotChunk } from "../../store/etcd/api/index.js";
-import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
-import { readIdentityFile, writeIdentity } from "../../store/etcd/guard/index.js";
-import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js";
-import type { Restored } from "./new-member.js";
-import { restoreBackup } from "./restore.js";
+} from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { whileLocked } from "../../cluster/lock/index.ts";
+import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.ts";
+import { clusterId, hexId, memberId } from "../../lib/base/index.ts";
+import { type Log, NO_NET } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeDisk, createNodeRandom } from "../../lib/host/node/index.ts";
+import { MasterFaults } from "../../master/faults/index.ts";
+import { Metrics, memberConfig, openMember, successorClusterId } from "../../master/process/index.ts";
+import type { SnapshotChunk } from "../../store/etcd/api/index.ts";
+import { type MemberAndClusterId, WAL_DIRECTORY } from "../../store/etcd/decision/index.ts";
+import { readIdentityFile, writeIdentity } from "../../store/etcd/guard/index.ts";
+import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.ts";
+import type { Restored } from "./new-member.ts";
+import { restoreBackup } from "./restore.ts";
 
 // `trimast join` and `trimast recover` replace the data of a stopped master. A master is a control-plane process, which runs one member
 // of the etcd-compatible store. These functions replace that member's data on disk. Old data is moved into a subfolder, and never deleted.

@@ -7,12 +7,12 @@ import {
   RecordingUnreadable,
   readRecording,
   type Start,
-} from "../../dashboard/recording/index.js";
-import { type Bytes, concatBytes, index, latin1, NO_LEASE, term, utf8 } from "../../lib/base/index.js";
-import { BackupUnreadable } from "../../master/backups/index.js";
-import type { BackupRecord } from "../../master/backups/read/index.js";
-import { encodeNumbers, encodeRecord, META_COMPACT, recordKey } from "../../store/mvcc/index.js";
-import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
+} from "../../dashboard/recording/index.ts";
+import { type Bytes, concatBytes, index, latin1, NO_LEASE, term, utf8 } from "../../lib/base/index.ts";
+import { BackupUnreadable } from "../../master/backups/index.ts";
+import type { BackupRecord } from "../../master/backups/read/index.ts";
+import { encodeNumbers, encodeRecord, META_COMPACT, recordKey } from "../../store/mvcc/index.ts";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.ts";
 
 export interface ReplayOptions extends Omit<NewMember, "bumpRevision"> {
   readonly file: string;

@@ -1,10 +1,10 @@
-import { type Bytes, hexId, latin1, utf8 } from "../../lib/base/index.js";
-import { KeyValue } from "../../lib/wire/gen/etcd-kv.js";
-import { forEachRecord, readBackup, verifyBackup } from "../../master/backups/read/index.js";
-import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../../master/machine/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
-import { hasKeyPrefix, recordRevision } from "../../store/mvcc/index.js";
-import { type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.js";
+import { type Bytes, hexId, latin1, utf8 } from "../../lib/base/index.ts";
+import { KeyValue } from "../../lib/wire/gen/etcd-kv.ts";
+import { forEachRecord, readBackup, verifyBackup } from "../../master/backups/read/index.ts";
+import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../../master/machine/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
+import { hasKeyPrefix, recordRevision } from "../../store/mvcc/index.ts";
+import { type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.ts";
 
 export interface RestoreOptions extends NewMember {
   readonly file: string;

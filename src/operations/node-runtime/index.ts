@@ -1,1 +1,1 @@
-export { serveRuntime } from "./serve.js";
+export { serveRuntime } from "./serve.ts";

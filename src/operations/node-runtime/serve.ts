@@ -1,10 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { ForeignFolder } from "../../lib/host/folders/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { ContainerRuntime } from "../../node/containers/index.js";
-import { serveCri } from "../../node/cri/server/index.js";
-import { OperationError } from "../base/index.js";
+import { ForeignFolder } from "../../lib/host/folders/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { ContainerRuntime } from "../../node/containers/index.ts";
+import { serveCri } from "../../node/cri/server/index.ts";
+import { OperationError } from "../base/index.ts";
 
 export interface RuntimeOptions {
   readonly socket: string;

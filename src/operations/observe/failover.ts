@@ -1,8 +1,8 @@
 // Measures what the surviving masters do after a kill.
-import { controlPost, type MasterStatus, type ProbeAnswer, type ProbeRequest } from "../../cluster/control/index.js";
-import { type MemberView, pause, pollUntil, statusOf } from "../../cluster/members/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { requireLocalProcess } from "./view.js";
+import { controlPost, type MasterStatus, type ProbeAnswer, type ProbeRequest } from "../../cluster/control/index.ts";
+import { type MemberView, pause, pollUntil, statusOf } from "../../cluster/members/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { requireLocalProcess } from "./view.ts";
 
 const FAILOVER_MS_MAX = 30_000;
 const PROBE_AGAIN_MS = 20;

@@ -1,8 +1,8 @@
-export { type Failover, measureFailover } from "./failover.js";
-export { existingKubeconfig } from "./kubeconfig.js";
-export { openMasterLogs } from "./logs.js";
-export { parseMasterNames, requireMasterName } from "./names.js";
-export { exitedAfterStartError, StartedProcesses } from "./started.js";
+export { type Failover, measureFailover } from "./failover.ts";
+export { existingKubeconfig } from "./kubeconfig.ts";
+export { openMasterLogs } from "./logs.ts";
+export { parseMasterNames, requireMasterName } from "./names.ts";
+export { exitedAfterStartError, StartedProcesses } from "./started.ts";
 export {
   copiedDirectoryError,
   observeLocalCluster,
@@ -13,4 +13,4 @@ export {
   runsElsewhereError,
   throwIfCopyOfRunningCluster,
   withRemoteMembers,
-} from "./view.js";
+} from "./view.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** Returns the path of the cluster's kubeconfig, whether or not the cluster runs. */
 export function existingKubeconfig(dataDir: string): string {

@@ -1,8 +1,8 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
-import { logPath } from "../../cluster/directory/index.js";
-import { OperationError } from "../base/index.js";
-import { parseMasterNames } from "./names.js";
-import { requireClusterFile } from "./view.js";
+import { logPath } from "../../cluster/directory/index.ts";
+import { OperationError } from "../base/index.ts";
+import { parseMasterNames } from "./names.ts";
+import { requireClusterFile } from "./view.ts";
 
 export interface LogLine {
   readonly master: string;

@@ -1,6 +1,6 @@
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { nearest } from "../../lib/base/index.js";
-import { OperationError } from "../base/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { nearest } from "../../lib/base/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /**
  * Validates a master's name from the command line, and returns it. For an unknown name it throws, and suggests the most

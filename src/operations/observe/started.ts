@@ -1,7 +1,7 @@
-import { isRemovedMaster, listLiveMasters, listLiveProcesses, logPath } from "../../cluster/directory/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
-import { requireClusterFile } from "./view.js";
+import { isRemovedMaster, listLiveMasters, listLiveProcesses, logPath } from "../../cluster/directory/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
+import { requireClusterFile } from "./view.ts";
 
 /**
  * Tracks the background processes that one CLI command has started, by their names in cluster.json, so that the command

@@ -9,15 +9,15 @@ import {
   listNamedClusters,
   readClusterFile,
   readMachineFile,
-} from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { addRemoteStatuses, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { advise, fixFor, shellQuote } from "../../cluster/settings/index.js";
-import { nearest } from "../../lib/base/index.js";
-import type { ProcessRef } from "../../lib/host/process/index.js";
-import type { Reason } from "../base/index.js";
-import { OperationError } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { addRemoteStatuses, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { advise, fixFor, shellQuote } from "../../cluster/settings/index.ts";
+import { nearest } from "../../lib/base/index.ts";
+import type { ProcessRef } from "../../lib/host/process/index.ts";
+import type { Reason } from "../base/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // Most commands begin by reading the cluster's state. These functions read cluster.json from the data directory, query the members, and
 // explain why a directory has no usable cluster. Each member of the store runs in a master (a control-plane process). An error's `fix`
@@ -114,7 +114,7 @@ export async function withRemoteMembers(dataDir: string, localView: ClusterView)
     urlsWithInvalidCertificate.push(url);
   };
   const view = await addRemoteStatuses(localView, async (url) =>
-    (await import("./remote/index.js")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
+    (await import("./remote/index.ts")).createStatusFetcher(dataDir, localView.file, onCertTimeError)(url),
   );
   return throwIfTooOld({ ...view, urlsWithInvalidCertificate });
 }

@@ -1,4 +1,4 @@
-import { type ClusterBackup, readBackupReason } from "../../master/backups/index.js";
+import { type ClusterBackup, readBackupReason } from "../../master/backups/index.ts";
 
 /** Returns the revision up to which a backup has all of its cluster's writes, or undefined if that is unknown. */
 export function findCommittedRevision(

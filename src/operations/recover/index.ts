@@ -1,1 +1,1 @@
-export { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "./recover.js";
+export { type RecoverEvent, type RecoveryPlan, type RecoveryResult, recoverMachine } from "./recover.ts";

@@ -1,9 +1,9 @@
-import type { RecoveryInfo } from "../../cluster/directory/index.js";
-import { listBackups } from "../../master/backups/index.js";
-import { inheritRecoveries, toOldMasters } from "../../master/machine/index.js";
-import type { Report, Warning } from "../base/index.js";
-import type { LocalMaster } from "../machine/index.js";
-import { type BackupInfo, readBackupInfo } from "../member-data/index.js";
+import type { RecoveryInfo } from "../../cluster/directory/index.ts";
+import { listBackups } from "../../master/backups/index.ts";
+import { inheritRecoveries, toOldMasters } from "../../master/machine/index.ts";
+import type { Report, Warning } from "../base/index.ts";
+import type { LocalMaster } from "../machine/index.ts";
+import { type BackupInfo, readBackupInfo } from "../member-data/index.ts";
 
 // `trimast recover` replaces a cluster that has lost its quorum with a new cluster, which it restores from a backup. The new cluster
 // inherits two things from the old one:

@@ -1,9 +1,9 @@
-import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { type ClusterSpec, checkWeakenedSettings, SettingsRefused, shellQuote } from "../../cluster/settings/index.js";
-import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
-import { deriveMasterSettings, readIntendedRemovals, settingsPath, toListedMasters } from "../../master/machine/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
+import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { type ClusterSpec, checkWeakenedSettings, SettingsRefused, shellQuote } from "../../cluster/settings/index.ts";
+import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.ts";
+import { deriveMasterSettings, readIntendedRemovals, settingsPath, toListedMasters } from "../../master/machine/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
 import {
   chooseMachineSetup,
   type LocalMaster,
@@ -17,9 +17,9 @@ import {
   validateMachineSettingsFile,
   virtualIpSettings,
   withCurrentAddress,
-} from "../machine/index.js";
-import { readBackupInfo } from "../member-data/index.js";
-import { throwIfServiceInOtherContainer, unitOwnership } from "../service/index.js";
+} from "../machine/index.ts";
+import { readBackupInfo } from "../member-data/index.ts";
+import { throwIfServiceInOtherContainer, unitOwnership } from "../service/index.ts";
 
 // After a cluster has permanently lost its quorum, `trimast recover` makes this machine the only master of a new cluster, using the
 // machine's own data or a backup. This module is the read-only first step, which gathers and validates the inputs.

@@ -1,12 +1,12 @@
-import { hasMemberData, type MachineFile, masterDirectory, type OldMaster, writeMachineFile } from "../../cluster/directory/index.js";
-import { hasOtherKeys } from "../../master/backups/index.js";
-import type { Report } from "../base/index.js";
-import { bootstrapCluster, type LaunchEvent, launchService } from "../machine/index.js";
-import type { JoinCommand } from "../tokens/index.js";
-import { findCommittedRevision } from "./committed-revision.js";
-import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./prepare.js";
-import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.js";
-import { checkRecoveryIsNeeded } from "./survivors.js";
+import { hasMemberData, type MachineFile, masterDirectory, type OldMaster, writeMachineFile } from "../../cluster/directory/index.ts";
+import { hasOtherKeys } from "../../master/backups/index.ts";
+import type { Report } from "../base/index.ts";
+import { bootstrapCluster, type LaunchEvent, launchService } from "../machine/index.ts";
+import type { JoinCommand } from "../tokens/index.ts";
+import { findCommittedRevision } from "./committed-revision.ts";
+import { prepareRecovery, type RecoverOptions, type RecoveryContext } from "./prepare.ts";
+import { noDataError, type ReplaceEvent, replaceCluster } from "./replace.ts";
+import { checkRecoveryIsNeeded } from "./survivors.ts";
 
 // `trimast recover` replaces a cluster that has permanently lost its quorum with a new cluster. The only master (control-plane process)
 // of the new cluster runs on this machine, and starts from its own data or from a backup.

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { MasterStatus } from "../../cluster/control/index.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
 import {
   hasMemberData,
   type MachineFile,
@@ -7,19 +7,19 @@ import {
   type RecoveryInfo,
   readStartRecord,
   writeMachineFile,
-} from "../../cluster/directory/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import { hexId, omitUndefined } from "../../lib/base/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { installBackupKeys, listBackups, readClusterBackup, saveBackup } from "../../master/backups/index.js";
-import { toListedMasters, toOldMasters } from "../../master/machine/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
-import { recordSpec } from "../machine/index.js";
-import { readBackupInfo, readStoredIds, recoverMember, type StoppedMaster, snapshotStoppedMember } from "../member-data/index.js";
-import { stopService } from "../service/index.js";
-import { findCommittedRevision } from "./committed-revision.js";
-import { collectRecoveryInfoFromBackups } from "./inheritance.js";
-import type { RecoveryContext } from "./prepare.js";
+} from "../../cluster/directory/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import { hexId, omitUndefined } from "../../lib/base/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { installBackupKeys, listBackups, readClusterBackup, saveBackup } from "../../master/backups/index.ts";
+import { toListedMasters, toOldMasters } from "../../master/machine/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
+import { recordSpec } from "../machine/index.ts";
+import { readBackupInfo, readStoredIds, recoverMember, type StoppedMaster, snapshotStoppedMember } from "../member-data/index.ts";
+import { stopService } from "../service/index.ts";
+import { findCommittedRevision } from "./committed-revision.ts";
+import { collectRecoveryInfoFromBackups } from "./inheritance.ts";
+import type { RecoveryContext } from "./prepare.ts";
 
 // `trimast recover` is run on the machine of one master (control-plane node) after the cluster has permanently lost its quorum. This
 // step replaces the data of that master's store member with the data of a new single-member cluster.

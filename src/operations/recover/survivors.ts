@@ -1,11 +1,11 @@
-import type { MasterStatus } from "../../cluster/control/index.js";
-import type { ClusterFile } from "../../cluster/directory/index.js";
-import { prepareCertificates } from "../../cluster/pki/index.js";
-import { type ClusterBackup, installBackupKeys } from "../../master/backups/index.js";
-import { checkRecoveryIsSafe, fetchMemberStatuses } from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
-import { inTemporaryDirectory, type LocalMaster } from "../machine/index.js";
-import { createStatusFetcher } from "../observe/remote/index.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
+import type { ClusterFile } from "../../cluster/directory/index.ts";
+import { prepareCertificates } from "../../cluster/pki/index.ts";
+import { type ClusterBackup, installBackupKeys } from "../../master/backups/index.ts";
+import { checkRecoveryIsSafe, fetchMemberStatuses } from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
+import { inTemporaryDirectory, type LocalMaster } from "../machine/index.ts";
+import { createStatusFetcher } from "../observe/remote/index.ts";
 
 // Before `trimast recover` rebuilds a cluster that has lost its quorum, it checks which masters (control-plane processes) have
 // survived.

@@ -1,12 +1,12 @@
-import { type ClusterFile, DirectoryLocked, detectClusterKind } from "../../cluster/directory/index.js";
-import { advise, type ClusterSpec, type MasterSpec } from "../../cluster/settings/index.js";
-import { hexId, omitUndefined } from "../../lib/base/index.js";
-import { JoinRejectedError } from "../../master/machine/index.js";
-import type { Credentials } from "../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { OperationError } from "../base/index.js";
-import { isQuorumLost, toStoreOperationError } from "../observe/remote/index.js";
-import { clusterClientOptions, type TlsFlags, tlsFor } from "../store-tls/index.js";
+import { type ClusterFile, DirectoryLocked, detectClusterKind } from "../../cluster/directory/index.ts";
+import { advise, type ClusterSpec, type MasterSpec } from "../../cluster/settings/index.ts";
+import { hexId, omitUndefined } from "../../lib/base/index.ts";
+import { JoinRejectedError } from "../../master/machine/index.ts";
+import type { Credentials } from "../../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError } from "../base/index.ts";
+import { isQuorumLost, toStoreOperationError } from "../observe/remote/index.ts";
+import { clusterClientOptions, type TlsFlags, tlsFor } from "../store-tls/index.ts";
 
 // `trimast rejoin` replaces the store member of a stopped master (control-plane process). It sends that membership change to one of the
 // other members. This module connects to them, chooses one, and explains a failed request.

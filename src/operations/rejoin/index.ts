@@ -1,1 +1,1 @@
-export { type RejoinEvent, type RejoinOptions, rejoinMaster } from "./rejoin.js";
+export { type RejoinEvent, type RejoinOptions, rejoinMaster } from "./rejoin.ts";

@@ -7,27 +7,27 @@ import {
   masterDirectory,
   readClusterFile,
   throwIfRestoreUnfinished,
-} from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { MasterStuck, startMasters } from "../../cluster/members/index.js";
-import { promote, retryStoreRequest } from "../../cluster/membership/index.js";
-import { acceptsConnections, isOwnAddress } from "../../cluster/processes/index.js";
-import { type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.js";
-import { assertDefined, hexId } from "../../lib/base/index.js";
-import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { type StartEvent, startCluster, withMembershipLock } from "../lifecycle/index.js";
-import type { Rejoined } from "../member-data/index.js";
+} from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { MasterStuck, startMasters } from "../../cluster/members/index.ts";
+import { promote, retryStoreRequest } from "../../cluster/membership/index.ts";
+import { acceptsConnections, isOwnAddress } from "../../cluster/processes/index.ts";
+import { type ClusterSpec, type MasterSpec, shellQuote } from "../../cluster/settings/index.ts";
+import { assertDefined, hexId } from "../../lib/base/index.ts";
+import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { type StartEvent, startCluster, withMembershipLock } from "../lifecycle/index.ts";
+import type { Rejoined } from "../member-data/index.ts";
 import {
   observeLocalCluster,
   requireClusterFile,
   requireMasterName,
   StartedProcesses,
   throwIfCopyOfRunningCluster,
-} from "../observe/index.js";
-import { toStoreOperationError } from "../observe/remote/index.js";
-import { syncSchedulerConfigCopy, validateReferencedFiles } from "../start/index.js";
-import { type ConnectionOptions, chooseHealthyClient, createClients, type RejoinTarget, toRejoinError } from "./clients.js";
+} from "../observe/index.ts";
+import { toStoreOperationError } from "../observe/remote/index.ts";
+import { syncSchedulerConfigCopy, validateReferencedFiles } from "../start/index.ts";
+import { type ConnectionOptions, chooseHealthyClient, createClients, type RejoinTarget, toRejoinError } from "./clients.ts";
 
 export type RejoinEvent =
   StartEvent | { readonly kind: "otherMasterStarted"; readonly name: string } | ({ readonly kind: "rejoined" } & Rejoined);
@@ -61,7 +61,7 @@ async function replaceMember(options: RejoinOptions): Promise<{ readonly isStart
   const started = new StartedProcesses(dataDir);
   if (isLocalCluster) await startOtherMasters(target, started, report);
 
-  const { rejoinMember } = await import("../member-data/index.js");
+  const { rejoinMember } = await import("../member-data/index.ts");
   const clients = createClients(target, options);
   try {
     const { api, endpoint } = await chooseHealthyClient(target, clients);

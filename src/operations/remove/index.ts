@@ -1,2 +1,2 @@
-export { promoteMember, removeMember, type StoreAccess, type StoreClients, withStoreClients } from "./membership.js";
-export { type RemoveEvent, removeMachine } from "./remove.js";
+export { promoteMember, removeMember, type StoreAccess, type StoreClients, withStoreClients } from "./membership.ts";
+export { type RemoveEvent, removeMachine } from "./remove.ts";

@@ -1,11 +1,11 @@
-import { controlPost } from "../../cluster/control/index.js";
-import { DRAIN_MS_MAX, HAND_OVER_MS_MAX, SHUTDOWN_DELAY_MS_MAX } from "../../cluster/limits/index.js";
-import { type ClusterView, isSameMember, listMemberHealth, type MemberView, pause } from "../../cluster/members/index.js";
-import { decideRemoval, promote, remove, retryStoreRequest } from "../../cluster/membership/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { OperationError } from "../base/index.js";
-import { clusterClientOptions, type TlsFlags } from "../store-tls/index.js";
+import { controlPost } from "../../cluster/control/index.ts";
+import { DRAIN_MS_MAX, HAND_OVER_MS_MAX, SHUTDOWN_DELAY_MS_MAX } from "../../cluster/limits/index.ts";
+import { type ClusterView, isSameMember, listMemberHealth, type MemberView, pause } from "../../cluster/members/index.ts";
+import { decideRemoval, promote, remove, retryStoreRequest } from "../../cluster/membership/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError } from "../base/index.ts";
+import { clusterClientOptions, type TlsFlags } from "../store-tls/index.ts";
 
 // Each master (control-plane process) runs one member of the etcd-compatible store. These steps of `trimast remove` and `resize`
 // take that member out of the Raft cluster without losing the quorum.

@@ -1,20 +1,20 @@
-import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.js";
-import { type ClusterView, hasQuorum, type MemberView } from "../../cluster/members/index.js";
-import { retryStoreRequest } from "../../cluster/membership/index.js";
-import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
-import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
-import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
-import { nearest } from "../../lib/base/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { releaseLeases } from "../../master/loops/index.js";
-import { forgetOldMaster, hostOf, isNameBound, releaseNodeName } from "../../master/machine/index.js";
-import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
-import { Catalog } from "../../node/registry/catalog/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
-import { isNodeReady, waitForVoters } from "../machine/index.js";
-import { findAdminClientOptions } from "../observe/api/index.js";
-import { observeWholeCluster } from "../observe/index.js";
-import { removeMember, throwIfQuorumWouldBeLost, withStoreClients } from "./membership.js";
+import { isNetworkedCluster, readMachineFile } from "../../cluster/directory/index.ts";
+import { type ClusterView, hasQuorum, type MemberView } from "../../cluster/members/index.ts";
+import { retryStoreRequest } from "../../cluster/membership/index.ts";
+import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.ts";
+import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.ts";
+import { deleteByName, type HttpsOptions } from "../../kube/client/index.ts";
+import { nearest } from "../../lib/base/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { releaseLeases } from "../../master/loops/index.ts";
+import { forgetOldMaster, hostOf, isNameBound, releaseNodeName } from "../../master/machine/index.ts";
+import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.ts";
+import { Catalog } from "../../node/registry/catalog/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
+import { isNodeReady, waitForVoters } from "../machine/index.ts";
+import { findAdminClientOptions } from "../observe/api/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
+import { removeMember, throwIfQuorumWouldBeLost, withStoreClients } from "./membership.ts";
 
 // Removes a machine from the cluster. The command also accepts the name of an "old master". After `trimast recover` has replaced a
 // cluster with a new one, the new cluster keeps a list of the old cluster's masters, and keeps trying to tell them to stop. Removing an

@@ -1,11 +1,11 @@
-import { controlGet, type SupervisorStatus } from "../../cluster/control/index.js";
-import { detectClusterKind, findLiveSupervisor, isNetworkedCluster, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
-import { type ClusterView, verdictOf } from "../../cluster/members/index.js";
-import { advise, VERSION } from "../../cluster/settings/index.js";
-import { endpointOf } from "../../lib/host/index.js";
-import { OperationError } from "../base/index.js";
-import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.js";
-import type { Step } from "./plan.js";
+import { controlGet, type SupervisorStatus } from "../../cluster/control/index.ts";
+import { detectClusterKind, findLiveSupervisor, isNetworkedCluster, throwIfRestoreUnfinished } from "../../cluster/directory/index.ts";
+import { type ClusterView, verdictOf } from "../../cluster/members/index.ts";
+import { advise, VERSION } from "../../cluster/settings/index.ts";
+import { endpointOf } from "../../lib/host/index.ts";
+import { OperationError } from "../base/index.ts";
+import { requireClusterFile, throwIfCopyOfRunningCluster } from "../observe/index.ts";
+import type { Step } from "./plan.ts";
 
 /** Throws unless `up` has started the cluster, and all of its masters are on this machine. */
 export function throwIfNotResizable(dataDir: string): void {

@@ -1,9 +1,9 @@
-import { type ClusterMember, isHealthy } from "../../cluster/control/index.js";
-import { hasMemberData, masterDirectory } from "../../cluster/directory/index.js";
-import { type ClusterView, findLinkProblems, type MemberView } from "../../cluster/members/index.js";
-import { OperationError } from "../base/index.js";
-import { listMasterNames } from "./masters.js";
-import type { MasterFacts } from "./plan.js";
+import { type ClusterMember, isHealthy } from "../../cluster/control/index.ts";
+import { hasMemberData, masterDirectory } from "../../cluster/directory/index.ts";
+import { type ClusterView, findLinkProblems, type MemberView } from "../../cluster/members/index.ts";
+import { OperationError } from "../base/index.ts";
+import { listMasterNames } from "./masters.ts";
+import type { MasterFacts } from "./plan.ts";
 
 /** Returns the view of a listed master, or a view without a process for a spare. */
 export function findMasterView({ members, file }: ClusterView, name: string): MemberView | undefined {

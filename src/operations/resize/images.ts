@@ -1,11 +1,11 @@
 import { constants, copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { masterDirectory, moveDurably, syncFile } from "../../cluster/directory/index.js";
-import { DIRECTORY_MODE } from "../../cluster/limits/index.js";
-import { retryStoreRequest } from "../../cluster/membership/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { Catalog } from "../../node/registry/catalog/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { masterDirectory, moveDurably, syncFile } from "../../cluster/directory/index.ts";
+import { DIRECTORY_MODE } from "../../cluster/limits/index.ts";
+import { retryStoreRequest } from "../../cluster/membership/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { Catalog } from "../../node/registry/catalog/index.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
 
 interface Handover {
   readonly dataDir: string;

@@ -1,2 +1,2 @@
-export { resizeCluster } from "./resize.js";
-export type { ResizeEvent } from "./steps.js";
+export { resizeCluster } from "./resize.ts";
+export type { ResizeEvent } from "./steps.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ClusterFile, type SpareMaster, updateClusterFile } from "../../cluster/directory/index.js";
-import { findPortsInUse, freePorts } from "../../cluster/processes/index.js";
+import { type ClusterFile, type SpareMaster, updateClusterFile } from "../../cluster/directory/index.ts";
+import { findPortsInUse, freePorts } from "../../cluster/processes/index.ts";
 import {
   type ClusterSpec,
   defaultClusterSpec,
@@ -8,10 +8,10 @@ import {
   type MasterSpec,
   type SettingsLayer,
   withBindUrls,
-} from "../../cluster/settings/index.js";
-import { assertDefined, omitUndefined } from "../../lib/base/index.js";
-import type { TlsSide } from "../../lib/host/index.js";
-import { OperationError } from "../base/index.js";
+} from "../../cluster/settings/index.ts";
+import { assertDefined, omitUndefined } from "../../lib/base/index.ts";
+import type { TlsSide } from "../../lib/host/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // These functions choose the names and addresses of new masters, and move masters between the two lists of cluster.json: `spec.masters`,
 // which commands start and report, and `spareMasters`.

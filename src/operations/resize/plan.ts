@@ -1,4 +1,4 @@
-import { applyChange, hasHealthyMajority, keepsQuorum, listUnhealthyVoters, type MemberHealth } from "../../cluster/membership/index.js";
+import { applyChange, hasHealthyMajority, keepsQuorum, listUnhealthyVoters, type MemberHealth } from "../../cluster/membership/index.ts";
 
 /** Describes the state of one master, which is either part of the cluster or a spare. */
 export interface MasterFacts {

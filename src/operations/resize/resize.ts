@@ -1,17 +1,17 @@
-import type { ClusterMember } from "../../cluster/control/index.js";
-import { CommandLockTimeout, lockCommands, type Unlock, updateClusterFile, withCommandLock } from "../../cluster/directory/index.js";
-import { type ClusterView, listMemberHealth, pause } from "../../cluster/members/index.js";
-import { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "../../cluster/membership/index.js";
-import type { MastersCount } from "../../cluster/settings/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { withMembershipLock } from "../lifecycle/index.js";
-import { observeLocalCluster } from "../observe/index.js";
-import { toStoreOperationError } from "../observe/remote/index.js";
-import { type StoreAccess, type StoreClients, withStoreClients } from "../remove/index.js";
-import { throwIfLearnersForbidden, throwIfNotResizable, throwIfOtherRelease, throwIfStopped } from "./checks.js";
-import { collectFacts } from "./facts.js";
-import { type Plan, planResize } from "./plan.js";
-import { type ResizeEvent, STEPS, throwIfStoppedMeanwhile } from "./steps.js";
+import type { ClusterMember } from "../../cluster/control/index.ts";
+import { CommandLockTimeout, lockCommands, type Unlock, updateClusterFile, withCommandLock } from "../../cluster/directory/index.ts";
+import { type ClusterView, listMemberHealth, pause } from "../../cluster/members/index.ts";
+import { MEMBERSHIP_CHANGE_MS_MAX, retryStoreRequest } from "../../cluster/membership/index.ts";
+import type { MastersCount } from "../../cluster/settings/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { withMembershipLock } from "../lifecycle/index.ts";
+import { observeLocalCluster } from "../observe/index.ts";
+import { toStoreOperationError } from "../observe/remote/index.ts";
+import { type StoreAccess, type StoreClients, withStoreClients } from "../remove/index.ts";
+import { throwIfLearnersForbidden, throwIfNotResizable, throwIfOtherRelease, throwIfStopped } from "./checks.ts";
+import { collectFacts } from "./facts.ts";
+import { type Plan, planResize } from "./plan.ts";
+import { type ResizeEvent, STEPS, throwIfStoppedMeanwhile } from "./steps.ts";
 
 export interface ResizeOptions extends StoreAccess {
   readonly dataDir: string;

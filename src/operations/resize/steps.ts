@@ -1,4 +1,4 @@
-import { masterDirectory, processState } from "../../cluster/directory/index.js";
+import { masterDirectory, processState } from "../../cluster/directory/index.ts";
 import {
   type ClusterView,
   EXIT_TIMEOUT_MS,
@@ -7,20 +7,20 @@ import {
   restartMasters,
   startMasters,
   stopMasterProcesses,
-} from "../../cluster/members/index.js";
-import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.js";
-import { hasLiveMasters } from "../../cluster/processes/index.js";
-import type { MasterSpec } from "../../cluster/settings/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
-import { readStartSettings, wrapMasterError } from "../lifecycle/index.js";
-import { pinIdentity, rejoinMember, retireMember } from "../member-data/index.js";
-import { promoteMember, removeMember, type StoreClients } from "../remove/index.js";
-import { throwIfDiskFull, validateReferencedFiles } from "../start/index.js";
-import { findMasterView } from "./facts.js";
-import { handOverImages } from "./images.js";
-import { chooseAddresses, listMaster, storeSpare, toMasterSpec, unlistMaster } from "./masters.js";
-import type { MasterFacts, Step } from "./plan.js";
+} from "../../cluster/members/index.ts";
+import { MEMBERSHIP_CHANGE_MS_MAX } from "../../cluster/membership/index.ts";
+import { hasLiveMasters } from "../../cluster/processes/index.ts";
+import type { MasterSpec } from "../../cluster/settings/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
+import { readStartSettings, wrapMasterError } from "../lifecycle/index.ts";
+import { pinIdentity, rejoinMember, retireMember } from "../member-data/index.ts";
+import { promoteMember, removeMember, type StoreClients } from "../remove/index.ts";
+import { throwIfDiskFull, validateReferencedFiles } from "../start/index.ts";
+import { findMasterView } from "./facts.ts";
+import { handOverImages } from "./images.ts";
+import { chooseAddresses, listMaster, storeSpare, toMasterSpec, unlistMaster } from "./masters.ts";
+import type { MasterFacts, Step } from "./plan.ts";
 
 export type ResizeEvent =
   | Warning

@@ -1,7 +1,7 @@
-import { checkSafeToStop, pause, pollUntil } from "../../cluster/members/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
-import type { StartedProcesses } from "../observe/index.js";
-import { observeWholeCluster } from "../observe/index.js";
+import { checkSafeToStop, pause, pollUntil } from "../../cluster/members/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
+import type { StartedProcesses } from "../observe/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
 
 // This is the loop of a rolling restart: it restarts one process at a time, and stops a store member only if the others
 // keep a quorum. A process is either a master (a control-plane process, which contains a store member) or a worker (which runs a Node).

@@ -1,1 +1,1 @@
-export { type RestartEvent, type RestartOptions, restartCluster } from "./restart.js";
+export { type RestartEvent, type RestartOptions, restartCluster } from "./restart.ts";

@@ -1,5 +1,5 @@
-import { readClusterFile, withCommandLock } from "../../cluster/directory/index.js";
-import { OperationError } from "../base/index.js";
+import { readClusterFile, withCommandLock } from "../../cluster/directory/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // A rolling restart takes the command lock for one master at a time, so `trimast down` can stop the cluster between two of its steps.
 

@@ -1,13 +1,13 @@
-import { controlGet, type InstallationStatus } from "../../cluster/control/index.js";
-import type { ClusterFile } from "../../cluster/directory/index.js";
-import { findLiveSupervisor } from "../../cluster/directory/index.js";
-import { restartMasters } from "../../cluster/members/index.js";
-import { killNodesKeepingPods } from "../../cluster/processes/index.js";
-import { VERSION } from "../../cluster/settings/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { readStartSettings, type StartEvent, startStoppedComponents, wrapMasterError } from "../lifecycle/index.js";
-import { observeLocalCluster, requireClusterFile, type StartedProcesses, throwIfCopyOfRunningCluster } from "../observe/index.js";
-import { storedSettingsWarnings, throwIfCannotStartAgain, validateReferencedFiles } from "../start/index.js";
+import { controlGet, type InstallationStatus } from "../../cluster/control/index.ts";
+import type { ClusterFile } from "../../cluster/directory/index.ts";
+import { findLiveSupervisor } from "../../cluster/directory/index.ts";
+import { restartMasters } from "../../cluster/members/index.ts";
+import { killNodesKeepingPods } from "../../cluster/processes/index.ts";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { readStartSettings, type StartEvent, startStoppedComponents, wrapMasterError } from "../lifecycle/index.ts";
+import { observeLocalCluster, requireClusterFile, type StartedProcesses, throwIfCopyOfRunningCluster } from "../observe/index.ts";
+import { storedSettingsWarnings, throwIfCannotStartAgain, validateReferencedFiles } from "../start/index.ts";
 
 // These steps of `trimast restart` apply to a cluster that `trimast up` has started on this machine. No service manager runs its
 // masters (control-plane processes) and nodes, so the CLI stops and starts them itself.

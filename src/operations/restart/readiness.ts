@@ -1,9 +1,9 @@
-import { isHealthy } from "../../cluster/control/index.js";
-import type { MemberView } from "../../cluster/members/index.js";
-import { findReady } from "../../kube/client/index.js";
-import { getApiUrl, readAdminClientOptions } from "../observe/api/index.js";
-import { observeWholeCluster } from "../observe/index.js";
-import type { Restartable, RestartProgress } from "./in-turn.js";
+import { isHealthy } from "../../cluster/control/index.ts";
+import type { MemberView } from "../../cluster/members/index.ts";
+import { findReady } from "../../kube/client/index.ts";
+import { getApiUrl, readAdminClientOptions } from "../observe/api/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
+import type { Restartable, RestartProgress } from "./in-turn.ts";
 
 /** Pairs a way of restarting a master with the check that it has come back. */
 export function restartableMaster(dataDir: string, master: MemberView, restart: () => Promise<void>): Restartable {

@@ -1,17 +1,17 @@
-import { isHealthy } from "../../cluster/control/index.js";
-import { findLiveSupervisor, listLiveMasters, lockCommands, throwIfRestoreUnfinished } from "../../cluster/directory/index.js";
-import { type ClusterView, type MemberView, restoreSupervisor } from "../../cluster/members/index.js";
-import type { ContainerNode } from "../../cluster/processes/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.js";
-import { observeLocalCluster, observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.js";
-import { type RestartedEvent, restartSequentially } from "./in-turn.js";
-import { explainInterruption, throwIfStoppedMeanwhile } from "./interruption.js";
-import { checkSettingsBeforeRestart, restartAllLocalNodes, restartLocalMasters, throwIfCannotStartLocally } from "./local.js";
-import { restartableMaster } from "./readiness.js";
-import { isRunByServices, prepareServiceRestart } from "./services.js";
-import { findWorkers } from "./workers.js";
+import { isHealthy } from "../../cluster/control/index.ts";
+import { findLiveSupervisor, listLiveMasters, lockCommands, throwIfRestoreUnfinished } from "../../cluster/directory/index.ts";
+import { type ClusterView, type MemberView, restoreSupervisor } from "../../cluster/members/index.ts";
+import type { ContainerNode } from "../../cluster/processes/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { restartNodes, type StartEvent, selectLocalMembers, splitNodeAndMasterNames } from "../lifecycle/index.ts";
+import { observeLocalCluster, observeWholeCluster, parseMasterNames, requireMasterName, StartedProcesses } from "../observe/index.ts";
+import { type RestartedEvent, restartSequentially } from "./in-turn.ts";
+import { explainInterruption, throwIfStoppedMeanwhile } from "./interruption.ts";
+import { checkSettingsBeforeRestart, restartAllLocalNodes, restartLocalMasters, throwIfCannotStartLocally } from "./local.ts";
+import { restartableMaster } from "./readiness.ts";
+import { isRunByServices, prepareServiceRestart } from "./services.ts";
+import { findWorkers } from "./workers.ts";
 
 // Implements `trimast restart`. A master is a control-plane process with a store member. It is run either by a service manager such as
 // systemd, or by the CLI itself, as after `trimast up`. Nodes either run next to the masters, or on separate worker machines.

@@ -1,11 +1,11 @@
-import { detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.js";
-import { type ClusterView, type MemberView, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
-import { advise } from "../../cluster/settings/index.js";
-import { GRPC } from "../../store/etcd/api/index.js";
-import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
-import { OperationError } from "../base/index.js";
-import { requireClusterFile } from "../observe/index.js";
-import { clusterClientOptions } from "../store-tls/index.js";
+import { detectClusterKind, isMachineDirectory, isNetworkedCluster } from "../../cluster/directory/index.ts";
+import { type ClusterView, type MemberView, STATUS_TIMEOUT_MS } from "../../cluster/members/index.ts";
+import { advise } from "../../cluster/settings/index.ts";
+import { GRPC } from "../../store/etcd/api/index.ts";
+import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError } from "../base/index.ts";
+import { requireClusterFile } from "../observe/index.ts";
+import { clusterClientOptions } from "../store-tls/index.ts";
 
 // A master (control-plane process) that runs under a service manager such as systemd must be restarted through it, or there would be
 // two processes for one master. `trimast restart` therefore only asks such a master to exit, and its service starts it again.

@@ -1,11 +1,11 @@
-import { type ClusterView, pollUntil } from "../../cluster/members/index.js";
-import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
-import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { type HttpsOptions, isNotFound, retryOnUnknownOutcome } from "../../kube/client/index.js";
-import { withClient } from "../../node/process/index.js";
-import type { Report, Warning } from "../base/index.js";
-import { findAdminClientOptions, getNodeVersion, isReady, REAL_NODES_SELECTOR } from "../observe/api/index.js";
-import type { Restartable } from "./in-turn.js";
+import { type ClusterView, pollUntil } from "../../cluster/members/index.ts";
+import { NODE_ANNOTATIONS } from "../../cluster/processes/index.ts";
+import { type Node, RESOURCES } from "../../kube/api/index.ts";
+import { type HttpsOptions, isNotFound, retryOnUnknownOutcome } from "../../kube/client/index.ts";
+import { withClient } from "../../node/process/index.ts";
+import type { Report, Warning } from "../base/index.ts";
+import { findAdminClientOptions, getNodeVersion, isReady, REAL_NODES_SELECTOR } from "../observe/api/index.ts";
+import type { Restartable } from "./in-turn.ts";
 
 // `trimast restart --rolling` restarts the masters (control-plane processes), and also the node processes on worker machines. It
 // reaches the workers through the Kubernetes API. Each node process publishes a random instance ID in an annotation on its Node, and

@@ -1,4 +1,4 @@
-export type { RestoreDestination } from "./prepare.js";
-export { restoreRecording } from "./replay.js";
-export { importEtcdDirectory, type RestoredCluster, restoreSnapshot } from "./restore.js";
-export { discardVolumes } from "./staged-volumes.js";
+export type { RestoreDestination } from "./prepare.ts";
+export { restoreRecording } from "./replay.ts";
+export { importEtcdDirectory, type RestoredCluster, restoreSnapshot } from "./restore.ts";
+export { discardVolumes } from "./staged-volumes.ts";

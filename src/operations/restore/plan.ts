@@ -13,8 +13,8 @@ import {
   resolveSpec,
   type SettingsLayer,
   SettingsRefused,
-} from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
+} from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
 
 // Determines the settings (the spec) of the cluster that `trimast snapshot restore` creates. There are up to three sources: the `backup`,
 // an `existing` cluster in the target directory, and what the user has `requested`. They are combined in three steps:

@@ -9,11 +9,11 @@ import {
   pkiDirectory,
   readClusterFile,
   readRestoreMarker,
-} from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { withFreePorts } from "../../cluster/processes/index.js";
-import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
+} from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { withFreePorts } from "../../cluster/processes/index.ts";
+import { advise, buildProvenance, type ClusterSpec, type Provenance, shellQuote } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
 import {
   type ClusterBackup,
   ClusterBackupUnreadable,
@@ -21,11 +21,11 @@ import {
   clusterBackupPath,
   hasOtherKeys,
   readClusterBackup,
-} from "../../master/backups/index.js";
-import { OperationError } from "../base/index.js";
-import { requireMasterName } from "../observe/index.js";
-import { throwIfUnrelatedFiles, validateNewlyReferencedFiles } from "../start/index.js";
-import { planRestore, type RequestedCluster } from "./plan.js";
+} from "../../master/backups/index.ts";
+import { OperationError } from "../base/index.ts";
+import { requireMasterName } from "../observe/index.ts";
+import { throwIfUnrelatedFiles, validateNewlyReferencedFiles } from "../start/index.ts";
+import { planRestore, type RequestedCluster } from "./plan.ts";
 
 // This is the read-only first step of `trimast snapshot restore` and of an import from etcd. A snapshot contains only the
 // store's data, so this step finds the cluster's settings and its keys (CA certificates and private keys), and checks the

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isIgnoredFile, readClusterFile, readRestoreMarker, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
-import { withFreePorts } from "../../cluster/processes/index.js";
-import { type ClusterSpec, defaultClusterSpec } from "../../cluster/settings/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { BackupUnreadable } from "../../master/backups/index.js";
-import { OperationError } from "../base/index.js";
-import type { Replayed } from "../member-data/index.js";
-import { restoreInto } from "./target.js";
+import { isIgnoredFile, readClusterFile, readRestoreMarker, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.ts";
+import { withFreePorts } from "../../cluster/processes/index.ts";
+import { type ClusterSpec, defaultClusterSpec } from "../../cluster/settings/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { BackupUnreadable } from "../../master/backups/index.ts";
+import { OperationError } from "../base/index.ts";
+import type { Replayed } from "../member-data/index.ts";
+import { restoreInto } from "./target.ts";
 
 export interface ReplayOptions {
   readonly file: string;
@@ -37,7 +37,7 @@ export async function restoreRecording({ file, dataDir, toRevision, command }: R
   const [master] = spec.masters;
   const name = master?.name ?? "";
   return restoreInto(dataDir, { command, members: [name] }, async (transaction) => {
-    const { replayRecording } = await import("../member-data/index.js");
+    const { replayRecording } = await import("../member-data/index.ts");
     // With `stageOnly`, the data is written to a staging folder, and `publish` moves it into place.
     const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(throwReplayError);

@@ -8,19 +8,19 @@ import {
   schedulerCopyPath,
   updateClusterFile,
   writeStartRecord,
-} from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { withoutApi } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { BackupUnreadable, installBackupKeys } from "../../master/backups/index.js";
-import { OperationError } from "../base/index.js";
-import type { Imported as ImportedMember, NewMember, Restored as RestoredMember } from "../member-data/index.js";
-import { writeSchedulerConfigCopy } from "../start/index.js";
-import { type PreparedRestore, prepareRestore, type RestoreDestination } from "./prepare.js";
-import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
-import { restoreInto } from "./target.js";
+} from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { withoutApi } from "../../cluster/processes/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { BackupUnreadable, installBackupKeys } from "../../master/backups/index.ts";
+import { OperationError } from "../base/index.ts";
+import type { Imported as ImportedMember, NewMember, Restored as RestoredMember } from "../member-data/index.ts";
+import { writeSchedulerConfigCopy } from "../start/index.ts";
+import { type PreparedRestore, prepareRestore, type RestoreDestination } from "./prepare.ts";
+import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.ts";
+import { restoreInto } from "./target.ts";
 
 // This module creates a cluster's data directory from a snapshot (`trimast snapshot restore`) or from an etcd data
 // directory. Both contain only the store's data. Trimast saves the cluster's settings, its PKI (CA certificates and private
@@ -56,8 +56,8 @@ export async function restoreSnapshot(options: SnapshotOptions): Promise<Restore
   const { file, dataDir, member } = options;
   const prepared = await prepareRestore(file, options);
   const [{ restoreAnyBackup }, { verifyBackup }] = await Promise.all([
-    import("../member-data/index.js"),
-    import("../../master/backups/read/index.js"),
+    import("../member-data/index.ts"),
+    import("../../master/backups/read/index.ts"),
   ]);
   const verified = await verifyBackup(file);
   // `keysSource` supplies everything that is saved apart from the snapshot: the PKI, the settings and the list of volumes.
@@ -98,7 +98,7 @@ export async function importEtcdDirectory(options: EtcdOptions): Promise<Restore
   const { etcdDirectory, etcdWalDirectory } = options;
   const prepared = await prepareRestore(etcdDirectory, options);
   const spec = prepared.keysSource === undefined ? toStoreAlone(prepared.spec) : prepared.spec;
-  const { importEtcd } = await import("../member-data/index.js");
+  const { importEtcd } = await import("../member-data/index.ts");
   const steps: StagingSteps<ImportedMember> = {
     stageVolumes: async () => NO_VOLUMES,
     stageMember: (member) => importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory }).catch(throwImportError),

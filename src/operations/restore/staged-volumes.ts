@@ -1,11 +1,11 @@
 import { existsSync, lstatSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type LocalVolume, localVolumes, type RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
-import { throwVolumesError, volumePath } from "../backup/index.js";
-import { OperationError } from "../base/index.js";
+import { type LocalVolume, localVolumes, type RestoreTransaction, STAGING_FOLDER } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import { checksumOf, volumesBackupPath } from "../../master/backups/index.ts";
+import { throwVolumesError, volumePath } from "../backup/index.ts";
+import { OperationError } from "../base/index.ts";
 
 // A backup consists of a snapshot of the store and, optionally, an archive of local PersistentVolumes. This module restores the volumes:
 // 1. `stageVolumes` unpacks the archive into a staging folder.
@@ -13,7 +13,7 @@ import { OperationError } from "../base/index.js";
 //    `RestoreTransaction` keeps the fingerprints in a marker file, which exists until the restore has finished.
 // 3. If the restore is interrupted, `discardVolumes` uses the fingerprints to remove exactly the volumes that the restore created.
 
-const importContainersModule = () => import("../../node/containers/index.js");
+const importContainersModule = () => import("../../node/containers/index.ts");
 
 /** Only paths of this form are ever moved or removed, regardless of what an archive's index or a marker file contains. */
 const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;

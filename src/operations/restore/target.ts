@@ -1,6 +1,6 @@
-import { RestoreTransaction } from "../../cluster/directory/index.js";
-import { withFailedPath } from "../../lib/host/folders/index.js";
-import { discardVolumes } from "./staged-volumes.js";
+import { RestoreTransaction } from "../../cluster/directory/index.ts";
+import { withFailedPath } from "../../lib/host/folders/index.ts";
+import { discardVolumes } from "./staged-volumes.ts";
 
 /**
  * Runs a restore's `write` step while a marker file prevents the cluster from starting. If the step fails, the member

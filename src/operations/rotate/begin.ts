@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { findStoreFolder, masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
-import { KeyRing } from "../../cluster/pki/index.js";
-import { hexId } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { publicKeyHash } from "../../lib/pki/index.js";
-import { KEYS_BY_ROTATION_KIND, type Phase, type Rotation, type RotationKind } from "../../master/rotation/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
-import type { RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import type { Report } from "../base/index.js";
-import { readNewKeys } from "./keys.js";
-import { memberLabel, RotationRejectedError, type StoreSession } from "./session.js";
+import { findStoreFolder, masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.ts";
+import { KeyRing } from "../../cluster/pki/index.ts";
+import { hexId } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { publicKeyHash } from "../../lib/pki/index.ts";
+import { KEYS_BY_ROTATION_KIND, type Phase, type Rotation, type RotationKind } from "../../master/rotation/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
+import type { RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import type { Report } from "../base/index.ts";
+import { readNewKeys } from "./keys.ts";
+import { memberLabel, RotationRejectedError, type StoreSession } from "./session.ts";
 
 // This is the first step of `trimast rotate`, which replaces the cluster's CAs or its service account signing key. It runs on one master
 // (control-plane process). Each key is kept in a key ring: a set of files that holds both the old and the new key during a rotation.

@@ -1,7 +1,7 @@
-import { KeyRing, type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.js";
-import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.js";
-import { pause as sleep } from "../../lib/host/index.js";
-import { writeBundle } from "../../lib/pki/index.js";
+import { KeyRing, type KeyRingName, kubeconfigPath } from "../../cluster/pki/index.ts";
+import { httpsTransport, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../kube/client/index.ts";
+import { pause as sleep } from "../../lib/host/index.ts";
+import { writeBundle } from "../../lib/pki/index.ts";
 import {
   decideNextAction,
   KEYS_BY_ROTATION_KIND,
@@ -12,15 +12,15 @@ import {
   type Rotation,
   type RotationProgress,
   RotationStore,
-} from "../../master/rotation/index.js";
-import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import type { Report } from "../base/index.js";
-import { toStoreOperationError } from "../observe/remote/index.js";
-import { type BeginOptions, beginOrResume } from "./begin.js";
-import { deliverKeys } from "./keys.js";
-import { clearNodeRotationRequest, type NodeRotationStatus, requestNodeRotation } from "./nodes.js";
-import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
-import { RotationRejectedError, requestContext, type StoreSession } from "./session.js";
+} from "../../master/rotation/index.ts";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import type { Report } from "../base/index.ts";
+import { toStoreOperationError } from "../observe/remote/index.ts";
+import { type BeginOptions, beginOrResume } from "./begin.ts";
+import { deliverKeys } from "./keys.ts";
+import { clearNodeRotationRequest, type NodeRotationStatus, requestNodeRotation } from "./nodes.ts";
+import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.ts";
+import { RotationRejectedError, requestContext, type StoreSession } from "./session.ts";
 
 // This is the coordinator of `trimast rotate`, which replaces the cluster's CAs (the rotation kind "authority") or its service account
 // signing key (the kind "tokens"). A rotation has three phases: "trust" the new key, "sign" with it, and "drop" the old one.

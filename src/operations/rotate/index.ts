@@ -1,1 +1,1 @@
-export { type DriverOptions, type RotationEvent, type RotationOutcome, rotateKeys, type WaitReason } from "./driver.js";
+export { type DriverOptions, type RotationEvent, type RotationOutcome, rotateKeys, type WaitReason } from "./driver.ts";

@@ -1,7 +1,7 @@
-import { KeyRing } from "../../cluster/pki/index.js";
-import { hexId } from "../../lib/base/index.js";
-import { KEYS_BY_ROTATION_KIND, type NewKeys, type PendingTarget, type Rotation, seal } from "../../master/rotation/index.js";
-import { memberLabel, type StoreSession } from "./session.js";
+import { KeyRing } from "../../cluster/pki/index.ts";
+import { hexId } from "../../lib/base/index.ts";
+import { KEYS_BY_ROTATION_KIND, type NewKeys, type PendingTarget, type Rotation, seal } from "../../master/rotation/index.ts";
+import { memberLabel, type StoreSession } from "./session.ts";
 
 // `trimast rotate` generates the new keys in one master's data directory, and sends them to the other masters through the store. A master
 // requests them by putting a temporary public key in its status report, and receives them encrypted with that key.

@@ -1,13 +1,13 @@
-import { type ConfigMap, type Node, RESOURCES } from "../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../kube/client/index.js";
+import { type ConfigMap, type Node, RESOURCES } from "../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../kube/client/index.ts";
 import {
   CA_BUNDLE_CONFIG_MAP,
   isHollowNode,
   ROTATION_ANNOTATION,
   ROTATION_PROBLEM_ANNOTATION,
   type RotationRequest,
-} from "../../kube/meta/index.js";
-import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
+} from "../../kube/meta/index.ts";
+import type { PendingTarget, Rotation } from "../../master/rotation/index.ts";
 
 // `trimast rotate` replaces the cluster's CA or token signing key in several phases, and this module takes the nodes through them. It
 // publishes the current phase in an annotation on the ConfigMap with the CA bundle, which all nodes watch. Each node confirms the

@@ -1,10 +1,10 @@
-import { type ConfigMap, RESOURCES, type Secret } from "../../kube/api/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import { CA_BUNDLE_CONFIG_MAP, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../kube/meta/index.js";
-import { readJwt } from "../../lib/pki/codec/index.js";
-import { publicKeyHash, readBundle } from "../../lib/pki/index.js";
-import type { PendingTarget, Rotation } from "../../master/rotation/index.js";
-import { ignoreNotFound } from "./nodes.js";
+import { type ConfigMap, RESOURCES, type Secret } from "../../kube/api/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import { CA_BUNDLE_CONFIG_MAP, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../kube/meta/index.ts";
+import { readJwt } from "../../lib/pki/codec/index.ts";
+import { publicKeyHash, readBundle } from "../../lib/pki/index.ts";
+import type { PendingTarget, Rotation } from "../../master/rotation/index.ts";
+import { ignoreNotFound } from "./nodes.ts";
 
 // During `trimast rotate`, these functions update the API objects that contain a service account token or the CA
 // bundle. `renewTokenSecrets` and `publishBundles` return the objects that the rotation must still wait for.

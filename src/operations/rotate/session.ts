@@ -1,8 +1,8 @@
-import { hexId } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { ROTATION_LIMITS as LIMITS, type RotationState, type RotationStore } from "../../master/rotation/index.js";
-import type { CallContext, Member } from "../../store/etcd/api/index.js";
-import { OperationError } from "../base/index.js";
+import { hexId } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import { ROTATION_LIMITS as LIMITS, type RotationState, type RotationStore } from "../../master/rotation/index.ts";
+import type { CallContext, Member } from "../../store/etcd/api/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** A connection to the store for one step of `trimast rotate`, with the rotation's state and the member list at the start of that step. */
 export interface StoreSession {

@@ -1,7 +1,7 @@
-import { isRemovedMaster, type MachineFile } from "../../cluster/directory/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { readLocalMaster, withCurrentAddress } from "../machine/index.js";
-import { buildNodeArguments, superviseNode, waitForDiskSpace } from "../service/index.js";
+import { isRemovedMaster, type MachineFile } from "../../cluster/directory/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { readLocalMaster, withCurrentAddress } from "../machine/index.ts";
+import { buildNodeArguments, superviseNode, waitForDiskSpace } from "../service/index.ts";
 
 // `trimast serve` runs a machine's master (control plane) and its node. On a full disk the master cannot start, but the node can free
 // space by evicting pods and deleting volumes through the other masters. The service therefore runs only the node until there is space.
@@ -13,7 +13,7 @@ import { buildNodeArguments, superviseNode, waitForDiskSpace } from "../service/
 export async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
   const { spec } = await readLocalMaster(dataDir, machine);
-  const { createStatusFetcher } = await import("../observe/remote/index.js");
+  const { createStatusFetcher } = await import("../observe/remote/index.ts");
   // The fetcher expects the contents of cluster.json. Only `spec` matters here, so the other fields are placeholders.
   const fetchStatus = createStatusFetcher(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));

@@ -1,1 +1,1 @@
-export { serveMachine } from "./serve.js";
+export { serveMachine } from "./serve.ts";

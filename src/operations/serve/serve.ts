@@ -13,15 +13,15 @@ import {
   updateClusterFile,
   withMaster,
   writeMachineFile,
-} from "../../cluster/directory/index.js";
-import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
-import { advise } from "../../cluster/settings/index.js";
-import { classifyWriteFailure } from "../../lib/host/folders/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { getProcessRef } from "../../lib/host/process/index.js";
-import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../master/machine/index.js";
-import { OperationError } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { findMissingSharedKeyFile, prepareCertificates, waitForClock } from "../../cluster/pki/index.ts";
+import { advise } from "../../cluster/settings/index.ts";
+import { classifyWriteFailure } from "../../lib/host/folders/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { getProcessRef } from "../../lib/host/process/index.ts";
+import { buildClusterSpec, MACHINE_LIMITS, MembershipReconciler } from "../../master/machine/index.ts";
+import { OperationError } from "../base/index.ts";
 import {
   checkCanRestart,
   type LocalMaster,
@@ -30,10 +30,10 @@ import {
   recordSpec,
   validateMachineSettingsFile,
   withCurrentAddress,
-} from "../machine/index.js";
-import { requireClusterFile } from "../observe/index.js";
-import { buildNodeArguments, claimService, isDiskFull, readServiceProcesses, superviseNode } from "../service/index.js";
-import { isMasterNeeded, runNodeUntilDiskHasSpace } from "./full-disk.js";
+} from "../machine/index.ts";
+import { requireClusterFile } from "../observe/index.ts";
+import { buildNodeArguments, claimService, isDiskFull, readServiceProcesses, superviseNode } from "../service/index.ts";
+import { isMasterNeeded, runNodeUntilDiskHasSpace } from "./full-disk.ts";
 
 /** Returns the instructions for adding a master back to a cluster that was created with `trimast init`. */
 const rejoinAdvice = (): string => advise("memberLost", "init");
@@ -84,8 +84,8 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
   const localMaster = await readLocalMaster(dataDir, machine);
   const { spec, master, settings } = localMaster;
   const { name } = master;
-  const { runMaster } = await import("../../master/process/index.js");
-  const { readStoredIds } = await import("../member-data/index.js");
+  const { runMaster } = await import("../../master/process/index.ts");
+  const { readStoredIds } = await import("../member-data/index.ts");
   const directory = masterDirectory(dataDir, name);
 
   throwIfCannotServe(dataDir, localMaster);
@@ -121,7 +121,7 @@ async function serveMaster(dataDir: string, storedMachine: MachineFile, log: Log
     onControlSocketReady,
   );
 
-  const { createStatusFetcher } = await import("../observe/remote/index.js");
+  const { createStatusFetcher } = await import("../observe/remote/index.ts");
   // The reconciler runs in the background, and keeps this master's entry in the store's member list up to date.
   new MembershipReconciler({
     member,

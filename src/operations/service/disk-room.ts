@@ -1,6 +1,6 @@
 import { statfsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FREE_SPACE_POLL_MS, START_FREE_BYTES_MIN } from "../../master/machine/index.js";
+import { FREE_SPACE_POLL_MS, START_FREE_BYTES_MIN } from "../../master/machine/index.ts";
 
 // On a full disk, a machine's service (`trimast serve`) does not start its master (control plane). It runs only the
 // node, which can free space by evicting pods, and uses these functions to wait.

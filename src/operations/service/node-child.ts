@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type MachineFile, ownedPath, readMachineFile } from "../../cluster/directory/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { nextBackoffMs } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
-import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.js";
-import { readServiceProcesses, recordProcess } from "./processes.js";
+import { type MachineFile, ownedPath, readMachineFile } from "../../cluster/directory/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { nextBackoffMs } from "../../lib/base/index.ts";
+import type { Log } from "../../lib/host/index.ts";
+import { startChild, waitForEnd } from "../../lib/host/programs/index.ts";
+import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.ts";
+import { readServiceProcesses, recordProcess } from "./processes.ts";
 
 // `trimast serve`, the service of a machine that has joined a cluster, runs the node (kubelet and container runtime) as
 // a child process. This module builds its arguments and restarts it when it exits.

@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isAlive, ownedPath, replaceFile, signal } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { RunsInOtherContainer } from "../../cluster/lock/index.js";
-import { ignoreFullDisk } from "../../lib/host/folders/index.js";
-import { flockDirectory, getProcessRef, isFlocked, type ProcessRef } from "../../lib/host/process/index.js";
-import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
-import { stopUnit } from "./systemd.js";
+import { isAlive, ownedPath, replaceFile, signal } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { RunsInOtherContainer } from "../../cluster/lock/index.ts";
+import { ignoreFullDisk } from "../../lib/host/folders/index.ts";
+import { flockDirectory, getProcessRef, isFlocked, type ProcessRef } from "../../lib/host/process/index.ts";
+import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.ts";
+import { stopUnit } from "./systemd.ts";
 
 // `trimast serve`, a machine's service, records its own process and that of its node in a PID file, so that other
 // commands can find and stop them with or without systemd.

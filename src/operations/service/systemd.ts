@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { MACHINE_DIRECTORY, replaceFile } from "../../cluster/directory/index.js";
-import { MASTER_ENVIRONMENT } from "../../cluster/processes/index.js";
-import { runProgram } from "../../lib/host/programs/index.js";
-import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
+import { MACHINE_DIRECTORY, replaceFile } from "../../cluster/directory/index.ts";
+import { MASTER_ENVIRONMENT } from "../../cluster/processes/index.ts";
+import { runProgram } from "../../lib/host/programs/index.ts";
+import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.ts";
 
 // This module writes, starts and removes the systemd unit that runs `trimast serve` on a machine set up by `trimast
 // init` or `trimast join`.

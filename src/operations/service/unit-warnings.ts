@@ -1,4 +1,4 @@
-import { configuredProxy, type Environment } from "../../lib/host/proxy/index.js";
+import { configuredProxy, type Environment } from "../../lib/host/proxy/index.ts";
 
 /** Version managers and snap install Node.js in a versioned directory, which an update removes. */
 const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { masterDirectory, ownedPath } from "../../cluster/directory/index.js";
-import { apiNames, ensurePki, type Pki } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { throwIfUnrelatedFiles } from "./data-directory.js";
+import { masterDirectory, ownedPath } from "../../cluster/directory/index.ts";
+import { apiNames, ensurePki, type Pki } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { throwIfUnrelatedFiles } from "./data-directory.ts";
 
 // `trimast apiserver` runs a standalone API server against an external store. These functions check its data directory
 // and provide its certificates.

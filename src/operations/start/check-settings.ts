@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ClusterSpec, listReferencedFiles } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
+import { type ClusterSpec, listReferencedFiles } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /**
  * Lists the files that masters read at startup. The scheduler's configuration is excluded, because a stored copy can
@@ -27,7 +27,7 @@ export const validateReferencedFiles = (spec: ClusterSpec): Promise<void> => val
 export async function validateNewlyReferencedFiles(next: ClusterSpec, previous: ClusterSpec | undefined): Promise<void> {
   const previousFiles = previous === undefined ? [] : referencedFiles(previous);
   if (referencedFiles(next).every((file) => previousFiles.some((other) => isDeepStrictEqual(file, other)))) return;
-  const { checkSettingFiles } = await import("../../master/process/index.js");
+  const { checkSettingFiles } = await import("../../master/process/index.ts");
   await checkSettingFiles(next).catch((error: Error) => {
     throw new OperationError("startFailed", error.message, {
       fix: "correct that file, or its path in the cluster's settings",

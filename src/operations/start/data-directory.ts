@@ -21,12 +21,12 @@ import {
   readClusterFile,
   removeTrimastFiles,
   startRecordPath,
-} from "../../cluster/directory/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
-import { existingFolder, freeBytesAt } from "../../lib/host/folders/index.js";
-import { OperationError } from "../base/index.js";
+} from "../../cluster/directory/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
+import { existingFolder, freeBytesAt } from "../../lib/host/folders/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** Free disk that a start needs: the first files of three new masters. */
 const START_BYTES_MIN = 16 * 1024 * 1024;

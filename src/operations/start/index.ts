@@ -1,5 +1,5 @@
-export { apiCertificateSource, validateApiDirectory } from "./api-directory.js";
-export { validateNewlyReferencedFiles, validateReferencedFiles } from "./check-settings.js";
+export { apiCertificateSource, validateApiDirectory } from "./api-directory.ts";
+export { validateNewlyReferencedFiles, validateReferencedFiles } from "./check-settings.ts";
 export {
   fullPlace,
   prepareUndo,
@@ -7,7 +7,7 @@ export {
   throwIfDiskFull,
   throwIfForeignData,
   throwIfUnrelatedFiles,
-} from "./data-directory.js";
-export { throwIfCannotStartAgain } from "./next-start.js";
-export { readSchedulerWarnings, syncSchedulerConfigCopy, writeSchedulerConfigCopy } from "./scheduler-config.js";
-export { openStoreWarnings, storedSettingsWarnings } from "./stored-warnings.js";
+} from "./data-directory.ts";
+export { throwIfCannotStartAgain } from "./next-start.ts";
+export { readSchedulerWarnings, syncSchedulerConfigCopy, writeSchedulerConfigCopy } from "./scheduler-config.ts";
+export { openStoreWarnings, storedSettingsWarnings } from "./stored-warnings.ts";

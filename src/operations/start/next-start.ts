@@ -1,6 +1,6 @@
-import { whyNotInstalled } from "../../cluster/processes/index.js";
-import { OperationError } from "../base/index.js";
-import { throwIfDiskFull } from "./data-directory.js";
+import { whyNotInstalled } from "../../cluster/processes/index.ts";
+import { OperationError } from "../base/index.ts";
+import { throwIfDiskFull } from "./data-directory.ts";
 
 /** Call this before a process is stopped for a restart. It throws if this machine could not start `program` again. */
 export function throwIfCannotStartAgain(dataDir: string, program?: string): void {

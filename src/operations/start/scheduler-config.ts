@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync } from "node:fs";
-import { replaceFile, schedulerCopyPath } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { readText } from "../../lib/host/text/index.js";
-import { OperationError } from "../base/index.js";
+import { replaceFile, schedulerCopyPath } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { readText } from "../../lib/host/text/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /**
  * Saves a copy of the scheduler's configuration in the data directory. If the original file is missing, returns a spec
@@ -35,7 +35,7 @@ export async function syncSchedulerConfigCopy(dataDir: string, spec: ClusterSpec
  */
 export async function readSchedulerWarnings(path: string | undefined): Promise<readonly string[]> {
   if (path === undefined) return [];
-  const { readSchedulerConfig } = await import("../../master/loops/index.js");
+  const { readSchedulerConfig } = await import("../../master/loops/index.ts");
   try {
     const { notes: warnings } = readSchedulerConfig(path);
     return warnings ?? [];

@@ -1,5 +1,5 @@
-import { type ClusterFile, formatNodeRange, isSchedulerCopy, requestLimitWarning } from "../../cluster/directory/index.js";
-import { readSchedulerWarnings } from "./scheduler-config.js";
+import { type ClusterFile, formatNodeRange, isSchedulerCopy, requestLimitWarning } from "../../cluster/directory/index.ts";
+import { readSchedulerWarnings } from "./scheduler-config.ts";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 
@@ -35,7 +35,7 @@ async function stagesWarnings({ addedNodes: nodeGroups = [] }: Cluster): Promise
   const groups = nodeGroups.filter(({ stages }) => stages.some((file) => !file.isStrict));
   // Return early to avoid loading the node's code.
   if (groups.length === 0) return [];
-  const { stagesOf } = await import("../../node/process/index.js");
+  const { stagesOf } = await import("../../node/process/index.ts");
   return groups.flatMap((group) => {
     try {
       return stagesOf(group).warnings.map((warning) => `${formatNodeRange(group)}: ${warning}`);

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
-import { readFlagOrEnv } from "../../cluster/settings/index.js";
-import { isSecure } from "../../lib/host/index.js";
-import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
-import { OperationError } from "../base/index.js";
+import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.ts";
+import { readFlagOrEnv } from "../../cluster/settings/index.ts";
+import { isSecure } from "../../lib/host/index.ts";
+import type { RemoteTls } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError } from "../base/index.ts";
 
 export interface TlsFlags {
   readonly cacert?: string;

@@ -1,11 +1,11 @@
-import type { MasterStatus } from "../../cluster/control/index.js";
-import { type ClusterFile, controlSocketPath, hasTrimastWal, masterDirectory, readClusterFile } from "../../cluster/directory/index.js";
-import { statusOf } from "../../cluster/members/index.js";
-import { stripHttpScheme } from "../../cluster/settings/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import { isSecure } from "../../lib/host/index.js";
-import type { RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { type TlsFlags, tlsFor } from "./client-tls.js";
+import type { MasterStatus } from "../../cluster/control/index.ts";
+import { type ClusterFile, controlSocketPath, hasTrimastWal, masterDirectory, readClusterFile } from "../../cluster/directory/index.ts";
+import { statusOf } from "../../cluster/members/index.ts";
+import { stripHttpScheme } from "../../cluster/settings/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import { isSecure } from "../../lib/host/index.ts";
+import type { RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import { type TlsFlags, tlsFor } from "./client-tls.ts";
 
 export interface ClusterInDirectory {
   readonly dataDir: string;

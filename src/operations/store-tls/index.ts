@@ -1,2 +1,2 @@
-export { readTls, type TlsFlags, tlsFor } from "./client-tls.js";
-export { clusterClientOptions, isServedByCluster, OTHER_SERVER } from "./cluster-client.js";
+export { readTls, type TlsFlags, tlsFor } from "./client-tls.ts";
+export { clusterClientOptions, isServedByCluster, OTHER_SERVER } from "./cluster-client.ts";

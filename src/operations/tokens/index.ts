@@ -1,1 +1,1 @@
-export { createJoinCommand, createNodeToken, createToken, deleteToken, deleteTokens, type JoinCommand, listTokens } from "./tokens.js";
+export { createJoinCommand, createNodeToken, createToken, deleteToken, deleteTokens, type JoinCommand, listTokens } from "./tokens.ts";

@@ -1,6 +1,6 @@
-import { isLoopback } from "../../cluster/settings/index.js";
-import { RESOURCES } from "../../kube/api/index.js";
-import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
+import { isLoopback } from "../../cluster/settings/index.ts";
+import { RESOURCES } from "../../kube/api/index.ts";
+import { deleteByName, type HttpsOptions } from "../../kube/client/index.ts";
 import {
   computeMasterProof,
   deriveMasterSettings,
@@ -10,11 +10,11 @@ import {
   TOKEN_SECRETS,
   type TokenSecret,
   tokenField,
-} from "../../master/machine/index.js";
-import { computeCaPin, createBootstrapToken, kubeconfigText, withClient } from "../../node/process/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { findAdminClientOptions, readAdminClientOptions } from "../observe/api/index.js";
-import { requireClusterFile } from "../observe/index.js";
+} from "../../master/machine/index.ts";
+import { computeCaPin, createBootstrapToken, kubeconfigText, withClient } from "../../node/process/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { findAdminClientOptions, readAdminClientOptions } from "../observe/api/index.ts";
+import { requireClusterFile } from "../observe/index.ts";
 
 // This module implements `trimast token`, which manages the bootstrap tokens with which machines join the cluster, like
 // `kubeadm token`.

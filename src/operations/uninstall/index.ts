@@ -1,1 +1,1 @@
-export { type StoredData, type UninstallPlan, uninstallMachine } from "./uninstall.js";
+export { type StoredData, type UninstallPlan, uninstallMachine } from "./uninstall.ts";

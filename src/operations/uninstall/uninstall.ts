@@ -10,11 +10,11 @@ import {
   readClusterFile,
   readMachineFile,
   writeMachineFile,
-} from "../../cluster/directory/index.js";
-import { type ClusterView, checkSafeToStop, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { observeWholeCluster } from "../observe/index.js";
-import { nodeRoot, removeUnit, stopService, throwIfServiceInOtherContainer } from "../service/index.js";
+} from "../../cluster/directory/index.ts";
+import { type ClusterView, checkSafeToStop, clusterMembers, hasQuorum } from "../../cluster/members/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { observeWholeCluster } from "../observe/index.ts";
+import { nodeRoot, removeUnit, stopService, throwIfServiceInOtherContainer } from "../service/index.ts";
 
 export interface UninstallOptions {
   readonly dataDir: string;
@@ -76,7 +76,7 @@ export async function uninstallMachine(options: UninstallOptions, report: Report
 }
 
 async function removePods(dataDir: string): Promise<void> {
-  if (existsSync(nodeRoot(dataDir))) await (await import("../../node/process/index.js")).clearNodes(nodeRoot(dataDir));
+  if (existsSync(nodeRoot(dataDir))) await (await import("../../node/process/index.ts")).clearNodes(nodeRoot(dataDir));
 }
 
 function throwIfQuorumWouldBeLost({ members, quorum }: ClusterView, { name }: MachineFile): void {

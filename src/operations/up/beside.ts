@@ -1,6 +1,6 @@
-import { type ControlRoutes, isInImage } from "../../cluster/control/index.js";
-import { listLiveProcesses, readClusterFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { type ControlRoutes, isInImage } from "../../cluster/control/index.ts";
+import { listLiveProcesses, readClusterFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
 import {
   type ProcessPlan,
   ProcessStartTimeoutError,
@@ -8,10 +8,10 @@ import {
   type StartComponentResponse,
   type StartedProcess,
   startProcess,
-} from "../../cluster/processes/index.js";
-import type { Report } from "../base/index.js";
-import type { UpEvent } from "./options.js";
-import type { UpPlan } from "./plan.js";
+} from "../../cluster/processes/index.ts";
+import type { Report } from "../base/index.ts";
+import type { UpEvent } from "./options.ts";
+import type { UpPlan } from "./plan.ts";
 
 export interface BesideOptions {
   readonly attached: boolean;

@@ -1,6 +1,6 @@
-import { addContext, type Context } from "../../cluster/context/index.js";
-import type { UpOptions } from "./options.js";
-import type { UpPlan } from "./plan.js";
+import { addContext, type Context } from "../../cluster/context/index.ts";
+import type { UpOptions } from "./options.ts";
+import type { UpPlan } from "./plan.ts";
 
 /** Where kubectl finds the cluster without further ado. The name of its context; undefined where it got none. */
 export async function contextFor(

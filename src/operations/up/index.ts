@@ -1,3 +1,3 @@
-export type { MastersReady, UpEvent } from "./options.js";
-export type { UpPlan, UpSettings } from "./plan.js";
-export { upCluster } from "./up.js";
+export type { MastersReady, UpEvent } from "./options.ts";
+export type { UpPlan, UpSettings } from "./plan.ts";
+export { upCluster } from "./up.ts";

@@ -8,10 +8,10 @@ import {
   updateClusterFile,
   watchForDirectoryRemoval,
   withCommandLock,
-} from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { findRetiredVoterProblems } from "../../cluster/members/index.js";
-import { prepareCertificates } from "../../cluster/pki/index.js";
+} from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { findRetiredVoterProblems } from "../../cluster/members/index.ts";
+import { prepareCertificates } from "../../cluster/pki/index.ts";
 import {
   endProcesses,
   hasLiveMasters,
@@ -20,17 +20,17 @@ import {
   processPlans,
   Supervisor,
   type SupervisorEvent,
-} from "../../cluster/processes/index.js";
-import { buildProvenance } from "../../cluster/settings/index.js";
-import { stopProcesses } from "../../node/lifecycle/index.js";
-import { OperationError } from "../base/index.js";
-import { recallRetiredMaster } from "../lifecycle/index.js";
-import { observeLocalCluster, StartedProcesses } from "../observe/index.js";
-import { Beside } from "./beside.js";
-import { contextFor } from "./context.js";
-import { testUserLookup } from "./local-users.js";
-import type { StopCluster, UpOptions, UpOutcome } from "./options.js";
-import type { UpPlan } from "./plan.js";
+} from "../../cluster/processes/index.ts";
+import { buildProvenance } from "../../cluster/settings/index.ts";
+import { stopProcesses } from "../../node/lifecycle/index.ts";
+import { OperationError } from "../base/index.ts";
+import { recallRetiredMaster } from "../lifecycle/index.ts";
+import { observeLocalCluster, StartedProcesses } from "../observe/index.ts";
+import { Beside } from "./beside.ts";
+import { contextFor } from "./context.ts";
+import { testUserLookup } from "./local-users.ts";
+import type { StopCluster, UpOptions, UpOutcome } from "./options.ts";
+import type { UpPlan } from "./plan.ts";
 
 /**
  * Starts all processes of a stopped cluster. It resolves when they are ready or, if they are attached, when they have stopped. `unlock`
@@ -52,7 +52,7 @@ export async function launchCluster(plan: UpPlan, options: UpOptions, unlock: Un
   const masters = supervisor.ready(CLUSTER_LIMITS.READY_TIMEOUT_MS);
   const beside = new Beside(plan, { attached, restarts: restart, isOver, report, masters });
   // Loaded while the masters start.
-  const reach = import("./reach-api.js");
+  const reach = import("./reach-api.ts");
   const ready = masters.then(async (unready) => {
     if (!isOver()) for (const name of unready) report({ kind: "warning", text: notLoaded(plan, name) });
     await (await reach).reachApi(dataDir, plan.spec, () => isOver() || supervisor.running.length === 0);

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
-import { type ClusterSpec, isEverywhere, isLoopback, type Resolved, withHost } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
+import { type ClusterSpec, isEverywhere, isLoopback, type Resolved, withHost } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
 
 export interface ListenSettings {
   /** An IP address of this machine at which other machines can reach the Kubernetes API, or a wildcard address. */

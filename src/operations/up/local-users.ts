@@ -1,6 +1,6 @@
-import { isSecure, isUnix, SILENT } from "../../lib/host/index.js";
-import type { UpOptions } from "./options.js";
-import type { UpPlan } from "./plan.js";
+import { isSecure, isUnix, SILENT } from "../../lib/host/index.ts";
+import type { UpOptions } from "./options.ts";
+import type { UpPlan } from "./plan.ts";
 
 /**
  * Outside Linux, masters need the system's programs to find the user behind a connection. If those do not work, the masters refuse their
@@ -9,7 +9,7 @@ import type { UpPlan } from "./plan.js";
 export async function testUserLookup({ spec }: UpPlan, { report }: UpOptions): Promise<void> {
   const guarded = spec.masters.find(({ clientUrls }) => clientUrls.some((url) => !isSecure(url) && !isUnix(url)));
   if (process.platform === "linux" || guarded === undefined) return;
-  const { createLocalUserFilter, testOwnConnection } = await import("../../lib/host/node/index.js");
+  const { createLocalUserFilter, testOwnConnection } = await import("../../lib/host/node/index.ts");
   const admit = createLocalUserFilter(guarded.serving?.allowedUsers, SILENT);
   const refusal = admit && (await testOwnConnection(admit).catch(String));
   if (refusal !== undefined) report({ kind: "warning", text: `the store will refuse its own user: ${refusal}` });

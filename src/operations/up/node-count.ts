@@ -1,8 +1,8 @@
-import { listVolumes, localVolumes } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { containerNodeNames } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
+import { listVolumes, localVolumes } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { containerNodeNames } from "../../cluster/processes/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** Such nodes need a runtime; and one that is no longer asked for may have volumes that exist nowhere else. */
 export function validateContainerNodes(dataDir: string, { runtime, containerNodes: count = runtime && 1 }: ClusterSpec): void {

@@ -1,9 +1,9 @@
-import type { Context } from "../../cluster/context/index.js";
-import type { ClusterView } from "../../cluster/members/index.js";
-import type { Supervisor, SupervisorEvent } from "../../cluster/processes/index.js";
-import type { Report } from "../base/index.js";
-import type { StartEvent } from "../lifecycle/index.js";
-import type { UpPlan, UpSettings } from "./plan.js";
+import type { Context } from "../../cluster/context/index.ts";
+import type { ClusterView } from "../../cluster/members/index.ts";
+import type { Supervisor, SupervisorEvent } from "../../cluster/processes/index.ts";
+import type { Report } from "../base/index.ts";
+import type { StartEvent } from "../lifecycle/index.ts";
+import type { UpPlan, UpSettings } from "./plan.ts";
 
 export interface UpOptions {
   readonly dataDir: string;

@@ -1,4 +1,4 @@
-import type { ClusterFile } from "../../cluster/directory/index.js";
+import type { ClusterFile } from "../../cluster/directory/index.ts";
 import {
   describePortOwner,
   findExposedUrls,
@@ -10,13 +10,13 @@ import {
   waitForEphemeralPorts,
   withFreeApiPorts,
   withFreePorts,
-} from "../../cluster/processes/index.js";
-import { changedKeys, flagName, type Resolution, type SettingsLayer, stripHttpScheme, withBindUrls } from "../../cluster/settings/index.js";
-import { OperationError } from "../base/index.js";
-import { copiedDirectoryError } from "../observe/index.js";
-import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../start/index.js";
-import { type ListenSettings, listenWarnings, withListenAddress, withOpenStore } from "./listen.js";
-import { validateContainerNodes } from "./node-count.js";
+} from "../../cluster/processes/index.ts";
+import { changedKeys, flagName, type Resolution, type SettingsLayer, stripHttpScheme, withBindUrls } from "../../cluster/settings/index.ts";
+import { OperationError } from "../base/index.ts";
+import { copiedDirectoryError } from "../observe/index.ts";
+import { readSchedulerWarnings, validateNewlyReferencedFiles } from "../start/index.ts";
+import { type ListenSettings, listenWarnings, withListenAddress, withOpenStore } from "./listen.ts";
+import { validateContainerNodes } from "./node-count.ts";
 
 // Works out the cluster that `trimast up` will start on this machine, and checks its settings and ports before any process
 // starts. A cluster consists of masters (control-plane processes), each with a member of the etcd-compatible store and

@@ -1,10 +1,10 @@
 import { request } from "node:https";
-import { pollUntil } from "../../cluster/members/index.js";
-import { readPki } from "../../cluster/pki/index.js";
-import { isOwnAddress } from "../../cluster/processes/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { tlsTrustOptions } from "../../lib/base/index.js";
-import { OperationError } from "../base/index.js";
+import { pollUntil } from "../../cluster/members/index.ts";
+import { readPki } from "../../cluster/pki/index.ts";
+import { isOwnAddress } from "../../cluster/processes/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { tlsTrustOptions } from "../../lib/base/index.ts";
+import { OperationError } from "../base/index.ts";
 
 /** From masters that serve to an answer at the address that they share. It is a matter of milliseconds. */
 const API_TIMEOUT_MS = 30_000;

@@ -5,16 +5,16 @@ import {
   findLiveSupervisor,
   listLiveMasters,
   updateClusterFile,
-} from "../../cluster/directory/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import type { ContainerNode } from "../../cluster/processes/index.js";
-import { containerNodes, getNodeView } from "../../cluster/processes/index.js";
-import { stopNode } from "../../node/lifecycle/index.js";
-import { OperationError, type Report } from "../base/index.js";
-import { startNodes, startStoppedComponents, wrapNodeError } from "../lifecycle/index.js";
-import { requireClusterFile, StartedProcesses } from "../observe/index.js";
-import { validateContainerNodes } from "./node-count.js";
-import type { UpEvent } from "./options.js";
+} from "../../cluster/directory/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import type { ContainerNode } from "../../cluster/processes/index.ts";
+import { containerNodes, getNodeView } from "../../cluster/processes/index.ts";
+import { stopNode } from "../../node/lifecycle/index.ts";
+import { OperationError, type Report } from "../base/index.ts";
+import { startNodes, startStoppedComponents, wrapNodeError } from "../lifecycle/index.ts";
+import { requireClusterFile, StartedProcesses } from "../observe/index.ts";
+import { validateContainerNodes } from "./node-count.ts";
+import type { UpEvent } from "./options.ts";
 
 /** `up` while the cluster runs: nodes that are down, because a program was missing for instance, start. False: one still cannot. */
 export async function startMissing(dataDir: string, report: Report<UpEvent>): Promise<boolean> {
@@ -52,14 +52,14 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
   if (changed === undefined) return;
   if (left.length === 0) return void (await startNodes(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), report));
   await Promise.all(left.map((node) => wrapNodeError(node, stopNode(dataDir, file, node))));
-  const { deleteFormerNodes } = await import("../../node/process/index.js");
+  const { deleteFormerNodes } = await import("../../node/process/index.ts");
   const machineNodes = nodes.slice(0, count).map(({ name }) => name);
   await deleteFormerNodes({ kubeconfig: kubeconfigPath(dataDir), root: join(dataDir, "node"), machineNodes });
   for (const { name } of left) report({ kind: "nodeRemoved", name });
 }
 async function drain(dataDir: string, { name }: ContainerNode, count: number): Promise<void> {
-  const { drainNode } = await import("../../node/process/index.js");
-  const { readKubeconfig } = await import("../../kube/client/index.js");
+  const { drainNode } = await import("../../node/process/index.ts");
+  const { readKubeconfig } = await import("../../kube/client/index.ts");
   const reason = await drainNode(readKubeconfig(kubeconfigPath(dataDir)), name);
   if (reason === undefined) return;
   throw new OperationError("wrongMasterState", `${name} cannot go: ${reason}`, {

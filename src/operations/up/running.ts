@@ -1,12 +1,12 @@
-import { type ClusterFile, claimName, detectClusterKind } from "../../cluster/directory/index.js";
-import { type ClusterView, createDeadlockCheck, hasQuorum, pollUntil, restoreSupervisor, verdictOf } from "../../cluster/members/index.js";
-import { startCluster } from "../lifecycle/index.js";
-import { observeLocalCluster } from "../observe/index.js";
-import { openStoreWarnings } from "../start/index.js";
-import { contextFor } from "./context.js";
-import type { UpOptions, UpOutcome } from "./options.js";
-import { findPendingSettings } from "./plan.js";
-import { changeNumber, startMissing } from "./running-nodes.js";
+import { type ClusterFile, claimName, detectClusterKind } from "../../cluster/directory/index.ts";
+import { type ClusterView, createDeadlockCheck, hasQuorum, pollUntil, restoreSupervisor, verdictOf } from "../../cluster/members/index.ts";
+import { startCluster } from "../lifecycle/index.ts";
+import { observeLocalCluster } from "../observe/index.ts";
+import { openStoreWarnings } from "../start/index.ts";
+import { contextFor } from "./context.ts";
+import type { UpOptions, UpOutcome } from "./options.ts";
+import { findPendingSettings } from "./plan.ts";
+import { changeNumber, startMissing } from "./running-nodes.ts";
 
 const SETTLE_MS_MAX = 30_000;
 const SETTLE_POLL_MS = 50;

@@ -10,9 +10,9 @@ import {
   throwIfRestoreUnfinished,
   type Unlock,
   withCommandLock,
-} from "../../cluster/directory/index.js";
-import { throwIfInOtherContainer } from "../../cluster/lock/index.js";
-import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.js";
+} from "../../cluster/directory/index.ts";
+import { throwIfInOtherContainer } from "../../cluster/lock/index.ts";
+import { forgetNodeGroups, killDetachedSupervisor } from "../../cluster/processes/index.ts";
 import {
   prepareUndo,
   readSchedulerWarnings,
@@ -21,11 +21,11 @@ import {
   syncSchedulerConfigCopy,
   throwIfDiskFull,
   throwIfUnrelatedFiles,
-} from "../start/index.js";
-import { launchCluster } from "./launch.js";
-import type { UpOptions, UpOutcome } from "./options.js";
-import { assertPortsAvailable, planUp, type UpPlan } from "./plan.js";
-import { completeRunningCluster } from "./running.js";
+} from "../start/index.ts";
+import { launchCluster } from "./launch.ts";
+import type { UpOptions, UpOutcome } from "./options.ts";
+import { assertPortsAvailable, planUp, type UpPlan } from "./plan.ts";
+import { completeRunningCluster } from "./running.ts";
 
 /** Implements `trimast up`: it creates or starts the directory's cluster, or starts what is down if the cluster is already running. */
 export async function upCluster(options: UpOptions): Promise<UpOutcome> {

@@ -1,7 +1,7 @@
-import { EtcdError, GRPC, isUnavailable } from "../../store/etcd/api/index.js";
-import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { OperationError, type Report, type Warning } from "../base/index.js";
-import { toStoreOperationError } from "../observe/remote/index.js";
+import { EtcdError, GRPC, isUnavailable } from "../../store/etcd/api/index.ts";
+import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
+import { OperationError, type Report, type Warning } from "../base/index.ts";
+import { toStoreOperationError } from "../observe/remote/index.ts";
 
 const REQUEST_TIMEOUT_MS = 5_000;
 /** The timeout for raising the version, which first makes every member hash its whole store. */

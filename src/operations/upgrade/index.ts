@@ -1,1 +1,1 @@
-export { raiseClusterVersion, type UpgradeEvent, type UpgradeOptions, type Versions } from "./finish.js";
+export { raiseClusterVersion, type UpgradeEvent, type UpgradeOptions, type Versions } from "./finish.ts";

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DiskError } from "../../lib/host/index.js";
+import { DiskError } from "../../lib/host/index.ts";
 
 // `trimast verify` checks the integrity of the store's data, like fsck. Its report is a list of checks. This module has
 // their types and constructors.

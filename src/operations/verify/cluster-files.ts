@@ -9,9 +9,9 @@ import {
   pkiDirectory,
   readClusterFile,
   withoutOriginalProcesses,
-} from "../../cluster/directory/index.js";
-import { advise } from "../../cluster/settings/index.js";
-import { errorMessage, type Finding, soundFinding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
+} from "../../cluster/directory/index.ts";
+import { advise } from "../../cluster/settings/index.ts";
+import { errorMessage, type Finding, soundFinding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.ts";
 
 // This is the part of `trimast verify` that checks a data directory's cluster.json, keys and certificates.
 

@@ -1,4 +1,4 @@
-import type { HashKvResult } from "../../store/etcd/api/index.js";
+import type { HashKvResult } from "../../store/etcd/api/index.ts";
 import {
   type Check,
   CLUSTER_SUBJECT,
@@ -8,7 +8,7 @@ import {
   soundFinding,
   unknownFinding,
   unsoundFinding,
-} from "./checks.js";
+} from "./checks.ts";
 
 // This is the part of `trimast verify` that compares the store members' data by their MVCC hashes, like etcd's corruption check.
 // `comparePairs` compares every two members, and `evaluateComparisons` decides which members are wrong: those that differ from a majority.

@@ -1,5 +1,5 @@
-import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.js";
-import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.js";
+import { buildAdvice, type DiskContents, type MemberScan, planStartup, type StartupPlan } from "../../store/etcd/member/index.ts";
+import { type Finding, soundFinding, unknownFinding, unsoundFinding } from "./checks.ts";
 
 // This is the part of `trimast verify` that turns the scan of a stopped store member's directory into findings. A finding is one line of
 // the report, with the verdict "sound" (no problem), "unsound" or "unknown". A member gets four findings:

@@ -1,2 +1,2 @@
-export type { Check } from "./checks.js";
-export { type VerifyReport, verifyStore } from "./verify.js";
+export type { Check } from "./checks.ts";
+export { type VerifyReport, verifyStore } from "./verify.ts";

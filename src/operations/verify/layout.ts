@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { detectClusterKind, isRemoteMaster, isRemovedMaster, masterDirectory, readRestoreMarker } from "../../cluster/directory/index.js";
-import { advise, type ClusterSpec } from "../../cluster/settings/index.js";
-import { type Check, CLUSTER_SUBJECT, checksFor, soundFinding, unreadableFinding, unsoundFinding } from "./checks.js";
-import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
-import { looksLikeMember, type MemberDirectory } from "./stopped.js";
+import { detectClusterKind, isRemoteMaster, isRemovedMaster, masterDirectory, readRestoreMarker } from "../../cluster/directory/index.ts";
+import { advise, type ClusterSpec } from "../../cluster/settings/index.ts";
+import { type Check, CLUSTER_SUBJECT, checksFor, soundFinding, unreadableFinding, unsoundFinding } from "./checks.ts";
+import { inspectClusterFile, inspectKeys } from "./cluster-files.ts";
+import { looksLikeMember, type MemberDirectory } from "./stopped.ts";
 
 // `trimast verify` accepts two kinds of data directory. A cluster's directory has the configuration file cluster.json, the keys, and a
 // subdirectory for each local store member. A single member's directory has only that member's data. This module tells the two apart,

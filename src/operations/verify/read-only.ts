@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { type Disk, DiskError } from "../../lib/host/index.js";
-import { type Backend, withBackendCopy } from "../../store/backend/index.js";
+import { type Disk, DiskError } from "../../lib/host/index.ts";
+import { type Backend, withBackendCopy } from "../../store/backend/index.ts";
 
 // `trimast verify` reads a stopped member's directory with the normal startup code, but must not change it. These
 // helpers guarantee that, and detect a concurrent writer.

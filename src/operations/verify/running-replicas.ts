@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HashKvResult } from "../../store/etcd/api/index.js";
-import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import type { Replica } from "./compare.js";
-import { type ConnectOptions, deadlineIn, type RunningMember } from "./running.js";
+import type { HashKvResult } from "../../store/etcd/api/index.ts";
+import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
+import type { Replica } from "./compare.ts";
+import { type ConnectOptions, deadlineIn, type RunningMember } from "./running.ts";
 
 // `trimast verify` compares the KV hashes of the store's members. Running members keep applying writes, so this module first finds a
 // revision that they have in common.

@@ -1,6 +1,6 @@
-import { hexId, type MemberId } from "../../lib/base/index.js";
-import { type CallContext, EtcdError, type Member, type StatusResult, type WithHeader } from "../../store/etcd/api/index.js";
-import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import { hexId, type MemberId } from "../../lib/base/index.ts";
+import { type CallContext, EtcdError, type Member, type StatusResult, type WithHeader } from "../../store/etcd/api/index.ts";
+import type { RemoteEtcd } from "../../store/etcd/rpc/client/index.ts";
 import {
   type Check,
   CLUSTER_SUBJECT,
@@ -10,9 +10,9 @@ import {
   soundFinding,
   unknownFinding,
   unsoundFinding,
-} from "./checks.js";
-import { alarmFinding } from "./findings.js";
-import { memberNameById } from "./stopped.js";
+} from "./checks.ts";
+import { alarmFinding } from "./findings.ts";
+import { memberNameById } from "./stopped.ts";
 
 // This is the part of `trimast verify` that checks running members through the etcd API: their status, their membership and their alarms.
 // A `Finding` says that something is sound, unsound or unknown. `checksFor` adds whom it concerns, which makes it a report line (`Check`).

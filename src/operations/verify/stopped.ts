@@ -10,22 +10,22 @@ import {
   StartRefused,
   throwIfDataLost,
   throwIfRestoreUnfinished,
-} from "../../cluster/directory/index.js";
-import { advise, type ClusterSpec, DEFAULT_STORE, type MasterSpec, type Problem } from "../../cluster/settings/index.js";
-import { type ClusterId, clusterId, hexId, type MemberId, memberId } from "../../lib/base/index.js";
-import { type Disk, SILENT } from "../../lib/host/index.js";
-import { createNodeDisk } from "../../lib/host/node/index.js";
-import { clusterIdOf, memberIdOf } from "../../master/process/index.js";
-import { BackendTooNew } from "../../store/backend/index.js";
-import { listQuarantined } from "../../store/disposal/index.js";
-import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
-import { MEMBER_LIMITS, type MemberScan, readMemberIdentity, scanMemberStorage, WrongDirectory } from "../../store/etcd/member/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
-import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
-import { type Finding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.js";
-import type { Replica } from "./compare.js";
-import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } from "./findings.js";
-import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.js";
+} from "../../cluster/directory/index.ts";
+import { advise, type ClusterSpec, DEFAULT_STORE, type MasterSpec, type Problem } from "../../cluster/settings/index.ts";
+import { type ClusterId, clusterId, hexId, type MemberId, memberId } from "../../lib/base/index.ts";
+import { type Disk, SILENT } from "../../lib/host/index.ts";
+import { createNodeDisk } from "../../lib/host/node/index.ts";
+import { clusterIdOf, memberIdOf } from "../../master/process/index.ts";
+import { BackendTooNew } from "../../store/backend/index.ts";
+import { listQuarantined } from "../../store/disposal/index.ts";
+import type { HashKvResult, Member } from "../../store/etcd/api/index.ts";
+import { MEMBER_LIMITS, type MemberScan, readMemberIdentity, scanMemberStorage, WrongDirectory } from "../../store/etcd/member/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.ts";
+import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.ts";
+import { type Finding, unknownFinding, unreadableFinding, unsoundFinding } from "./checks.ts";
+import type { Replica } from "./compare.ts";
+import { type AdviceTarget, alarmFinding, describeMemberScan, noDataFinding } from "./findings.ts";
+import { type BackendCopies, modificationStamp, readOnlyDisk } from "./read-only.ts";
 
 // This is the part of `trimast verify` that inspects the directory of a stopped member. It reads the WAL, the backend
 // and the stored Raft term and vote as startup would, but without writing. The backend is the LevelDB database with

@@ -1,6 +1,6 @@
-import { isMemberInUse } from "../../cluster/lock/index.js";
-import { hexId } from "../../lib/base/index.js";
-import type { Member } from "../../store/etcd/api/index.js";
+import { isMemberInUse } from "../../cluster/lock/index.ts";
+import { hexId } from "../../lib/base/index.ts";
+import type { Member } from "../../store/etcd/api/index.ts";
 import {
   type Check,
   CLUSTER_SUBJECT,
@@ -10,13 +10,13 @@ import {
   unreadableFinding,
   unsoundFinding,
   type Verdict,
-} from "./checks.js";
-import { checkSingleReplica, comparePairs, evaluateComparisons, type Replica } from "./compare.js";
-import { configuredEndpoints, discoverLayout, EMPTY_LAYOUT, type Layout } from "./layout.js";
-import { BackendCopies } from "./read-only.js";
-import { type ConnectOptions, inspectRunning, type RunningCluster } from "./running.js";
-import { prepareReplicas } from "./running-replicas.js";
-import { inspectStopped, type MemberDirectory, type StoppedMember } from "./stopped.js";
+} from "./checks.ts";
+import { checkSingleReplica, comparePairs, evaluateComparisons, type Replica } from "./compare.ts";
+import { configuredEndpoints, discoverLayout, EMPTY_LAYOUT, type Layout } from "./layout.ts";
+import { BackendCopies } from "./read-only.ts";
+import { type ConnectOptions, inspectRunning, type RunningCluster } from "./running.ts";
+import { prepareReplicas } from "./running-replicas.ts";
+import { inspectStopped, type MemberDirectory, type StoppedMember } from "./stopped.ts";
 
 // Implements `trimast verify`, an integrity check of the store, in four steps:
 //

@@ -1,15 +1,15 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { SILENT } from "../../lib/host/index.js";
-import { createNodeDisk } from "../../lib/host/node/index.js";
-import { removeDisposableFile } from "../disposal/index.js";
-import { ignoreMissingFile, retryOnceIfDamaged, withDiskErrors } from "./failures.js";
-import { CURRENT, generationName, parseCurrent } from "./files.js";
-import { inspectDatabase } from "./inspect/database.js";
-import type { LevelBackend } from "./level.js";
-import { MARKER_FILE, MARKER_TEXT, parseMarker } from "./marker.js";
-import { assertNoOrphanedDatabase, chooseInspection, openLevelBackend } from "./open.js";
+import { SILENT } from "../../lib/host/index.ts";
+import { createNodeDisk } from "../../lib/host/node/index.ts";
+import { removeDisposableFile } from "../disposal/index.ts";
+import { ignoreMissingFile, retryOnceIfDamaged, withDiskErrors } from "./failures.ts";
+import { CURRENT, generationName, parseCurrent } from "./files.ts";
+import { inspectDatabase } from "./inspect/database.ts";
+import type { LevelBackend } from "./level.ts";
+import { MARKER_FILE, MARKER_TEXT, parseMarker } from "./marker.ts";
+import { assertNoOrphanedDatabase, chooseInspection, openLevelBackend } from "./open.ts";
 
 // Lets offline tools read the LevelDB backend of a stopped member. Opening LevelDB writes to its files, so the tools
 // work on a copy.

@@ -1,4 +1,4 @@
-import type { SpaceKey } from "./types.js";
+import type { SpaceKey } from "./types.ts";
 
 /** Digest of a bucket's contents, independent of order: the number of packs, and the sum of their checksums modulo 2^64 in two halves. */
 export interface BucketDigest {

@@ -1,5 +1,5 @@
-import { STALE_PACKS_MIN } from "./limits.js";
-import type { SpaceKey } from "./types.js";
+import { STALE_PACKS_MIN } from "./limits.ts";
+import type { SpaceKey } from "./types.ts";
 
 /** The keys of all packs in order, in memory: finds the pack of a key without reading the database. */
 export class Directory {

@@ -1,5 +1,5 @@
-import { DiskError } from "../../lib/host/index.js";
-import { BackendDamaged } from "./types.js";
+import { DiskError } from "../../lib/host/index.ts";
+import { BackendDamaged } from "./types.ts";
 
 // Sorts the errors of the LevelDB backend into two classes. BackendDamaged means that the stored data is corrupt.
 // DiskError means that the operating system failed a call, which is no evidence against the data.

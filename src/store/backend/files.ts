@@ -1,6 +1,6 @@
-import { type Bytes, crc32c, fromLatin1, latin1 } from "../../lib/base/index.js";
-import type { Disk } from "../../lib/host/index.js";
-import { BackendDamaged, BackendTooNew } from "./types.js";
+import { type Bytes, crc32c, fromLatin1, latin1 } from "../../lib/base/index.ts";
+import type { Disk } from "../../lib/host/index.ts";
+import { BackendDamaged, BackendTooNew } from "./types.ts";
 
 /**
  * Format 1 stored one pair per key. `locksOutOlderReleases` has the same layout as `packs`: its higher number locks out releases that

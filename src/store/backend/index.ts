@@ -1,9 +1,9 @@
-export { withBackendCopy } from "./copy.js";
-export type { LevelBackend } from "./level.js";
-export { listLockFilesIfOpen } from "./lock-files.js";
-export { createMemoryBackend, createMemoryStore, type MemoryBackendOptions, type MemoryStore } from "./memory.js";
-export { loadLevel } from "./native.js";
-export { openLevelBackend } from "./open.js";
+export { withBackendCopy } from "./copy.ts";
+export type { LevelBackend } from "./level.ts";
+export { listLockFilesIfOpen } from "./lock-files.ts";
+export { createMemoryBackend, createMemoryStore, type MemoryBackendOptions, type MemoryStore } from "./memory.ts";
+export { loadLevel } from "./native.ts";
+export { openLevelBackend } from "./open.ts";
 export type {
   Backend,
   BackendOptions,
@@ -12,5 +12,5 @@ export type {
   Replacement,
   Space,
   SpaceKey,
-} from "./types.js";
-export { BackendDamaged, BackendTooNew } from "./types.js";
+} from "./types.ts";
+export { BackendDamaged, BackendTooNew } from "./types.ts";

@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import { Bug, type Bytes, check, keptBytes } from "../../lib/base/index.js";
-import { removeGeneration } from "../disposal/index.js";
-import { type Current, FORMAT, generationName, writeCurrent } from "./files.js";
-import { EVERYTHING, Generation, type Range } from "./generation.js";
-import type { RunningMarker } from "./marker.js";
-import { Overlay } from "./overlay.js";
-import { PackCursor, type Pair } from "./pack.js";
-import { PackLayer, type Tops, topsOf } from "./pack-layer.js";
-import { SerialQueue } from "./serial-queue.js";
-import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, PairCursor, Replacement, SpaceKey } from "./types.js";
+import { Bug, type Bytes, check, keptBytes } from "../../lib/base/index.ts";
+import { removeGeneration } from "../disposal/index.ts";
+import { type Current, FORMAT, generationName, writeCurrent } from "./files.ts";
+import { EVERYTHING, Generation, type Range } from "./generation.ts";
+import type { RunningMarker } from "./marker.ts";
+import { Overlay } from "./overlay.ts";
+import { PackCursor, type Pair } from "./pack.ts";
+import { PackLayer, type Tops, topsOf } from "./pack-layer.ts";
+import { SerialQueue } from "./serial-queue.ts";
+import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, PairCursor, Replacement, SpaceKey } from "./types.ts";
 
 interface Opened {
   /** The marker is in the state `suspect` at this point. */

@@ -1,4 +1,4 @@
-import { check } from "../../lib/base/index.js";
+import { check } from "../../lib/base/index.ts";
 
 /** LevelDB's block cache, if the caller sets none. Recent values are already in the overlay or in mvcc's cache. */
 export const CACHE_BYTES = 4 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { generationOf } from "./files.js";
-import { MARKER_FILE } from "./marker.js";
+import { generationOf } from "./files.ts";
+import { MARKER_FILE } from "./marker.ts";
 
 /** Lists LevelDB's lock files, unless the backend is certainly closed. The marker is written before it opens, and removed after it has closed. */
 export function listLockFilesIfOpen(directory: string): readonly string[] {

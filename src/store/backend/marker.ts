@@ -1,6 +1,6 @@
-import { type Bytes, fromLatin1, latin1 } from "../../lib/base/index.js";
-import type { Disk } from "../../lib/host/index.js";
-import { removeDisposableFile } from "../disposal/index.js";
+import { type Bytes, fromLatin1, latin1 } from "../../lib/base/index.ts";
+import type { Disk } from "../../lib/host/index.ts";
+import { removeDisposableFile } from "../disposal/index.ts";
 
 // The backend keeps a marker file in its directory while it is open. The next start reads it to find out whether the
 // last shutdown was clean.

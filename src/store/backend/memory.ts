@@ -1,8 +1,8 @@
-import { Bug, type Bytes, check } from "../../lib/base/index.js";
-import { SCAN_SLICE_PAIRS } from "./limits.js";
-import { MapLayer, Overlay } from "./overlay.js";
-import { SerialQueue } from "./serial-queue.js";
-import type { Backend, BackendSnapshot, CheckpointMeta, Replacement, SpaceKey } from "./types.js";
+import { Bug, type Bytes, check } from "../../lib/base/index.ts";
+import { SCAN_SLICE_PAIRS } from "./limits.ts";
+import { MapLayer, Overlay } from "./overlay.ts";
+import { SerialQueue } from "./serial-queue.ts";
+import type { Backend, BackendSnapshot, CheckpointMeta, Replacement, SpaceKey } from "./types.ts";
 
 type Pair = readonly [SpaceKey, Bytes];
 type Range = { readonly from: SpaceKey; readonly to: SpaceKey };

@@ -1,6 +1,6 @@
-import type { Digests } from "./digest.js";
-import { STALE_METAS_MAX } from "./limits.js";
-import type { SpaceKey } from "./types.js";
+import type { Digests } from "./digest.ts";
+import { STALE_METAS_MAX } from "./limits.ts";
+import type { SpaceKey } from "./types.ts";
 
 /** Callers' keys never contain this char, and it sorts after all chars that they may contain. */
 const MARK_CODE = 0x100;

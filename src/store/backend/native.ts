@@ -1,7 +1,7 @@
 import type { ClassicLevel } from "classic-level";
-import { translateLevelError } from "./failures.js";
-import { WRITE_BUFFER_BYTES } from "./limits.js";
-import type { SpaceKey } from "./types.js";
+import { translateLevelError } from "./failures.ts";
+import { WRITE_BUFFER_BYTES } from "./limits.ts";
+import type { SpaceKey } from "./types.ts";
 
 /**
  * Keys are passed as strings: latin1 chars above 0x7f become two bytes and still sort in the same order, and the native binding handles

@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import { check } from "../../lib/base/index.js";
-import type { Disk } from "../../lib/host/index.js";
-import { removeGeneration } from "../disposal/index.js";
-import { retryOnceIfDamaged } from "./failures.js";
-import { CURRENT, type Current, FORMAT, generationName, generationOf, parseCurrent, writeCurrent } from "./files.js";
-import { EVERYTHING, Generation } from "./generation.js";
-import { type InspectOptions, inspectDatabase } from "./inspect/database.js";
-import { LevelBackend } from "./level.js";
-import { CACHE_BYTES } from "./limits.js";
-import { RunningMarker, type ShutdownKind } from "./marker.js";
-import { BackendDamaged, type BackendOptions } from "./types.js";
+import { check } from "../../lib/base/index.ts";
+import type { Disk } from "../../lib/host/index.ts";
+import { removeGeneration } from "../disposal/index.ts";
+import { retryOnceIfDamaged } from "./failures.ts";
+import { CURRENT, type Current, FORMAT, generationName, generationOf, parseCurrent, writeCurrent } from "./files.ts";
+import { EVERYTHING, Generation } from "./generation.ts";
+import { type InspectOptions, inspectDatabase } from "./inspect/database.ts";
+import { LevelBackend } from "./level.ts";
+import { CACHE_BYTES } from "./limits.ts";
+import { RunningMarker, type ShutdownKind } from "./marker.ts";
+import { BackendDamaged, type BackendOptions } from "./types.ts";
 
 // Opens the LevelDB backend, to which a store member writes checkpoints of its applied state. The backend's directory contains:
 //

@@ -1,6 +1,6 @@
-import { Bug, type Bytes } from "../../lib/base/index.js";
-import { KEY_BYTES_MAX } from "./limits.js";
-import type { SpaceKey } from "./types.js";
+import { Bug, type Bytes } from "../../lib/base/index.ts";
+import { KEY_BYTES_MAX } from "./limits.ts";
+import type { SpaceKey } from "./types.ts";
 
 /** null is a tombstone: the key is deleted here, whatever lower layers contain. */
 export type Layered = Bytes | null;

@@ -1,9 +1,9 @@
-import { bucketOf } from "./digest.js";
-import { RUN_FIRST_BYTES } from "./limits.js";
-import type { Layer, Layered } from "./overlay.js";
-import { PACK_HEAD_BYTES, PAIR_HEAD_BYTES, type Pack, type Pair, pairsOf } from "./pack.js";
-import { PackRun } from "./pack-run.js";
-import type { SpaceKey } from "./types.js";
+import { bucketOf } from "./digest.ts";
+import { RUN_FIRST_BYTES } from "./limits.ts";
+import type { Layer, Layered } from "./overlay.ts";
+import { PACK_HEAD_BYTES, PAIR_HEAD_BYTES, type Pack, type Pair, pairsOf } from "./pack.ts";
+import { PackRun } from "./pack-run.ts";
+import type { SpaceKey } from "./types.ts";
 
 export type Write = readonly [SpaceKey, Layered];
 

@@ -1,7 +1,7 @@
-import { type Bytes, borrowBuffer, releaseBuffer } from "../../lib/base/index.js";
-import { PACK_BYTES, PACK_PAIRS_MAX, RUN_BUFFER_BYTES, RUN_BUFFER_BYTES_MAX, RUN_BUFFER_PACKS } from "./limits.js";
-import { PACK_HEAD_BYTES, PAIR_HEAD_BYTES, type Pack, seal, valueIn } from "./pack.js";
-import type { SpaceKey } from "./types.js";
+import { type Bytes, borrowBuffer, releaseBuffer } from "../../lib/base/index.ts";
+import { PACK_BYTES, PACK_PAIRS_MAX, RUN_BUFFER_BYTES, RUN_BUFFER_BYTES_MAX, RUN_BUFFER_PACKS } from "./limits.ts";
+import { PACK_HEAD_BYTES, PAIR_HEAD_BYTES, type Pack, seal, valueIn } from "./pack.ts";
+import type { SpaceKey } from "./types.ts";
 
 /** Builds packs from pairs of one bucket, which are added in order of their keys and written directly in their stored form. */
 export class PackRun {

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
-import type { Bytes } from "../../lib/base/index.js";
-import { BackendDamaged, keyText, type PairCursor, type SpaceKey } from "./types.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { BackendDamaged, keyText, type PairCursor, type SpaceKey } from "./types.ts";
 
 /**
  * The value of one database key: neighbouring pairs of one bucket, stored one after the other. A pack's key is at or below that of its

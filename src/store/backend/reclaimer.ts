@@ -1,8 +1,8 @@
-import type { Log } from "../../lib/host/index.js";
-import type { Directory } from "./directory.js";
-import { RECLAIM_BYTES_MIN, RECLAIM_PACKS, RECLAIM_SHARE } from "./limits.js";
-import type { NativeDb } from "./native.js";
-import type { SpaceKey } from "./types.js";
+import type { Log } from "../../lib/host/index.ts";
+import type { Directory } from "./directory.ts";
+import { RECLAIM_BYTES_MIN, RECLAIM_PACKS, RECLAIM_SHARE } from "./limits.ts";
+import type { NativeDb } from "./native.ts";
+import type { SpaceKey } from "./types.ts";
 
 interface ReclaimerParts {
   readonly db: Pick<NativeDb, "compactRange">;

@@ -1,6 +1,6 @@
-import { type Bytes, crc32c, crc32cOfLatin1, fromLatin1, index, latin1, term } from "../../lib/base/index.js";
-import type { BucketDigest, Digests } from "./digest.js";
-import { BackendDamaged, type CheckpointMeta, keyText, type SpaceKey } from "./types.js";
+import { type Bytes, crc32c, crc32cOfLatin1, fromLatin1, index, latin1, term } from "../../lib/base/index.ts";
+import type { BucketDigest, Digests } from "./digest.ts";
+import { BackendDamaged, type CheckpointMeta, keyText, type SpaceKey } from "./types.ts";
 
 /** Format of metas, and of all pairs in format 1: CRC-32C over key and value, little-endian, then the value. */
 export const CRC_BYTES = 4;

@@ -1,5 +1,5 @@
-import type { Bytes, Index, Term } from "../../lib/base/index.js";
-import type { Disk, Log } from "../../lib/host/index.js";
+import type { Bytes, Index, Term } from "../../lib/base/index.ts";
+import type { Disk, Log } from "../../lib/host/index.ts";
 
 /** Keys are latin1 strings, one char a byte; the first char is the bucket. Ordered by byte. */
 export type SpaceKey = string;

@@ -1,4 +1,4 @@
-import { type Bytes, check } from "../../lib/base/index.js";
+import { type Bytes, check } from "../../lib/base/index.ts";
 
 /** Pages, as FORMAT.md draws them. All numbers are little endian. */
 

@@ -1,3 +1,3 @@
-export { PAGE_BYTES_MIN } from "./format.js";
-export { DatabaseDamaged, DatabaseReader, looksLikeDatabase, type PageSource } from "./reader.js";
-export { DatabaseWriter, fileBytes, type Layout } from "./writer.js";
+export { PAGE_BYTES_MIN } from "./format.ts";
+export { DatabaseDamaged, DatabaseReader, looksLikeDatabase, type PageSource } from "./reader.ts";
+export { DatabaseWriter, fileBytes, type Layout } from "./writer.ts";

@@ -1,5 +1,5 @@
-import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
-import { ELEMENT_BYTES, ELEMENTS_MAX, PAGE_BYTES, PAGE_FLAG, PAGE_HEAD_BYTES, writePageHead } from "./format.js";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.ts";
+import { ELEMENT_BYTES, ELEMENTS_MAX, PAGE_BYTES, PAGE_FLAG, PAGE_HEAD_BYTES, writePageHead } from "./format.ts";
 
 /** One element of a page: a leaf's key and value, or a branch's key and the page below it. */
 export interface Element {

@@ -1,4 +1,4 @@
-import { type Bytes, utf8Text } from "../../lib/base/index.js";
+import { type Bytes, utf8Text } from "../../lib/base/index.ts";
 import {
   BUCKET_FLAG,
   BUCKET_HEAD_BYTES,
@@ -10,8 +10,8 @@ import {
   PAGE_HEAD_BYTES,
   readMeta,
   readPageHead,
-} from "./format.js";
-import { isAscending } from "./level.js";
+} from "./format.ts";
+import { isAscending } from "./level.ts";
 
 /** Where the file lies. Reads are synchronous: whole databases are read by programs that do nothing else. */
 export interface PageSource {

@@ -1,4 +1,4 @@
-import { type Bytes, check, compareBytes, utf8 } from "../../lib/base/index.js";
+import { type Bytes, check, compareBytes, utf8 } from "../../lib/base/index.ts";
 import {
   BUCKET_FLAG,
   BUCKET_HEAD_BYTES,
@@ -8,8 +8,8 @@ import {
   PAGE_FLAG,
   VALUE_BYTES_MAX,
   writePageHead,
-} from "./format.js";
-import { type Element, isAscending, Level, type PageSink, pagesFor, writePage } from "./level.js";
+} from "./format.ts";
+import { type Element, isAscending, Level, type PageSink, pagesFor, writePage } from "./level.ts";
 
 /** What the first pages say of those behind them. */
 export interface Layout {

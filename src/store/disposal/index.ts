@@ -1,5 +1,5 @@
-import { check } from "../../lib/base/index.js";
-import type { Disk, DiskFile } from "../../lib/host/index.js";
+import { check } from "../../lib/base/index.ts";
+import type { Disk, DiskFile } from "../../lib/host/index.ts";
 
 /** Files that hold no data of the store: unfinished files, markers, temporary copies, and files that are rewritten at the next start. */
 const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|forced|removed|trimast-copy-\w{6})$/;

@@ -1,8 +1,8 @@
-import type { EtcdCode } from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { rescueForOpenRanges } from "./range-records.js";
-import { encodeNumbers, META_COMPACT, META_SWEPT, recordKey } from "./space-keys.js";
-import type { Store } from "./store.js";
+import type { EtcdCode } from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { rescueForOpenRanges } from "./range-records.ts";
+import { encodeNumbers, META_COMPACT, META_SWEPT, recordKey } from "./space-keys.ts";
+import type { Store } from "./store.ts";
 
 /**
  * Compaction in two steps. `promise` is replicated: from then on older revisions are refused, and the replicated size is smaller. `sweep`

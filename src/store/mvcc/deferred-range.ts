@@ -1,14 +1,14 @@
-import { type Steps, WorkMeter } from "../../lib/base/index.js";
-import { EtcdError, type OpResult, type RangeRequest, type RangeResult, type RecordStream } from "../etcd/api/index.js";
-import { CACHE_ENTRY_BYTES, LONG_RANGE_WORK_PER_STEP } from "./limits.js";
-import { readRangeInSteps } from "./long-range.js";
-import { revisionToRead } from "./range.js";
-import { NO_KVS } from "./range-items.js";
-import { bufferBytes, planBytes, type RangePlan } from "./range-plan.js";
-import { OpenRange } from "./range-records.js";
-import { isCompacted, viewInCommand } from "./read-view.js";
-import type { Store } from "./store.js";
-import type { RangeRecords, ReadHooks } from "./types.js";
+import { type Steps, WorkMeter } from "../../lib/base/index.ts";
+import { EtcdError, type OpResult, type RangeRequest, type RangeResult, type RecordStream } from "../etcd/api/index.ts";
+import { CACHE_ENTRY_BYTES, LONG_RANGE_WORK_PER_STEP } from "./limits.ts";
+import { readRangeInSteps } from "./long-range.ts";
+import { revisionToRead } from "./range.ts";
+import { NO_KVS } from "./range-items.ts";
+import { bufferBytes, planBytes, type RangePlan } from "./range-plan.ts";
+import { OpenRange } from "./range-records.ts";
+import { isCompacted, viewInCommand } from "./read-view.ts";
+import type { Store } from "./store.ts";
+import type { RangeRecords, ReadHooks } from "./types.ts";
 
 // Apply reads only a small response itself. For the rest, it leaves placeholders in the result, which the member completes in steps.
 

@@ -1,10 +1,10 @@
-import { type Bytes, crc32c, fromLatin1 } from "../../lib/base/index.js";
-import { EtcdError, type HashKvResult } from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { COMPACTION_HASH_BYTES_MAX, COMPACTION_HASH_STEP_RECORDS, HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "./limits.js";
-import { RecordReader } from "./record-reader.js";
-import type { Store } from "./store.js";
-import type { HashRun, Mvcc } from "./types.js";
+import { type Bytes, crc32c, fromLatin1 } from "../../lib/base/index.ts";
+import { EtcdError, type HashKvResult } from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { COMPACTION_HASH_BYTES_MAX, COMPACTION_HASH_STEP_RECORDS, HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "./limits.ts";
+import { RecordReader } from "./record-reader.ts";
+import type { Store } from "./store.ts";
+import type { HashRun, Mvcc } from "./types.ts";
 
 /** etcd's bucket name, which begins its hash. */
 const SEED = crc32c(fromLatin1("key"));

@@ -1,9 +1,9 @@
-export { hasDeferredParts, openDeferredParts } from "./deferred-range.js";
-export * as mvccLimits from "./limits.js";
-export { StoreContradiction } from "./load.js";
-export { beginLoad, createMvcc } from "./mvcc.js";
-export { RangeOvertaken } from "./range-records.js";
-export { encodeRecord, hasKeyPrefix, isTombstone, keyValuesIn, StoredKeyValue } from "./record.js";
+export { hasDeferredParts, openDeferredParts } from "./deferred-range.ts";
+export * as mvccLimits from "./limits.ts";
+export { StoreContradiction } from "./load.ts";
+export { beginLoad, createMvcc } from "./mvcc.ts";
+export { RangeOvertaken } from "./range-records.ts";
+export { encodeRecord, hasKeyPrefix, isTombstone, keyValuesIn, StoredKeyValue } from "./record.ts";
 export {
   decodeNumber,
   encodeNumbers,
@@ -16,6 +16,6 @@ export {
   MVCC_TO,
   recordKey,
   recordRevision,
-} from "./space-keys.js";
-export type * from "./types.js";
-export { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "./validate.js";
+} from "./space-keys.ts";
+export type * from "./types.ts";
+export { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "./validate.ts";

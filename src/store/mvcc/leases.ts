@@ -1,6 +1,6 @@
-import { type LeaseId, leaseId } from "../../lib/base/index.js";
-import { decodeNumber, encodeNumbers, idBytes, idOf, LEASE_BUCKET } from "./space-keys.js";
-import type { LeaseView, MvccOptions } from "./types.js";
+import { type LeaseId, leaseId } from "../../lib/base/index.ts";
+import { decodeNumber, encodeNumbers, idBytes, idOf, LEASE_BUCKET } from "./space-keys.ts";
+import type { LeaseView, MvccOptions } from "./types.ts";
 
 export interface Lease extends LeaseView {
   /** Row in the lease table, which a key's lease column refers to. */

@@ -1,4 +1,4 @@
-import { check } from "../../lib/base/index.js";
+import { check } from "../../lib/base/index.ts";
 
 /** Largest lease time to live, seconds. etcd: lease.MaxLeaseTTL. */
 export const LEASE_TTL_SECONDS_MAX = 9_000_000_000;

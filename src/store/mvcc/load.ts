@@ -1,9 +1,9 @@
-import { type Bytes, hexId, NO_LEASE, type Revision, revision } from "../../lib/base/index.js";
-import type { AlarmKind } from "../etcd/api/index.js";
-import { type ParsedRecord, parseRecord } from "./record.js";
-import { decodeNumber, idOf, LEASE_BUCKET, META_ALARM, META_COMPACT, META_SWEPT, RECORD_BUCKET, recordRevision } from "./space-keys.js";
-import { Store } from "./store.js";
-import type { MvccOptions } from "./types.js";
+import { type Bytes, hexId, NO_LEASE, type Revision, revision } from "../../lib/base/index.ts";
+import type { AlarmKind } from "../etcd/api/index.ts";
+import { type ParsedRecord, parseRecord } from "./record.ts";
+import { decodeNumber, idOf, LEASE_BUCKET, META_ALARM, META_COMPACT, META_SWEPT, RECORD_BUCKET, recordRevision } from "./space-keys.ts";
+import { Store } from "./store.ts";
+import type { MvccOptions } from "./types.ts";
 
 /** Each record is readable, but together they contradict each other: some are missing or were changed. */
 export class StoreContradiction extends Error {

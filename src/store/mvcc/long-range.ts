@@ -1,16 +1,16 @@
-import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.js";
-import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, READ_STEP_WORK, RECORD_WORK } from "./limits.js";
-import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.js";
-import { bufferBytes, FIELD_TAG, planBytes, planRange } from "./range-plan.js";
-import { OpenRange } from "./range-records.js";
-import { ALL_SUB_REVISIONS, isCompacted, type ReadView, visiblePosition } from "./read-view.js";
-import { StoredKeyValue } from "./record.js";
-import { indexesByInteger, type Ordering, sortedIndexes } from "./sort.js";
-import type { Store } from "./store.js";
-import type { ReadHooks } from "./types.js";
-import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
+import type { Bytes, Steps, WorkMeter } from "../../lib/base/index.ts";
+import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { BYTES_PER_WORK, CACHE_ENTRY_BYTES, RANGE_CACHED_BYTES_MAX, READ_STEP_WORK, RECORD_WORK } from "./limits.ts";
+import { buildKeyValue, NO_KVS, passesRevisionFilters, pointRange, recordReadCost, revisionsOf, tryQuickCount } from "./range-items.ts";
+import { bufferBytes, FIELD_TAG, planBytes, planRange } from "./range-plan.ts";
+import { OpenRange } from "./range-records.ts";
+import { ALL_SUB_REVISIONS, isCompacted, type ReadView, visiblePosition } from "./read-view.ts";
+import { StoredKeyValue } from "./record.ts";
+import { indexesByInteger, type Ordering, sortedIndexes } from "./sort.ts";
+import type { Store } from "./store.ts";
+import type { ReadHooks } from "./types.ts";
+import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.ts";
 
 // Reads a key range in steps, so that a large read does not block the member's event loop. Each loop charges its work to a meter, and
 // yields when the budget of one step is spent.

@@ -1,4 +1,4 @@
-import type { Steps, WorkMeter } from "../../lib/base/index.js";
+import type { Steps, WorkMeter } from "../../lib/base/index.ts";
 import {
   type Compare,
   EtcdError,
@@ -9,14 +9,14 @@ import {
   rangeRequest,
   type TxnRequest,
   type TxnResult,
-} from "../etcd/api/index.js";
-import { BYTES_PER_WORK, RECORD_WORK } from "./limits.js";
-import { readRangeInSteps } from "./long-range.js";
-import { checkRangeRevision, revisionToRead } from "./range.js";
-import { viewAt } from "./read-view.js";
-import type { Store } from "./store.js";
-import { compareMissingKey, satisfiesComparison } from "./txn.js";
-import type { ReadHooks } from "./types.js";
+} from "../etcd/api/index.ts";
+import { BYTES_PER_WORK, RECORD_WORK } from "./limits.ts";
+import { readRangeInSteps } from "./long-range.ts";
+import { checkRangeRevision, revisionToRead } from "./range.ts";
+import { viewAt } from "./read-view.ts";
+import type { Store } from "./store.ts";
+import { compareMissingKey, satisfiesComparison } from "./txn.ts";
+import type { ReadHooks } from "./types.ts";
 
 /**
  * Executes a read-only transaction in steps, so that it does not block the event loop: `run` is a generator that yields

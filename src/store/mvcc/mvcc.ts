@@ -8,7 +8,7 @@ import {
   type Steps,
   unreachable,
   WorkMeter,
-} from "../../lib/base/index.js";
+} from "../../lib/base/index.ts";
 import {
   type EtcdCode,
   EtcdError,
@@ -17,20 +17,20 @@ import {
   type RangeResult,
   type TxnRequest,
   type TxnResult,
-} from "../etcd/api/index.js";
-import { Compactor } from "./compaction.js";
-import { hashRevisions, KnownHashes } from "./hash.js";
-import type { LeaseChange } from "./leases.js";
-import { LEASE_TTL_SECONDS_MAX, LONG_RANGE_WORK_PER_STEP, READ_STEP_WORK } from "./limits.js";
-import { StateLoader } from "./load.js";
-import { readRangeInSteps } from "./long-range.js";
-import { ReadOnlyTxn } from "./long-txn.js";
-import { range, revisionToRead, shortRange } from "./range.js";
-import { viewAt } from "./read-view.js";
-import { ResponseReader } from "./response-reader.js";
-import { idBytes, META_ALARM } from "./space-keys.js";
-import { type Alarm, Store } from "./store.js";
-import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.js";
+} from "../etcd/api/index.ts";
+import { Compactor } from "./compaction.ts";
+import { hashRevisions, KnownHashes } from "./hash.ts";
+import type { LeaseChange } from "./leases.ts";
+import { LEASE_TTL_SECONDS_MAX, LONG_RANGE_WORK_PER_STEP, READ_STEP_WORK } from "./limits.ts";
+import { StateLoader } from "./load.ts";
+import { readRangeInSteps } from "./long-range.ts";
+import { ReadOnlyTxn } from "./long-txn.ts";
+import { range, revisionToRead, shortRange } from "./range.ts";
+import { viewAt } from "./read-view.ts";
+import { ResponseReader } from "./response-reader.ts";
+import { idBytes, META_ALARM } from "./space-keys.ts";
+import { type Alarm, Store } from "./store.ts";
+import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.ts";
 import type {
   ApplyOutcome,
   ClusterLimits,
@@ -42,9 +42,9 @@ import type {
   MvccOptions,
   ReadHooks,
   Totals,
-} from "./types.js";
-import { validateDelete, validatePut, validateTxn } from "./validate.js";
-import { Hub } from "./watch/hub.js";
+} from "./types.ts";
+import { validateDelete, validatePut, validateTxn } from "./validate.ts";
+import { Hub } from "./watch/hub.ts";
 
 type Of<K extends MvccCommand["kind"]> = Extract<MvccCommand, { readonly kind: K }>;
 

@@ -1,5 +1,5 @@
-import { Heap, latin1 } from "../../lib/base/index.js";
-import type { DeleteRangeRequest, RequestOp } from "../etcd/api/index.js";
+import { Heap, latin1 } from "../../lib/base/index.ts";
+import type { DeleteRangeRequest, RequestOp } from "../etcd/api/index.ts";
 
 // Implements etcd's check for "duplicate key given in txn request" (`checkIntervals`).
 //

@@ -1,9 +1,9 @@
-import type { KeyValue, RangeRequest, RangeResult } from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { BYTES_PER_WORK, READ_STEP_WORK, RECORD_WORK } from "./limits.js";
-import { encodeRecord, IndexKeyValue, type Revisions } from "./record.js";
-import type { Store } from "./store.js";
-import { hasRevisionFilters } from "./validate.js";
+import type { KeyValue, RangeRequest, RangeResult } from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { BYTES_PER_WORK, READ_STEP_WORK, RECORD_WORK } from "./limits.ts";
+import { encodeRecord, IndexKeyValue, type Revisions } from "./record.ts";
+import type { Store } from "./store.ts";
+import { hasRevisionFilters } from "./validate.ts";
 
 // Helpers for range reads, which work on the in-memory index. The index has three parts:
 // - `store.table` has a numbered slot for each key.

@@ -1,10 +1,10 @@
-import type { Steps, WorkMeter } from "../../lib/base/index.js";
-import type { KeyBounds } from "./index/key-order.js";
-import { PIECE_BYTES, READ_AHEAD_BYTES_MIN } from "./limits.js";
-import { recordReadCost, revisionsOf } from "./range-items.js";
-import { type ReadView, visiblePosition } from "./read-view.js";
-import { keyOnlyBytes, varintBytes } from "./record.js";
-import type { Store } from "./store.js";
+import type { Steps, WorkMeter } from "../../lib/base/index.ts";
+import type { KeyBounds } from "./index/key-order.ts";
+import { PIECE_BYTES, READ_AHEAD_BYTES_MIN } from "./limits.ts";
+import { recordReadCost, revisionsOf } from "./range-items.ts";
+import { type ReadView, visiblePosition } from "./read-view.ts";
+import { keyOnlyBytes, varintBytes } from "./record.ts";
+import type { Store } from "./store.ts";
 
 /** These are the protobuf tags of the fields that hold key-values: `kvs`, `prev_kv` and `prev_kvs`. */
 export const FIELD_TAG = { range: 0x12, put: 0x12, deleteRange: 0x1a } as const;

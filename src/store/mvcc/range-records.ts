@@ -1,6 +1,6 @@
-import { type Bytes, borrowExactly, check, releaseBuffer, type Steps, WorkMeter } from "../../lib/base/index.js";
-import { EtcdError } from "../etcd/api/index.js";
-import { isWithin, type KeyBounds } from "./index/key-order.js";
+import { type Bytes, borrowExactly, check, releaseBuffer, type Steps, WorkMeter } from "../../lib/base/index.ts";
+import { EtcdError } from "../etcd/api/index.ts";
+import { isWithin, type KeyBounds } from "./index/key-order.ts";
 import {
   BYTES_PER_WORK,
   CACHE_ENTRY_BYTES,
@@ -9,15 +9,15 @@ import {
   READ_STEP_WORK,
   RECORD_WORK,
   RESCUED_BYTES_MAX,
-} from "./limits.js";
-import { fieldBytes, type KeyColumns, type Piece, type RangePlan } from "./range-plan.js";
-import { isCompacted, isVisible } from "./read-view.js";
-import { writeBytes, writeKeyOnly, writeVarint } from "./record.js";
-import { RecordReader } from "./record-reader.js";
-import { indexesByInteger } from "./sort.js";
-import { recordKey } from "./space-keys.js";
-import type { Store } from "./store.js";
-import type { RangeRecords } from "./types.js";
+} from "./limits.ts";
+import { fieldBytes, type KeyColumns, type Piece, type RangePlan } from "./range-plan.ts";
+import { isCompacted, isVisible } from "./read-view.ts";
+import { writeBytes, writeKeyOnly, writeVarint } from "./record.ts";
+import { RecordReader } from "./record-reader.ts";
+import { indexesByInteger } from "./sort.ts";
+import { recordKey } from "./space-keys.ts";
+import type { Store } from "./store.ts";
+import type { RangeRecords } from "./types.ts";
 
 /**
  * Encodes a large range, or the previous values of a write, while its client reads it. A record never changes, and has the same backend key on every member, so the

@@ -1,12 +1,12 @@
-import { runAll, runIfShort, WorkMeter } from "../../lib/base/index.js";
-import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { READ_STEP_WORK, RECORD_WORK } from "./limits.js";
-import { readRangeInSteps } from "./long-range.js";
-import { buildKeyValue, NO_KVS, pointRange, recordReadCost, tryQuickCount } from "./range-items.js";
-import { viewAt } from "./read-view.js";
-import type { Store } from "./store.js";
-import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.js";
+import { runAll, runIfShort, WorkMeter } from "../../lib/base/index.ts";
+import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { READ_STEP_WORK, RECORD_WORK } from "./limits.ts";
+import { readRangeInSteps } from "./long-range.ts";
+import { buildKeyValue, NO_KVS, pointRange, recordReadCost, tryQuickCount } from "./range-items.ts";
+import { viewAt } from "./read-view.ts";
+import type { Store } from "./store.ts";
+import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate.ts";
 
 // The fast path for etcd's Range requests. Reads that fit in one step, which is the work allowed without yielding to the
 // event loop (READ_STEP_WORK), are served here, and longer ones by long-range.ts. In the in-memory index, a "slot"

@@ -1,5 +1,5 @@
-import { NONE } from "./index/revision-log.js";
-import type { Store } from "./store.js";
+import { NONE } from "./index/revision-log.ts";
+import type { Store } from "./store.ts";
 
 /**
  * The point in the store's history that a read sees. As in etcd, the writes of one transaction share a main revision, and are numbered by

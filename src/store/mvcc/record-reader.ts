@@ -1,6 +1,6 @@
-import { type Bytes, check } from "../../lib/base/index.js";
-import type { PairCursor, Space } from "../backend/types.js";
-import { isRecordKey, recordKey } from "./space-keys.js";
+import { type Bytes, check } from "../../lib/base/index.ts";
+import type { PairCursor, Space } from "../backend/types.ts";
+import { isRecordKey, recordKey } from "./space-keys.ts";
 
 /**
  * Reads many records, which should come in the order of their writes. The next one is then usually in the same pack, where it is found

@@ -1,5 +1,5 @@
-import { type Bytes, fromLatin1, type LeaseId, leaseId, NO_BYTES, NO_LEASE } from "../../lib/base/index.js";
-import type { KeyValue } from "../etcd/api/index.js";
+import { type Bytes, fromLatin1, type LeaseId, leaseId, NO_BYTES, NO_LEASE } from "../../lib/base/index.ts";
+import type { KeyValue } from "../etcd/api/index.ts";
 
 const TAG_KEY = 0x0a;
 const TAG_CREATE = 0x10;

@@ -1,12 +1,12 @@
-import { runAll, WorkMeter } from "../../lib/base/index.js";
-import type { DeleteRangeResult, KeyValue, PutResult, RangeRequest, RangeResult } from "../etcd/api/index.js";
-import { DeferredRange, PreviousValues, type WithPrevious } from "./deferred-range.js";
-import { APPLY_SPANS_MAX, BYTES_PER_WORK, READ_STEP_WORK } from "./limits.js";
-import { shortRange } from "./range.js";
-import { NO_KVS, recordReadCost, writeOrder } from "./range-items.js";
-import { FIELD_TAG, planRange } from "./range-plan.js";
-import { viewInCommand } from "./read-view.js";
-import type { Store } from "./store.js";
+import { runAll, WorkMeter } from "../../lib/base/index.ts";
+import type { DeleteRangeResult, KeyValue, PutResult, RangeRequest, RangeResult } from "../etcd/api/index.ts";
+import { DeferredRange, PreviousValues, type WithPrevious } from "./deferred-range.ts";
+import { APPLY_SPANS_MAX, BYTES_PER_WORK, READ_STEP_WORK } from "./limits.ts";
+import { shortRange } from "./range.ts";
+import { NO_KVS, recordReadCost, writeOrder } from "./range-items.ts";
+import { FIELD_TAG, planRange } from "./range-plan.ts";
+import { viewInCommand } from "./read-view.ts";
+import type { Store } from "./store.ts";
 
 /**
  * Reads what the response of one command needs besides its effect: ranges and previous values. Nothing here changes the state, so only

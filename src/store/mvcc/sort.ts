@@ -1,4 +1,4 @@
-import type { Steps, WorkMeter } from "../../lib/base/index.js";
+import type { Steps, WorkMeter } from "../../lib/base/index.ts";
 
 // A stable sort for large range results. It is a generator that yields whenever its WorkMeter runs out, so that it does
 // not block the member.

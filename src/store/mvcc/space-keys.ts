@@ -1,5 +1,5 @@
-import { check, fromLatin1 } from "../../lib/base/index.js";
-import type { PairCursor } from "../backend/types.js";
+import { check, fromLatin1 } from "../../lib/base/index.ts";
+import type { PairCursor } from "../backend/types.ts";
 
 /** Every key of this room is in [MVCC_FROM, MVCC_TO): leases, meta, revision records, in that order. */
 export const MVCC_FROM = "l";

@@ -1,16 +1,16 @@
-import { type Bytes, check, keptBytes, keptRoom, type LeaseId, NO_LEASE, type Revision, revision } from "../../lib/base/index.js";
-import type { AlarmKind } from "../etcd/api/index.js";
-import { KeyTable } from "./index/key-table.js";
-import { KeyTree } from "./index/key-tree.js";
-import { NONE, RevisionLog } from "./index/revision-log.js";
-import { LeaseTable } from "./leases.js";
-import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES, VALUE_CACHE_BYTES_MAX } from "./limits.js";
-import type { OpenRange } from "./range-records.js";
-import { encodeRecord, type RecordFields, StoredKeyValue, tombstoneOf } from "./record.js";
-import { recordKey } from "./space-keys.js";
-import type { MvccOptions, Totals } from "./types.js";
-import { type KeySpan, keySpan } from "./validate.js";
-import { ValueCache } from "./value-cache.js";
+import { type Bytes, check, keptBytes, keptRoom, type LeaseId, NO_LEASE, type Revision, revision } from "../../lib/base/index.ts";
+import type { AlarmKind } from "../etcd/api/index.ts";
+import { KeyTable } from "./index/key-table.ts";
+import { KeyTree } from "./index/key-tree.ts";
+import { NONE, RevisionLog } from "./index/revision-log.ts";
+import { LeaseTable } from "./leases.ts";
+import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES, VALUE_CACHE_BYTES_MAX } from "./limits.ts";
+import type { OpenRange } from "./range-records.ts";
+import { encodeRecord, type RecordFields, StoredKeyValue, tombstoneOf } from "./record.ts";
+import { recordKey } from "./space-keys.ts";
+import type { MvccOptions, Totals } from "./types.ts";
+import { type KeySpan, keySpan } from "./validate.ts";
+import { ValueCache } from "./value-cache.ts";
 
 export interface Alarm {
   readonly memberId: bigint;

@@ -1,4 +1,4 @@
-import { type LeaseId, NO_BYTES, NO_LEASE } from "../../lib/base/index.js";
+import { type LeaseId, NO_BYTES, NO_LEASE } from "../../lib/base/index.ts";
 import type {
   Compare,
   CompareResult,
@@ -12,13 +12,13 @@ import type {
   RequestOp,
   TxnRequest,
   TxnResult,
-} from "../etcd/api/index.js";
-import { NONE } from "./index/revision-log.js";
-import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
-import { checkRangeRevision } from "./range.js";
-import { NO_KVS, writeOrder } from "./range-items.js";
-import type { ResponseReader } from "./response-reader.js";
-import type { Store } from "./store.js";
+} from "../etcd/api/index.ts";
+import { NONE } from "./index/revision-log.ts";
+import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.ts";
+import { checkRangeRevision } from "./range.ts";
+import { NO_KVS, writeOrder } from "./range-items.ts";
+import type { ResponseReader } from "./response-reader.ts";
+import type { Store } from "./store.ts";
 
 const NO_PREVIOUS: PutResult = { kind: "put", prevKv: undefined };
 const NOT_READ: RangeResult = { kind: "range", kvs: NO_KVS, more: false, count: 0 };

@@ -1,5 +1,5 @@
-import type { Bytes, LeaseId, Revision, Steps } from "../../lib/base/index.js";
-import type { Space, SpaceKey } from "../backend/types.js";
+import type { Bytes, LeaseId, Revision, Steps } from "../../lib/base/index.ts";
+import type { Space, SpaceKey } from "../backend/types.ts";
 import type {
   AlarmKind,
   CompactRequest,
@@ -16,7 +16,7 @@ import type {
   TxnResult,
   WatchCreateRequest,
   WatchResponse,
-} from "../etcd/api/index.js";
+} from "../etcd/api/index.ts";
 
 /** A replicated command, decoded by etcd/member from the client's own bytes. */
 export type MvccCommand =

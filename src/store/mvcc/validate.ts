@@ -1,4 +1,4 @@
-import { type Bytes, latin1, NO_LEASE } from "../../lib/base/index.js";
+import { type Bytes, latin1, NO_LEASE } from "../../lib/base/index.ts";
 import {
   type DeleteRangeRequest,
   type EtcdCode,
@@ -7,8 +7,8 @@ import {
   type RequestOp,
   TXN_DEPTH_MAX,
   type TxnRequest,
-} from "../etcd/api/index.js";
-import { hasOverlap } from "./overlaps.js";
+} from "../etcd/api/index.ts";
+import { hasOverlap } from "./overlaps.ts";
 
 const SORT_ORDERS: readonly string[] = ["none", "ascend", "descend"];
 const SORT_TARGETS: readonly string[] = ["key", "version", "create", "mod", "value"];

@@ -1,5 +1,5 @@
-import { CACHE_ENTRY_BYTES } from "./limits.js";
-import type { StoredKeyValue } from "./record.js";
+import { CACHE_ENTRY_BYTES } from "./limits.ts";
+import type { StoredKeyValue } from "./record.ts";
 
 interface Entry {
   readonly main: number;

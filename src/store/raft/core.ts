@@ -1,16 +1,16 @@
-import { check, type Index, NO_MEMBER, unreachable, verify } from "../../lib/base/index.js";
-import { electorateOf, onConnectionLost } from "./election.js";
-import { clearReachedFloor } from "./floor.js";
-import { onSnapshotInstalled } from "./follower.js";
-import { checkConfig } from "./limits.js";
-import { RaftLog } from "./log.js";
-import { onStateLost } from "./lost-state.js";
-import { onCommitAdvanced, onCommitPersisted, onMembershipApplied, sortedMembership, tryLeave } from "./membership.js";
-import { Outbox } from "./outbox.js";
-import { describeProgress, paceOf } from "./progress.js";
-import { onPropose, proposeHeld, sendForwarded } from "./proposals.js";
-import { askRead, openRound } from "./reads.js";
-import { onTransfer, receive } from "./receive.js";
+import { check, type Index, NO_MEMBER, unreachable, verify } from "../../lib/base/index.ts";
+import { electorateOf, onConnectionLost } from "./election.ts";
+import { clearReachedFloor } from "./floor.ts";
+import { onSnapshotInstalled } from "./follower.ts";
+import { checkConfig } from "./limits.ts";
+import { RaftLog } from "./log.ts";
+import { onStateLost } from "./lost-state.ts";
+import { onCommitAdvanced, onCommitPersisted, onMembershipApplied, sortedMembership, tryLeave } from "./membership.ts";
+import { Outbox } from "./outbox.ts";
+import { describeProgress, paceOf } from "./progress.ts";
+import { onPropose, proposeHeld, sendForwarded } from "./proposals.ts";
+import { askRead, openRound } from "./reads.ts";
+import { onTransfer, receive } from "./receive.ts";
 import {
   advanceCommit,
   onPeerUnreachable,
@@ -19,11 +19,11 @@ import {
   sendAppends,
   sendHeartbeats,
   tryHandOver,
-} from "./replication.js";
-import { becomeFollower, resetRandomizedElectionTimeout, retryDelay } from "./roles.js";
-import { type Faults, isAlone, isVoter, type Leading, mayApply, type State } from "./state.js";
-import { runTimers, ticksUntilDeadline } from "./timers.js";
-import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftStatus, Role } from "./types.js";
+} from "./replication.ts";
+import { becomeFollower, resetRandomizedElectionTimeout, retryDelay } from "./roles.ts";
+import { type Faults, isAlone, isVoter, type Leading, mayApply, type State } from "./state.ts";
+import { runTimers, ticksUntilDeadline } from "./timers.ts";
+import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftStatus, Role } from "./types.ts";
 
 /**
  * The manual.

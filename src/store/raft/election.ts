@@ -1,13 +1,13 @@
-import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../../lib/base/index.js";
-import { floorObjection, hasWholeTerm } from "./floor.js";
-import { ELECTION_BACKOFF_MAX } from "./limits.js";
-import { changed } from "./membership.js";
-import { newPeer, type Peer } from "./progress.js";
-import { type Ballot, decideElection, type Outcome, tallyVotes } from "./quorum.js";
-import { advanceCommit } from "./replication.js";
-import { becomeFollower, leaderProtected, resetRandomizedElectionTimeout, retryDelay, setLeader } from "./roles.js";
-import { isAlone, isVoter, type State } from "./state.js";
-import type { Electorate, Message } from "./types.js";
+import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../../lib/base/index.ts";
+import { floorObjection, hasWholeTerm } from "./floor.ts";
+import { ELECTION_BACKOFF_MAX } from "./limits.ts";
+import { changed } from "./membership.ts";
+import { newPeer, type Peer } from "./progress.ts";
+import { type Ballot, decideElection, type Outcome, tallyVotes } from "./quorum.ts";
+import { advanceCommit } from "./replication.ts";
+import { becomeFollower, leaderProtected, resetRandomizedElectionTimeout, retryDelay, setLeader } from "./roles.ts";
+import { isAlone, isVoter, type State } from "./state.ts";
+import type { Electorate, Message } from "./types.ts";
 
 /** Paper 5.2 and 5.4.1 with pre-vote (thesis 9.6): a candidate first asks whether it could win, and raises its term only if so. */
 

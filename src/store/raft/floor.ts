@@ -1,7 +1,7 @@
-import { type Index, index, type Term } from "../../lib/base/index.js";
-import { FLOOR_CONTEXT_MIN } from "./limits.js";
-import type { State } from "./state.js";
-import type { Floor, LogPosition, Message, Objection } from "./types.js";
+import { type Index, index, type Term } from "../../lib/base/index.ts";
+import { FLOOR_CONTEXT_MIN } from "./limits.ts";
+import type { State } from "./state.ts";
+import type { Floor, LogPosition, Message, Objection } from "./types.ts";
 
 // This extension of Raft keeps elections safe after a member has lost the tail of its log.
 //

@@ -1,10 +1,10 @@
-import { check, type Index, index, NO_MEMBER, type Term } from "../../lib/base/index.js";
-import { checkAcknowledged, requestFloorIndex } from "./floor.js";
-import { INDEX_MAX, TERM_MAX } from "./limits.js";
-import { requestSnapshot, wantsSnapshot } from "./lost-state.js";
-import { becomeFollower, follow } from "./roles.js";
-import type { State } from "./state.js";
-import type { Entry, Message, SnapshotMeta } from "./types.js";
+import { check, type Index, index, NO_MEMBER, type Term } from "../../lib/base/index.ts";
+import { checkAcknowledged, requestFloorIndex } from "./floor.ts";
+import { INDEX_MAX, TERM_MAX } from "./limits.ts";
+import { requestSnapshot, wantsSnapshot } from "./lost-state.ts";
+import { becomeFollower, follow } from "./roles.ts";
+import type { State } from "./state.ts";
+import type { Entry, Message, SnapshotMeta } from "./types.ts";
 
 /** The follower's side of paper 5.3 and 7. Messages are input: a leader's message that contradicts our committed entries changes nothing,
  * and is reported. */

@@ -1,9 +1,9 @@
-import { createCore } from "./core.js";
-import type { Raft, RaftConfig, RaftStart } from "./types.js";
+import { createCore } from "./core.ts";
+import type { Raft, RaftConfig, RaftStart } from "./types.ts";
 
-export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.js";
-export { DEFAULT_RAFT_LIMITS } from "./limits.js";
-export { type Ballot, decideElection } from "./quorum.js";
+export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.ts";
+export { DEFAULT_RAFT_LIMITS } from "./limits.ts";
+export { type Ballot, decideElection } from "./quorum.ts";
 export type {
   Effects,
   Electorate,
@@ -27,10 +27,10 @@ export type {
   RaftStatus,
   Role,
   SnapshotMeta,
-} from "./types.js";
-export { ROLES } from "./types.js";
+} from "./types.ts";
+export { ROLES } from "./types.ts";
 
 /** Creates one member's Raft state machine. The manual is in core.ts. */
 export const createRaft = (config: RaftConfig, start: RaftStart): Required<Raft> => createCore(config, start, {});
-export { QUEUEING_SHARE } from "./limits.js";
-export { Pace } from "./pace.js";
+export { QUEUEING_SHARE } from "./limits.ts";
+export { Pace } from "./pace.ts";

@@ -1,5 +1,5 @@
-import { check } from "../../lib/base/index.js";
-import type { RaftConfig, RaftLimits } from "./types.js";
+import { check } from "../../lib/base/index.ts";
+import type { RaftConfig, RaftLimits } from "./types.ts";
 
 /** Defaults; sizes count entries' data only. */
 export const DEFAULT_RAFT_LIMITS: RaftLimits = {

@@ -1,7 +1,7 @@
-import { Bug, check, type Index, index, type Term, term } from "../../lib/base/index.js";
-import { LOG_CUT_ENTRIES, PACK_BYTES, PACK_ENTRIES, UNPACKED_APPLIED_BYTES, UNPACKED_APPLIED_ENTRIES } from "./limits.js";
-import { PackedEntries } from "./packed-entries.js";
-import type { Entry, SnapshotMeta } from "./types.js";
+import { Bug, check, type Index, index, type Term, term } from "../../lib/base/index.ts";
+import { LOG_CUT_ENTRIES, PACK_BYTES, PACK_ENTRIES, UNPACKED_APPLIED_BYTES, UNPACKED_APPLIED_ENTRIES } from "./limits.ts";
+import { PackedEntries } from "./packed-entries.ts";
+import type { Entry, SnapshotMeta } from "./types.ts";
 
 const DROPPED: Entry = { term: term(0), index: index(0), kind: "empty", data: new Uint8Array(0) };
 const NONE: readonly Entry[] = [];

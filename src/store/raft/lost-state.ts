@@ -1,7 +1,7 @@
-import { type Index, index, NO_MEMBER, term } from "../../lib/base/index.js";
-import { bestTransferee } from "./replication.js";
-import { becomeFollower } from "./roles.js";
-import type { State } from "./state.js";
+import { type Index, index, NO_MEMBER, term } from "../../lib/base/index.ts";
+import { bestTransferee } from "./replication.ts";
+import { becomeFollower } from "./roles.ts";
+import type { State } from "./state.ts";
 
 /**
  * Handles a member whose state machine is corrupt or lost. It still has its log, so it can vote as before. It applies

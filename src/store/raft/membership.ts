@@ -1,11 +1,11 @@
-import { type Index, index, type MemberId, NO_MEMBER } from "../../lib/base/index.js";
-import { newPeer } from "./progress.js";
-import { majority } from "./quorum.js";
-import { confirmRounds } from "./reads.js";
-import { advanceCommit, bestTransferee, sendTimeoutNow } from "./replication.js";
-import { becomeFollower } from "./roles.js";
-import { isVoter, type Leading, type State } from "./state.js";
-import type { Membership, MembershipChange } from "./types.js";
+import { type Index, index, type MemberId, NO_MEMBER } from "../../lib/base/index.ts";
+import { newPeer } from "./progress.ts";
+import { majority } from "./quorum.ts";
+import { confirmRounds } from "./reads.ts";
+import { advanceCommit, bestTransferee, sendTimeoutNow } from "./replication.ts";
+import { becomeFollower } from "./roles.ts";
+import { isVoter, type Leading, type State } from "./state.ts";
+import type { Membership, MembershipChange } from "./types.ts";
 
 /** Thesis 4, with etcd's rule: a change takes effect when it is applied, and only then may the next one be proposed. */
 

@@ -1,5 +1,5 @@
-import type { Index, MemberId, Term } from "../../lib/base/index.js";
-import type { Effects, Message, Proposal, ProposalRefusal, SnapshotMeta } from "./types.js";
+import type { Index, MemberId, Term } from "../../lib/base/index.ts";
+import type { Effects, Message, Proposal, ProposalRefusal, SnapshotMeta } from "./types.ts";
 
 type Persist = Effects["persist"];
 type Refused = Effects["refused"][number];

@@ -1,6 +1,6 @@
-import { Bug, type Bytes, borrowExactly, check, type Index, index, releaseBuffer, type Term } from "../../lib/base/index.js";
-import { PACK_BYTES, PACK_ENTRIES, SPARE_PACKS_MAX } from "./limits.js";
-import type { Entry, EntryKind } from "./types.js";
+import { Bug, type Bytes, borrowExactly, check, type Index, index, releaseBuffer, type Term } from "../../lib/base/index.ts";
+import { PACK_BYTES, PACK_ENTRIES, SPARE_PACKS_MAX } from "./limits.ts";
+import type { Entry, EntryKind } from "./types.ts";
 
 /** Consecutive entries of one term and kind, with their data in one buffer. Reused once its entries are dropped. */
 interface Pack {

@@ -1,7 +1,7 @@
-import { type Index, index, type MemberId } from "../../lib/base/index.js";
-import { QUEUEING_SHARE } from "./limits.js";
-import { type AcknowledgedMessage, Pace } from "./pace.js";
-import type { Progress, RaftConfig, RaftLimits } from "./types.js";
+import { type Index, index, type MemberId } from "../../lib/base/index.ts";
+import { QUEUEING_SHARE } from "./limits.ts";
+import { type AcknowledgedMessage, Pace } from "./pace.ts";
+import type { Progress, RaftConfig, RaftLimits } from "./types.ts";
 
 /** Appends sent to one follower and not acknowledged: the last index of each, oldest first, and their bytes. */
 export class Window {

@@ -1,7 +1,7 @@
-import { index, NO_MEMBER } from "../../lib/base/index.js";
-import { HELD_BYTES_MAX, HELD_PROPOSALS_MAX } from "./limits.js";
-import type { Leading, State } from "./state.js";
-import type { Proposal, ProposalRefusal } from "./types.js";
+import { index, NO_MEMBER } from "../../lib/base/index.ts";
+import { HELD_BYTES_MAX, HELD_PROPOSALS_MAX } from "./limits.ts";
+import type { Leading, State } from "./state.ts";
+import type { Proposal, ProposalRefusal } from "./types.ts";
 
 /**
  * Where proposals enter: the leader appends them, a follower forwards them, and they are refused only if it is certain that no log will

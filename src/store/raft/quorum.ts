@@ -1,6 +1,6 @@
-import type { MemberId } from "../../lib/base/index.js";
-import { majority } from "../../lib/base/index.js";
-import type { Electorate, Objection } from "./types.js";
+import type { MemberId } from "../../lib/base/index.ts";
+import { majority } from "../../lib/base/index.ts";
+import type { Electorate, Objection } from "./types.ts";
 
 // Counts votes and acknowledgements for Raft.
 //

@@ -1,7 +1,7 @@
-import type { MemberId } from "../../lib/base/index.js";
-import { FLOOR_CONTEXT_MIN } from "./limits.js";
-import { reachedByMajority } from "./quorum.js";
-import { isAlone, type Leading, type PendingRead, type ReadRound, type State } from "./state.js";
+import type { MemberId } from "../../lib/base/index.ts";
+import { FLOOR_CONTEXT_MIN } from "./limits.ts";
+import { reachedByMajority } from "./quorum.ts";
+import { isAlone, type Leading, type PendingRead, type ReadRound, type State } from "./state.ts";
 
 /**
  * Linearizable reads without a log entry (thesis 6.4): the leader notes its commit index, proves with one round of heartbeats that it

@@ -1,15 +1,15 @@
-import { type MemberId, NO_MEMBER, unreachable } from "../../lib/base/index.js";
-import { inLease, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
-import { onFloorIndexResponse } from "./floor.js";
-import { onAppend, onHeartbeat, onSnapshot } from "./follower.js";
-import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.js";
-import type { Peer } from "./progress.js";
-import { onForwarded } from "./proposals.js";
-import { refuseForwarded, takeRead } from "./reads.js";
-import { onAppendAccepted, onAppendRejected, onHeartbeatAnswer } from "./replication.js";
-import { becomeFollower } from "./roles.js";
-import type { Leading, State } from "./state.js";
-import type { Message } from "./types.js";
+import { type MemberId, NO_MEMBER, unreachable } from "../../lib/base/index.ts";
+import { inLease, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.ts";
+import { onFloorIndexResponse } from "./floor.ts";
+import { onAppend, onHeartbeat, onSnapshot } from "./follower.ts";
+import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.ts";
+import type { Peer } from "./progress.ts";
+import { onForwarded } from "./proposals.ts";
+import { refuseForwarded, takeRead } from "./reads.ts";
+import { onAppendAccepted, onAppendRejected, onHeartbeatAnswer } from "./replication.ts";
+import { becomeFollower } from "./roles.ts";
+import type { Leading, State } from "./state.ts";
+import type { Message } from "./types.ts";
 
 /** Messages are input: late, repeated or wrong ones are ignored, never asserted. */
 export function receive(s: State, m: Message): void {

@@ -1,9 +1,9 @@
-import { check, type Index, index, type MemberId, type Term } from "../../lib/base/index.js";
-import { onRejected, onUnreachable, type Peer, probeFrom, replicateFrom } from "./progress.js";
-import { reachedByMajority } from "./quorum.js";
-import { confirmRounds, unparkReads } from "./reads.js";
-import type { Leading, State } from "./state.js";
-import type { Message } from "./types.js";
+import { check, type Index, index, type MemberId, type Term } from "../../lib/base/index.ts";
+import { onRejected, onUnreachable, type Peer, probeFrom, replicateFrom } from "./progress.ts";
+import { reachedByMajority } from "./quorum.ts";
+import { confirmRounds, unparkReads } from "./reads.ts";
+import type { Leading, State } from "./state.ts";
+import type { Message } from "./types.ts";
 
 /** The leader's side of paper 5.3: sending appends, handling the answers, advancing the commit index. */
 

@@ -1,6 +1,6 @@
-import { check, type MemberId, NO_MEMBER, type Term } from "../../lib/base/index.js";
-import { refuseForwardedReads, refuseLeaderReads } from "./reads.js";
-import type { State } from "./state.js";
+import { check, type MemberId, NO_MEMBER, type Term } from "../../lib/base/index.ts";
+import { refuseForwardedReads, refuseLeaderReads } from "./reads.ts";
+import type { State } from "./state.ts";
 
 /** Changes of term, leader and election timeout that all roles share. */
 

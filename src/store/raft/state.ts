@@ -1,9 +1,9 @@
-import type { Index, MemberId, Term } from "../../lib/base/index.js";
-import type { RaftLog } from "./log.js";
-import type { Outbox } from "./outbox.js";
-import type { Peer } from "./progress.js";
-import type { Ballot } from "./quorum.js";
-import type { Floor, HardState, LogPosition, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.js";
+import type { Index, MemberId, Term } from "../../lib/base/index.ts";
+import type { RaftLog } from "./log.ts";
+import type { Outbox } from "./outbox.ts";
+import type { Peer } from "./progress.ts";
+import type { Ballot } from "./quorum.ts";
+import type { Floor, HardState, LogPosition, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.ts";
 
 /** Deliberate bugs for the simulator's canaries only: its checkers must catch each of them. */
 export interface Faults {

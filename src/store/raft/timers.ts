@@ -1,8 +1,8 @@
-import { index, NO_MEMBER } from "../../lib/base/index.js";
-import { startCampaign } from "./election.js";
-import { reachedByMajority } from "./quorum.js";
-import { becomeFollower } from "./roles.js";
-import { type Leading, mayApply, type State } from "./state.js";
+import { index, NO_MEMBER } from "../../lib/base/index.ts";
+import { startCampaign } from "./election.ts";
+import { reachedByMajority } from "./quorum.ts";
+import { becomeFollower } from "./roles.ts";
+import { type Leading, mayApply, type State } from "./state.ts";
 
 /**
  * Time is a count of ticks and a few deadlines. A step first advances the clock, then handles its messages, and checks the deadlines last.

@@ -1,4 +1,4 @@
-import type { Bytes, Index, MemberId, Random, Term } from "../../lib/base/index.js";
+import type { Bytes, Index, MemberId, Random, Term } from "../../lib/base/index.ts";
 
 /** `data` is opaque to raft, but `membership` entries are counted: only one change may be unapplied at a time. */
 export type EntryKind = "command" | "membership" | "empty";

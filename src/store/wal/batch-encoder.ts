@@ -1,4 +1,4 @@
-import { Bug, type Bytes } from "../../lib/base/index.js";
+import { Bug, type Bytes } from "../../lib/base/index.ts";
 import {
   BATCH_HEADER_BYTES,
   type BatchHeaderFields,
@@ -9,9 +9,9 @@ import {
   RECORD_HEADER_BYTES,
   RECORD_KINDS,
   viewOf,
-} from "./format.js";
-import { BUFFER_KEEP_BYTES, SECTOR_BYTES, wholeSectors } from "./limits.js";
-import type { WalEntry } from "./types.js";
+} from "./format.ts";
+import { BUFFER_KEEP_BYTES, SECTOR_BYTES, wholeSectors } from "./limits.ts";
+import type { WalEntry } from "./types.ts";
 
 const FIRST_BUFFER_BYTES = 64 * 1024;
 

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
-import { asBuffer, type Bytes, crc32c, index, term } from "../../lib/base/index.js";
-import { SECTOR_BYTES, SEGMENT_HEADER_BYTES } from "./limits.js";
-import type { WalHardState, WalIdentity, WalStart } from "./types.js";
+import { asBuffer, type Bytes, crc32c, index, term } from "../../lib/base/index.ts";
+import { SECTOR_BYTES, SEGMENT_HEADER_BYTES } from "./limits.ts";
+import type { WalHardState, WalIdentity, WalStart } from "./types.ts";
 
 /** FORMAT.md draws what this file reads and writes. All numbers are little-endian. */
 export const FORMAT_VERSION = 2 satisfies FormatVersion;

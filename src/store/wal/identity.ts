@@ -1,7 +1,7 @@
-import type { Disk } from "../../lib/host/index.js";
-import { decodeSegmentHeader, segmentSequence } from "./format.js";
-import { SECTOR_BYTES } from "./limits.js";
-import { WalCorrupt, type WalIdentity, WalTooNew } from "./types.js";
+import type { Disk } from "../../lib/host/index.ts";
+import { decodeSegmentHeader, segmentSequence } from "./format.ts";
+import { SECTOR_BYTES } from "./limits.ts";
+import { WalCorrupt, type WalIdentity, WalTooNew } from "./types.ts";
 
 /**
  * Returns the cluster and member that the log belongs to, from the newest segment whose header can be read, or undefined if there is no

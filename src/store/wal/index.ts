@@ -1,6 +1,6 @@
-export { hasSegments, readIdentity } from "./identity.js";
-export { createWal, openWal, rewriteWal } from "./open.js";
-export { salvageWal } from "./salvage.js";
+export { hasSegments, readIdentity } from "./identity.ts";
+export { createWal, openWal, rewriteWal } from "./open.ts";
+export { salvageWal } from "./salvage.ts";
 export type {
   CreateWal,
   OpenWal,
@@ -15,5 +15,5 @@ export type {
   WalPosition,
   WalRun,
   WalStart,
-} from "./types.js";
-export { WalCorrupt, WalTooNew } from "./types.js";
+} from "./types.ts";
+export { WalCorrupt, WalTooNew } from "./types.ts";

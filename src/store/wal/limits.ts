@@ -1,4 +1,4 @@
-import { check } from "../../lib/base/index.js";
+import { check } from "../../lib/base/index.ts";
 
 /** The unit a disk writes whole: after a crash each sector holds its old bytes or its new ones. */
 export const SECTOR_BYTES = 512;

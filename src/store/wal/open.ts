@@ -1,12 +1,12 @@
-import { index, term } from "../../lib/base/index.js";
-import { type Disk, DiskError, type DiskFile } from "../../lib/host/index.js";
-import { eraseTornTail, removeDisposableFile, retireSegment, setAside } from "../disposal/index.js";
-import { batchBytes } from "./batch-encoder.js";
-import { isBlank, REWRITE_DIRECTORY, saltOf, segmentName, segmentSequence } from "./format.js";
-import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, walLimits } from "./limits.js";
-import { type Recovered, recover } from "./recover.js";
-import type { CreateWal, OpenWal, WalContents, WalIdentity, WalOptions, WalPosition } from "./types.js";
-import { SegmentedWal, type WalParts } from "./wal.js";
+import { index, term } from "../../lib/base/index.ts";
+import { type Disk, DiskError, type DiskFile } from "../../lib/host/index.ts";
+import { eraseTornTail, removeDisposableFile, retireSegment, setAside } from "../disposal/index.ts";
+import { batchBytes } from "./batch-encoder.ts";
+import { isBlank, REWRITE_DIRECTORY, saltOf, segmentName, segmentSequence } from "./format.ts";
+import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, walLimits } from "./limits.ts";
+import { type Recovered, recover } from "./recover.ts";
+import type { CreateWal, OpenWal, WalContents, WalIdentity, WalOptions, WalPosition } from "./types.ts";
+import { SegmentedWal, type WalParts } from "./wal.ts";
 
 /** Creates an empty log that starts after `start`. Rejects with EEXIST when the directory contains one. */
 export const createWal: CreateWal = async (options) => {

@@ -1,4 +1,4 @@
-import type { Disk, DiskFile } from "../../lib/host/index.js";
+import type { Disk, DiskFile } from "../../lib/host/index.ts";
 import {
   decodeSegmentHeader,
   FORMAT_VERSION,
@@ -7,12 +7,12 @@ import {
   type SegmentHeader,
   segmentName,
   segmentSequence,
-} from "./format.js";
-import { SECTOR_BYTES } from "./limits.js";
-import { Replay } from "./replay.js";
-import { type ExpectedBatch, type ReadBatch, type SegmentFile, SegmentReader } from "./segment-reader.js";
-import { judgeBehindHint, judgeTail, type Torn } from "./tail.js";
-import { WalCorrupt, type WalEntry, type WalHardState, type WalIdentity, type WalStart, WalTooNew } from "./types.js";
+} from "./format.ts";
+import { SECTOR_BYTES } from "./limits.ts";
+import { Replay } from "./replay.ts";
+import { type ExpectedBatch, type ReadBatch, type SegmentFile, SegmentReader } from "./segment-reader.ts";
+import { judgeBehindHint, judgeTail, type Torn } from "./tail.ts";
+import { WalCorrupt, type WalEntry, type WalHardState, type WalIdentity, type WalStart, WalTooNew } from "./types.ts";
 
 /** What stays in memory about a sealed segment. */
 export interface Sealed {

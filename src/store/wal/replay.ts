@@ -1,7 +1,7 @@
-import { asBuffer, index, term } from "../../lib/base/index.js";
-import { counterAt, RECORD_HEADER_BYTES, RECORD_KINDS, type SegmentHeader, viewOf } from "./format.js";
-import type { ReadBatch } from "./segment-reader.js";
-import type { WalEntry, WalHardState, WalStart } from "./types.js";
+import { asBuffer, index, term } from "../../lib/base/index.ts";
+import { counterAt, RECORD_HEADER_BYTES, RECORD_KINDS, type SegmentHeader, viewOf } from "./format.ts";
+import type { ReadBatch } from "./segment-reader.ts";
+import type { WalEntry, WalHardState, WalStart } from "./types.ts";
 
 /** Rebuilds the log from batches in order; a later record replaces the entry at its index and all entries after it. */
 export class Replay {

@@ -1,7 +1,7 @@
-import type { SegmentHeader } from "./format.js";
-import { Replay } from "./replay.js";
-import type { ExpectedBatch, ReadBatch } from "./segment-reader.js";
-import type { SalvagedWal, WalRun, WalStart } from "./types.js";
+import type { SegmentHeader } from "./format.ts";
+import { Replay } from "./replay.ts";
+import type { ExpectedBatch, ReadBatch } from "./segment-reader.ts";
+import type { SalvagedWal, WalRun, WalStart } from "./types.ts";
 
 // Recovers the readable entries of a corrupt write-ahead log. The log consists of segment files, each with a header followed by batches
 // of Raft entries. The batches form a chain across the files: each has a sequence number and the checksum of its predecessor.

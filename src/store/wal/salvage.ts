@@ -1,4 +1,4 @@
-import type { Bytes } from "../../lib/base/index.js";
+import type { Bytes } from "../../lib/base/index.ts";
 import {
   BATCH_HEADER_BYTES,
   decodeBatchHeader,
@@ -12,11 +12,11 @@ import {
   saltSeed,
   segmentName,
   segmentSequence,
-} from "./format.js";
-import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, wholeSectors } from "./limits.js";
-import { isEndMarker, RunCollector } from "./salvage-runs.js";
-import type { ExpectedBatch, ReadBatch } from "./segment-reader.js";
-import type { SalvagedWal, WalIdentity, WalOptions } from "./types.js";
+} from "./format.ts";
+import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, wholeSectors } from "./limits.ts";
+import { isEndMarker, RunCollector } from "./salvage-runs.ts";
+import type { ExpectedBatch, ReadBatch } from "./segment-reader.ts";
+import type { SalvagedWal, WalIdentity, WalOptions } from "./types.ts";
 
 // Recovers the readable entries of a corrupt write-ahead log (see FORMAT.md). The log consists of numbered segment files, which hold
 // numbered, checksummed batches of Raft entries. Each batch starts at a sector boundary, so trying every sector finds the intact batches

@@ -1,5 +1,5 @@
-import { type Bytes, NO_BYTES } from "../../lib/base/index.js";
-import type { DiskFile } from "../../lib/host/index.js";
+import { type Bytes, NO_BYTES } from "../../lib/base/index.ts";
+import type { DiskFile } from "../../lib/host/index.ts";
 import {
   BATCH_HEADER_BYTES,
   BATCH_MAGIC,
@@ -11,9 +11,9 @@ import {
   type SegmentHeader,
   saltSeed,
   viewOf,
-} from "./format.js";
-import { READ_CHUNK_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, wholeSectors } from "./limits.js";
-import { WalCorrupt } from "./types.js";
+} from "./format.ts";
+import { READ_CHUNK_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, wholeSectors } from "./limits.ts";
+import { WalCorrupt } from "./types.ts";
 
 export interface SegmentFile {
   /** For messages and for `disk`. */

@@ -1,8 +1,8 @@
-import type { Bytes } from "../../lib/base/index.js";
-import { type Disk, DiskError, type DiskFile, type Log } from "../../lib/host/index.js";
-import { type LogSegment, removeDisposableFile, retireSegment, type SegmentProof } from "../disposal/index.js";
-import { blankName } from "./format.js";
-import { FILL_CHUNK_BYTES, FILL_PIECES_MAX, FILLED_AT_FRACTION, PREPARE_AT_FRACTION } from "./limits.js";
+import type { Bytes } from "../../lib/base/index.ts";
+import { type Disk, DiskError, type DiskFile, type Log } from "../../lib/host/index.ts";
+import { type LogSegment, removeDisposableFile, retireSegment, type SegmentProof } from "../disposal/index.ts";
+import { blankName } from "./format.ts";
+import { FILL_CHUNK_BYTES, FILL_PIECES_MAX, FILLED_AT_FRACTION, PREPARE_AT_FRACTION } from "./limits.ts";
 
 /** A prepared file that becomes a segment later: it has its full length and a temporary name. */
 export interface Blank {

@@ -1,6 +1,6 @@
-import { BATCH_HEADER_BYTES } from "./format.js";
-import { SECTOR_BYTES } from "./limits.js";
-import type { ExpectedBatch, SegmentReader } from "./segment-reader.js";
+import { BATCH_HEADER_BYTES } from "./format.ts";
+import { SECTOR_BYTES } from "./limits.ts";
+import type { ExpectedBatch, SegmentReader } from "./segment-reader.ts";
 
 /** Bytes [from, to) of the last segment belong to a batch that was never acknowledged. Empty when the tail is clean. */
 export interface Torn {

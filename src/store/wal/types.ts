@@ -1,5 +1,5 @@
-import type { Bytes, Index, Term } from "../../lib/base/index.js";
-import type { Disk, Log } from "../../lib/host/index.js";
+import type { Bytes, Index, Term } from "../../lib/base/index.ts";
+import type { Disk, Log } from "../../lib/host/index.ts";
 
 /** The same shapes as raft's types, because wal may not import raft. FORMAT.md shows their bytes. */
 export interface WalEntry {

@@ -1,13 +1,13 @@
-import { Bug, type Bytes, check, type Index, index as toIndex } from "../../lib/base/index.js";
-import type { Disk, DiskFile, Log } from "../../lib/host/index.js";
-import type { SegmentProof } from "../disposal/index.js";
-import { BatchEncoder, batchBytes } from "./batch-encoder.js";
-import { encodeSegmentHeader, FORMAT_VERSION, type FormatVersion, saltSeed, segmentName } from "./format.js";
-import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits } from "./limits.js";
-import type { Sealed } from "./recover.js";
-import type { ExpectedBatch, SegmentFile } from "./segment-reader.js";
-import { SegmentSupply } from "./supply.js";
-import type { Wal, WalBatch, WalEntry, WalHardState, WalIdentity, WalOptions, WalPosition, WalStart } from "./types.js";
+import { Bug, type Bytes, check, type Index, index as toIndex } from "../../lib/base/index.ts";
+import type { Disk, DiskFile, Log } from "../../lib/host/index.ts";
+import type { SegmentProof } from "../disposal/index.ts";
+import { BatchEncoder, batchBytes } from "./batch-encoder.ts";
+import { encodeSegmentHeader, FORMAT_VERSION, type FormatVersion, saltSeed, segmentName } from "./format.ts";
+import { SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits } from "./limits.ts";
+import type { Sealed } from "./recover.ts";
+import type { ExpectedBatch, SegmentFile } from "./segment-reader.ts";
+import { SegmentSupply } from "./supply.ts";
+import type { Wal, WalBatch, WalEntry, WalHardState, WalIdentity, WalOptions, WalPosition, WalStart } from "./types.ts";
 
 /** The segment that is being written. */
 interface Active {

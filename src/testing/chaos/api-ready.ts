@@ -1,6 +1,6 @@
 import { get } from "node:https";
-import type { Access } from "../../cluster/pki/index.js";
-import { tlsTrustOptions } from "../../lib/base/index.js";
+import type { Access } from "../../cluster/pki/index.ts";
+import { tlsTrustOptions } from "../../lib/base/index.ts";
 
 const REQUEST_TIMEOUT_MS = 10_000;
 const HTTP_OK = 200;

@@ -1,9 +1,9 @@
 import { once, setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Hook, type HookFailure, runOnce, runUntilPassed } from "./hook.js";
-import type { Cleanup } from "./process-tree.js";
-import { type ProcessOptions, SupervisedProcess } from "./supervised.js";
+import { type Hook, type HookFailure, runOnce, runUntilPassed } from "./hook.ts";
+import type { Cleanup } from "./process-tree.ts";
+import { type ProcessOptions, SupervisedProcess } from "./supervised.ts";
 
 // Runs the user's command and services as a service manager would: it starts the replicas, restarts them, checks them and stops them.
 

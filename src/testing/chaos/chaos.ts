@@ -8,20 +8,20 @@ import {
   Nemesis,
   toFlagName,
   WriteAudit,
-} from "../../faults/chaos/index.js";
-import { type JournalEntry, JournalReader } from "../../faults/journal/index.js";
-import { seededRandom } from "../../lib/base/index.js";
-import type { RelayProcess } from "../relay/index.js";
-import type { Application, ApplicationSummary } from "./application.js";
-import { ClientStats, type ClientSummary } from "./client.js";
-import { followLeader, type LeaderChange } from "./leaders.js";
-import { ClusterMasters } from "./masters.js";
-import { announceWaits, formatRemaining } from "./progress.js";
-import { RelayedCalls, type RelaySummary } from "./relayed.js";
-import { Scenario } from "./scenario.js";
-import { MEAN_INTERVAL_MS, Schedule } from "./schedule.js";
-import { ApplicationFaults } from "./services.js";
-import { createStage, pollLeases, type StageOptions } from "./stage.js";
+} from "../../faults/chaos/index.ts";
+import { type JournalEntry, JournalReader } from "../../faults/journal/index.ts";
+import { seededRandom } from "../../lib/base/index.ts";
+import type { RelayProcess } from "../relay/index.ts";
+import type { Application, ApplicationSummary } from "./application.ts";
+import { ClientStats, type ClientSummary } from "./client.ts";
+import { followLeader, type LeaderChange } from "./leaders.ts";
+import { ClusterMasters } from "./masters.ts";
+import { announceWaits, formatRemaining } from "./progress.ts";
+import { RelayedCalls, type RelaySummary } from "./relayed.ts";
+import { Scenario } from "./scenario.ts";
+import { MEAN_INTERVAL_MS, Schedule } from "./schedule.ts";
+import { ApplicationFaults } from "./services.ts";
+import { createStage, pollLeases, type StageOptions } from "./stage.ts";
 
 // Implements `trimast run --chaos`, which kills, pauses and partitions a minority of the masters (control-plane processes) while the
 // user's command runs. The masters record client activity in journal files. From these, the run checks that no

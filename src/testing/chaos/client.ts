@@ -1,12 +1,12 @@
-import { effectOf, type FaultRecord, faultsDuring } from "../../faults/chaos/index.js";
-import { MisconductDetector } from "../../faults/conduct/index.js";
-import { ClientObserver, type Finding, type Gap, KIND_OF_RULE, toWatchFinding, toWatchGap } from "../../faults/findings/index.js";
-import { isNote } from "../../faults/injector/index.js";
-import type { JournalEntry } from "../../faults/journal/index.js";
-import { type ClientEvent, isCheckUser, isReplicaUser, toInstance } from "../../faults/table/index.js";
-import type { JournalCall } from "./relayed.js";
-import type { Cut } from "./services.js";
-import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.js";
+import { effectOf, type FaultRecord, faultsDuring } from "../../faults/chaos/index.ts";
+import { MisconductDetector } from "../../faults/conduct/index.ts";
+import { ClientObserver, type Finding, type Gap, KIND_OF_RULE, toWatchFinding, toWatchGap } from "../../faults/findings/index.ts";
+import { isNote } from "../../faults/injector/index.ts";
+import type { JournalEntry } from "../../faults/journal/index.ts";
+import { type ClientEvent, isCheckUser, isReplicaUser, toInstance } from "../../faults/table/index.ts";
+import type { JournalCall } from "./relayed.ts";
+import type { Cut } from "./services.ts";
+import { type CountEvents, type FindMaster, WatchStats, type WatchSummary } from "./watches.ts";
 
 // Passes the masters' journals to the judges, and sums up the command's part of them.
 

@@ -1,9 +1,9 @@
-import { effectOf, type FaultRecord, LONG_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.js";
-import { type ClientId, type Finding, formatClient, type Gap } from "../../faults/findings/index.js";
-import { isReplicaUser, toInstance } from "../../faults/table/index.js";
-import type { CheckFlag, Evidence, FaultEvidence } from "../../faults/verdict/index.js";
-import { pluralize } from "../../lib/base/words/index.js";
-import type { ChaosReport } from "./chaos.js";
+import { effectOf, type FaultRecord, LONG_FAULT_NAMES, toFlagName } from "../../faults/chaos/index.ts";
+import { type ClientId, type Finding, formatClient, type Gap } from "../../faults/findings/index.ts";
+import { isReplicaUser, toInstance } from "../../faults/table/index.ts";
+import type { CheckFlag, Evidence, FaultEvidence } from "../../faults/verdict/index.ts";
+import { pluralize } from "../../lib/base/words/index.ts";
+import type { ChaosReport } from "./chaos.ts";
 
 // Restates what a run has collected in the terms of `faults/verdict`.
 

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { FILE_MODE } from "../../cluster/limits/index.js";
-import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
-import { type Issued, issue } from "../../lib/pki/index.js";
+import { FILE_MODE } from "../../cluster/limits/index.ts";
+import { adminAccess, kubeconfigText, readPki } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
+import { JOURNALS_VARIABLE } from "../../faults/journal/index.ts";
+import { type Issued, issue } from "../../lib/pki/index.ts";
 
 // Prepares the files that `trimast run --chaos` needs in its temporary directory. A journal is the file in which a
 // master records client requests.

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
-import { type Cleanup, stopProcessTree } from "./process-tree.js";
+import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
+import { type Cleanup, stopProcessTree } from "./process-tree.ts";
 
 // Runs the user's `--setup`, `--ready`, `--check` and `--always` shell commands.
 

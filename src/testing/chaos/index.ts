@@ -1,6 +1,6 @@
-export { Application, type ApplicationOptions, type ApplicationSummary, nameOfReplica, PATIENCE_MS } from "./application.js";
-export { type ChaosReport, runChaos } from "./chaos.js";
-export { collectEvidence } from "./evidence.js";
-export { journalsPath, prepareJournals } from "./files.js";
-export { type ConnectedInstances, type Instances, type RunningCluster, reserveInstances } from "./instances.js";
-export { mergeEvidence, mergeReports } from "./merge.js";
+export { Application, type ApplicationOptions, type ApplicationSummary, nameOfReplica, PATIENCE_MS } from "./application.ts";
+export { type ChaosReport, runChaos } from "./chaos.ts";
+export { collectEvidence } from "./evidence.ts";
+export { journalsPath, prepareJournals } from "./files.ts";
+export { type ConnectedInstances, type Instances, type RunningCluster, reserveInstances } from "./instances.ts";
+export { mergeEvidence, mergeReports } from "./merge.ts";

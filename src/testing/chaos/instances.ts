@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
-import { freePorts } from "../../cluster/processes/index.js";
+import { clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.ts";
+import { freePorts } from "../../cluster/processes/index.ts";
 import {
   type ClusterSpec,
   MASTERS_MAX,
@@ -10,12 +10,12 @@ import {
   toApiBindUrl,
   toOpenStoreUrl,
   toStoreBindUrl,
-} from "../../cluster/settings/index.js";
-import { INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.js";
-import { CHECK_INSTANCE } from "../../faults/table/index.js";
-import { endpointOf, isSecure } from "../../lib/host/index.js";
-import { type Address, RelayProcess, type Route, type StoreTls } from "../relay/index.js";
-import { COMMAND_USER, writeCommandKubeconfig } from "./files.js";
+} from "../../cluster/settings/index.ts";
+import { INSTANCES_VARIABLE, type InstancePorts, toInstanceAddresses } from "../../faults/journal/index.ts";
+import { CHECK_INSTANCE } from "../../faults/table/index.ts";
+import { endpointOf, isSecure } from "../../lib/host/index.ts";
+import { type Address, RelayProcess, type Route, type StoreTls } from "../relay/index.ts";
+import { COMMAND_USER, writeCommandKubeconfig } from "./files.ts";
 
 // Gives the command, or each replica of it or of a service, and the user's check, an identity that needs nothing of the program: its own ports and its own
 // kubeconfig. Except for the check, these addresses lead through the relay.

@@ -1,4 +1,4 @@
-import type { StageOptions } from "./stage.js";
+import type { StageOptions } from "./stage.ts";
 
 const POLL_MS = 500;
 const CHANGES_MAX = 10_000;

@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
-import { controlPost, type FaultRequest } from "../../cluster/control/index.js";
-import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
-import { type ClusterView, EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
-import { adminAccess } from "../../cluster/pki/index.js";
-import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
-import type { StoreState } from "../../faults/findings/index.js";
-import { createSetRequest, type InjectorRequest } from "../../faults/injector/index.js";
-import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
-import { type ClientFault, type FaultVerb, VERBS } from "../../faults/table/index.js";
-import { requireApiReady } from "./api-ready.js";
+import { controlPost, type FaultRequest } from "../../cluster/control/index.ts";
+import { type ClusterFile, isAlive, listLiveMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.ts";
+import { type ClusterView, EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.ts";
+import { adminAccess } from "../../cluster/pki/index.ts";
+import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.ts";
+import type { StoreState } from "../../faults/findings/index.ts";
+import { createSetRequest, type InjectorRequest } from "../../faults/injector/index.ts";
+import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.ts";
+import { type ClientFault, type FaultVerb, VERBS } from "../../faults/table/index.ts";
+import { requireApiReady } from "./api-ready.ts";
 
 const RESPONSE_MS_MAX = 30_000;
 const STATE_MS_MAX = 2_000;

@@ -1,6 +1,6 @@
-import type { Evidence } from "../../faults/verdict/index.js";
-import type { ApplicationSummary } from "./application.js";
-import type { ChaosReport } from "./chaos.js";
+import type { Evidence } from "../../faults/verdict/index.ts";
+import type { ApplicationSummary } from "./application.ts";
+import type { ChaosReport } from "./chaos.ts";
 
 // Joins the records of the clusters on which `--jobs` has played different faults. Each job's faults follow those of the job before.
 

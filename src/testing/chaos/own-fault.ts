@@ -1,8 +1,8 @@
-import type { ClusterView } from "../../cluster/members/index.js";
-import type { FaultOutcome, FaultRecord, ServiceCheck, Stage } from "../../faults/chaos/index.js";
-import { type FailoverCheck, type MasterState, WAKE_MS, type WaitCheck } from "../../faults/findings/index.js";
-import { type Effect, type FaultVerb, getVerbDefinition, toProcessName } from "../../faults/table/index.js";
-import { majority } from "../../lib/base/index.js";
+import type { ClusterView } from "../../cluster/members/index.ts";
+import type { FaultOutcome, FaultRecord, ServiceCheck, Stage } from "../../faults/chaos/index.ts";
+import { type FailoverCheck, type MasterState, WAKE_MS, type WaitCheck } from "../../faults/findings/index.ts";
+import { type Effect, type FaultVerb, getVerbDefinition, toProcessName } from "../../faults/table/index.ts";
+import { majority } from "../../lib/base/index.ts";
 
 // Describes and judges one fault that the user's command has injected.
 

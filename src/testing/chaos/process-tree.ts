@@ -1,6 +1,6 @@
-import { pollUntil } from "../../cluster/members/index.js";
-import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
-import { type Child, hasEnded, waitForEnd } from "../../lib/host/programs/index.js";
+import { pollUntil } from "../../cluster/members/index.ts";
+import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.ts";
+import { type Child, hasEnded, waitForEnd } from "../../lib/host/programs/index.ts";
 
 /** The cleanup process kills the children that are registered with it if this process dies. */
 export interface Cleanup {

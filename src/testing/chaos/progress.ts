@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type FaultRecord, formatVictims, toFlagName } from "../../faults/chaos/index.js";
-import { formatShortDuration } from "../../faults/table/index.js";
+import { type FaultRecord, formatVictims, toFlagName } from "../../faults/chaos/index.ts";
+import { formatShortDuration } from "../../faults/table/index.ts";
 
 // A long fault stalls the command for minutes, so the user needs to see what the run is waiting for.
 

@@ -1,5 +1,5 @@
-import { type Call, type ConnectionEvent, type RelayBatch, toCallerKey } from "../../faults/calls/index.js";
-import { type FaultRecord, faultsDuring, toFaultPeriod } from "../../faults/chaos/index.js";
+import { type Call, type ConnectionEvent, type RelayBatch, toCallerKey } from "../../faults/calls/index.ts";
+import { type FaultRecord, faultsDuring, toFaultPeriod } from "../../faults/chaos/index.ts";
 import {
   type Disconnection,
   Experience,
@@ -10,11 +10,11 @@ import {
   Outages,
   SLOW_CALL_MS,
   toWait,
-} from "../../faults/experience/index.js";
-import { type ClientId, type ClientObserver, judgeAgainstLimit } from "../../faults/findings/index.js";
-import { delayOf, type LateEvent } from "../../faults/resumption/index.js";
-import { ANONYMOUS_USER, isReplicaUser, toInstance } from "../../faults/table/index.js";
-import { COMMAND_USER } from "./files.js";
+} from "../../faults/experience/index.ts";
+import { type ClientId, type ClientObserver, judgeAgainstLimit } from "../../faults/findings/index.ts";
+import { delayOf, type LateEvent } from "../../faults/resumption/index.ts";
+import { ANONYMOUS_USER, isReplicaUser, toInstance } from "../../faults/table/index.ts";
+import { COMMAND_USER } from "./files.ts";
 
 // Takes in the relay's record of the command's calls, and matches it with the clients that the masters' journals know.
 

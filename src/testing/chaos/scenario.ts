@@ -9,14 +9,14 @@ import {
   type ResolveRequest,
   type RunRefusal,
   serveControl,
-} from "../../cluster/control/index.js";
-import { chaosSocketPath } from "../../cluster/directory/index.js";
-import { FaultRefused, pause, pollUntil } from "../../cluster/members/index.js";
-import { chooseNamedVictims, type FaultRecord, findProcesses, HOLDER, ServiceCheck, type Stage } from "../../faults/chaos/index.js";
-import { SERVICE_VERBS, toProcessName, VERBS } from "../../faults/table/index.js";
-import type { Application } from "./application.js";
-import type { ClusterMasters } from "./masters.js";
-import { type Harm, isInForce, OwnFault } from "./own-fault.js";
+} from "../../cluster/control/index.ts";
+import { chaosSocketPath } from "../../cluster/directory/index.ts";
+import { FaultRefused, pause, pollUntil } from "../../cluster/members/index.ts";
+import { chooseNamedVictims, type FaultRecord, findProcesses, HOLDER, ServiceCheck, type Stage } from "../../faults/chaos/index.ts";
+import { SERVICE_VERBS, toProcessName, VERBS } from "../../faults/table/index.ts";
+import type { Application } from "./application.ts";
+import type { ClusterMasters } from "./masters.ts";
+import { type Harm, isInForce, OwnFault } from "./own-fault.ts";
 
 // Records the faults that the user's command injects with `trimast kill` and its siblings, and carries out those that aim at services.
 

@@ -1,7 +1,7 @@
-import { type FaultRecord, type NemesisOptions, toFlagName } from "../../faults/chaos/index.js";
-import type { Application } from "./application.js";
-import type { ClientStats } from "./client.js";
-import { createStage, type StageOptions } from "./stage.js";
+import { type FaultRecord, type NemesisOptions, toFlagName } from "../../faults/chaos/index.ts";
+import type { Application } from "./application.ts";
+import type { ClientStats } from "./client.ts";
+import { createStage, type StageOptions } from "./stage.ts";
 
 // Decides when the faults of a chaos run begin, when the application is checked, and when the run has lasted long enough.
 

@@ -1,7 +1,7 @@
-import type { ServiceProcess, Services } from "../../faults/chaos/index.js";
-import type { ServiceVerb } from "../../faults/table/index.js";
-import type { RelayProcess } from "../relay/index.js";
-import type { SupervisedProcess } from "./supervised.js";
+import type { ServiceProcess, Services } from "../../faults/chaos/index.ts";
+import type { ServiceVerb } from "../../faults/table/index.ts";
+import type { RelayProcess } from "../relay/index.ts";
+import type { SupervisedProcess } from "./supervised.ts";
 
 /** A period in which nothing reached an instance. `toMs` is Infinity until the cut ends. */
 export interface Cut {

@@ -1,6 +1,6 @@
-import type { Services, Stage } from "../../faults/chaos/index.js";
-import type { ClientObserver } from "../../faults/findings/index.js";
-import type { ClusterMasters } from "./masters.js";
+import type { Services, Stage } from "../../faults/chaos/index.ts";
+import type { ClientObserver } from "../../faults/findings/index.ts";
+import type { ClusterMasters } from "./masters.ts";
 
 const CONDITION_POLL_MS = 100;
 const LEASE_POLL_MS = 500;

@@ -1,6 +1,6 @@
-import { type Child, waitForEnd } from "../../lib/host/programs/index.js";
-import { exitCodeOf, spawnCommand } from "../keeper/index.js";
-import { type Cleanup, signalProcessTree, stopProcessTree } from "./process-tree.js";
+import { type Child, waitForEnd } from "../../lib/host/programs/index.ts";
+import { exitCodeOf, spawnCommand } from "../keeper/index.ts";
+import { type Cleanup, signalProcessTree, stopProcessTree } from "./process-tree.ts";
 
 const STOP_GRACE_MS = 10_000;
 

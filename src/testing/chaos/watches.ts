@@ -1,5 +1,5 @@
-import { effectOf, type FaultRecord } from "../../faults/chaos/index.js";
-import { type SimilarResumptions, toClientKey } from "../../faults/findings/index.js";
+import { effectOf, type FaultRecord } from "../../faults/chaos/index.ts";
+import { type SimilarResumptions, toClientKey } from "../../faults/findings/index.ts";
 import {
   type EventsQuery,
   type FaultSpan,
@@ -10,7 +10,7 @@ import {
   type Resumption,
   type Verdict,
   WatchResumptionTracker,
-} from "../../faults/resumption/index.js";
+} from "../../faults/resumption/index.ts";
 
 // `trimast run --chaos` runs the user's command while it injects faults into the masters (control-plane processes). This file
 // summarizes how the command resumed the watches that those faults terminated.

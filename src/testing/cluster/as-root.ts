@@ -1,4 +1,4 @@
-import type { CallContext, EtcdApi } from "../../store/etcd/api/index.js";
+import type { CallContext, EtcdApi } from "../../store/etcd/api/index.ts";
 
 /**
  * Wraps the store so that every call runs as etcd's root user. A test cluster then keeps working if the program under

@@ -1,4 +1,4 @@
-import type { ApiRequest } from "../../control-plane/apiserver/index.js";
+import type { ApiRequest } from "../../control-plane/apiserver/index.ts";
 
 const POD_PATH = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/?]+)/;
 

@@ -1,5 +1,5 @@
-import { type ClientsView, summarizeClients } from "../../faults/conduct/index.js";
-import type { Injector } from "../../faults/injector/index.js";
+import { type ClientsView, summarizeClients } from "../../faults/conduct/index.ts";
+import type { Injector } from "../../faults/injector/index.ts";
 
 /**
  * Implements `TestCluster.clients()`, which reports each client's requests, watches and API misuse, such as retrying without

@@ -1,4 +1,4 @@
-import { type ActiveFault, FaultRefused, type Injector } from "../../faults/injector/index.js";
+import { type ActiveFault, FaultRefused, type Injector } from "../../faults/injector/index.ts";
 import {
   type ClientFault,
   type FaultKind,
@@ -7,11 +7,11 @@ import {
   killsClient,
   type Side,
   targetsPath,
-} from "../../faults/table/index.js";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { Masters } from "./masters.js";
-import type { Ports } from "./ports.js";
-import { type Duration, toMilliseconds } from "./world.js";
+} from "../../faults/table/index.ts";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { Masters } from "./masters.ts";
+import type { Ports } from "./ports.ts";
+import { type Duration, toMilliseconds } from "./world.ts";
 
 // Implements `TestCluster.fault()`, which injects a failure into the requests of one client.
 

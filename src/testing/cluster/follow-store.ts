@@ -1,5 +1,5 @@
-import type { EtcdApi, WatchResponse } from "../../store/etcd/api/index.js";
-import type { World } from "./world.js";
+import type { EtcdApi, WatchResponse } from "../../store/etcd/api/index.ts";
+import type { World } from "./world.ts";
 
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 const RETRY_MS = 5;

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../lib/host/index.js";
+import type { Clock, Timer } from "../../lib/host/index.ts";
 
 /**
  * A clock that stops when its master in an in-process test cluster is killed or paused. Timers and peer links drive all of a

@@ -1,8 +1,8 @@
-import { startOrUnwind } from "../../lib/host/index.js";
-import type { AdmitSocket } from "../../lib/host/node/index.js";
-import type { MasterState, Masters } from "./masters.js";
-import type { Endpoints, LoopbackServer } from "./outages.js";
-import { Relay } from "./relay.js";
+import { startOrUnwind } from "../../lib/host/index.ts";
+import type { AdmitSocket } from "../../lib/host/node/index.ts";
+import type { MasterState, Masters } from "./masters.ts";
+import type { Endpoints, LoopbackServer } from "./outages.ts";
+import { Relay } from "./relay.ts";
 
 /** These imitate how the operating system treats a process's connections in each state. Each function returns one that undoes its effect. */
 const EFFECTS: Readonly<Record<MasterState, (relay: Relay) => () => void>> = {

@@ -1,16 +1,16 @@
-import { signerOf } from "../../cluster/pki/index.js";
-import type { Loop } from "../../cluster/settings/index.js";
-import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.js";
-import type { Injector } from "../../faults/injector/index.js";
-import type { Random } from "../../lib/base/index.js";
-import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.js";
-import type { Dial } from "../../lib/http/index.js";
-import { type RunningLoops, startLoops } from "../../master/loops/index.js";
-import type { MemoryMember } from "../../master/memory/index.js";
-import { assembleApi } from "../../master/process/api-assembly/index.js";
-import { asRoot } from "./as-root.js";
-import type { KillableClock } from "./killable-clock.js";
-import { toServerTls, type World } from "./world.js";
+import { signerOf } from "../../cluster/pki/index.ts";
+import type { Loop } from "../../cluster/settings/index.ts";
+import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.ts";
+import type { Injector } from "../../faults/injector/index.ts";
+import type { Random } from "../../lib/base/index.ts";
+import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.ts";
+import type { Dial } from "../../lib/http/index.ts";
+import { type RunningLoops, startLoops } from "../../master/loops/index.ts";
+import type { MemoryMember } from "../../master/memory/index.ts";
+import { assembleApi } from "../../master/process/api-assembly/index.ts";
+import { asRoot } from "./as-root.ts";
+import type { KillableClock } from "./killable-clock.ts";
+import { toServerTls, type World } from "./world.ts";
 
 // Runs one master (control-plane instance) of an in-process test cluster. A master consists of a member of the
 // etcd-compatible store, an API server, and the control loops, which are the controllers and the scheduler.

@@ -1,10 +1,10 @@
-import { assertDefined } from "../../lib/base/index.js";
-import type { Timer } from "../../lib/host/index.js";
-import { SimNet } from "../../lib/host/sim/index.js";
-import { MemoryFiles, openMember } from "../../master/memory/index.js";
-import type { MemoryStore } from "../../store/backend/index.js";
-import { KillableClock } from "./killable-clock.js";
-import { MasterInstance, type SharedDependencies } from "./master.js";
+import { assertDefined } from "../../lib/base/index.ts";
+import type { Timer } from "../../lib/host/index.ts";
+import { SimNet } from "../../lib/host/sim/index.ts";
+import { MemoryFiles, openMember } from "../../master/memory/index.ts";
+import type { MemoryStore } from "../../store/backend/index.ts";
+import { KillableClock } from "./killable-clock.ts";
+import { MasterInstance, type SharedDependencies } from "./master.ts";
 
 export type MasterState = "running" | "paused" | "down";
 

@@ -1,7 +1,7 @@
-import { keyOf, type RestClient } from "../../kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import { type Disposers, SILENT } from "../../lib/host/index.js";
-import { type Dial, dialTcp } from "../../lib/http/index.js";
+import { keyOf, type RestClient } from "../../kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../kube/meta/index.ts";
+import { type Disposers, SILENT } from "../../lib/host/index.ts";
+import { type Dial, dialTcp } from "../../lib/http/index.ts";
 import {
   ApiReviewAuthorizer,
   HollowNodes,
@@ -11,9 +11,9 @@ import {
   type Stage,
   serveNode,
   startProvisioner,
-} from "../../node/kubelet/index.js";
-import type { AwaitedPods } from "./awaited-pods.js";
-import type { World } from "./world.js";
+} from "../../node/kubelet/index.ts";
+import type { AwaitedPods } from "./awaited-pods.ts";
+import type { World } from "./world.ts";
 
 // Starts the hollow nodes of an in-process test cluster. As in Kubemark, a hollow node registers and reports pod
 // statuses like a kubelet, but runs no containers. All nodes share one kubelet endpoint.

@@ -1,6 +1,6 @@
-import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
-import { encodeJson, nearest } from "../../lib/base/index.js";
-import type { FailoverOptions } from "./types.js";
+import { isMastersCount, LOOPS } from "../../cluster/settings/index.ts";
+import { encodeJson, nearest } from "../../lib/base/index.ts";
+import type { FailoverOptions } from "./types.ts";
 
 // Validates the options that a test passes to `startCluster`.
 

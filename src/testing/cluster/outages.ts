@@ -1,8 +1,8 @@
-import type { ActiveFault, Injector } from "../../faults/injector/index.js";
-import { getFaultDefinition, matchesRequest, type RequestAttributes } from "../../faults/table/index.js";
-import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
-import type { AdmitSocket } from "../../lib/host/node/index.js";
-import { Relay } from "./relay.js";
+import type { ActiveFault, Injector } from "../../faults/injector/index.ts";
+import { getFaultDefinition, matchesRequest, type RequestAttributes } from "../../faults/table/index.ts";
+import { type Disposers, startOrUnwind } from "../../lib/host/index.ts";
+import type { AdmitSocket } from "../../lib/host/node/index.ts";
+import { Relay } from "./relay.ts";
 
 // Injects connection faults for one client of an in-process test cluster. The client reaches the API server or the etcd
 // store through TCP proxies (`Relay`) that no other client uses. To the client, each relay is one endpoint of the server.

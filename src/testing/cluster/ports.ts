@@ -1,23 +1,23 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clientEnvironment } from "../../cluster/processes/index.js";
-import { type ApiRequest, type ApiResponse, listen, withPasswords } from "../../control-plane/apiserver/index.js";
-import type { Injector } from "../../faults/injector/index.js";
-import { withClientFaults } from "../../faults/store/index.js";
-import { ANONYMOUS_USER, type Side } from "../../faults/table/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../lib/host/node/index.js";
-import { openLoopbackPort } from "../../master/process/index.js";
-import type { CallContext } from "../../store/etcd/api/index.js";
-import type { AwaitedPods } from "./awaited-pods.js";
-import { openMasterPort } from "./master-port.js";
-import type { Masters } from "./masters.js";
-import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.js";
-import { createStoreProxy, requireInstance, routeToMaster, routeToServing, type StoreRoute } from "./proxies.js";
-import { HOST } from "./relay.js";
-import { UsedMasters } from "./used-masters.js";
-import { toServerTls, type World } from "./world.js";
+import { clientEnvironment } from "../../cluster/processes/index.ts";
+import { type ApiRequest, type ApiResponse, listen, withPasswords } from "../../control-plane/apiserver/index.ts";
+import type { Injector } from "../../faults/injector/index.ts";
+import { withClientFaults } from "../../faults/store/index.ts";
+import { ANONYMOUS_USER, type Side } from "../../faults/table/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../lib/host/node/index.ts";
+import { openLoopbackPort } from "../../master/process/index.ts";
+import type { CallContext } from "../../store/etcd/api/index.ts";
+import type { AwaitedPods } from "./awaited-pods.ts";
+import { openMasterPort } from "./master-port.ts";
+import type { Masters } from "./masters.ts";
+import { type Endpoints, type LoopbackServer, openRelayEndpoints } from "./outages.ts";
+import { createStoreProxy, requireInstance, routeToMaster, routeToServing, type StoreRoute } from "./proxies.ts";
+import { HOST } from "./relay.ts";
+import { UsedMasters } from "./used-masters.ts";
+import { toServerTls, type World } from "./world.ts";
 
 // Opens the loopback ports through which programs outside this process reach the two sides of an in-process test cluster: the
 // Kubernetes API server and the etcd-compatible store.

@@ -1,9 +1,9 @@
-import { type ApiRequest, type ApiResponse, whenEnded } from "../../control-plane/apiserver/index.js";
-import type { Timer } from "../../lib/host/index.js";
-import { type CallContext, type EtcdApi, EtcdError, type WatchSink, type WatchStream } from "../../store/etcd/api/index.js";
-import type { MasterInstance } from "./master.js";
-import type { Masters } from "./masters.js";
-import type { World } from "./world.js";
+import { type ApiRequest, type ApiResponse, whenEnded } from "../../control-plane/apiserver/index.ts";
+import type { Timer } from "../../lib/host/index.ts";
+import { type CallContext, type EtcdApi, EtcdError, type WatchSink, type WatchStream } from "../../store/etcd/api/index.ts";
+import type { MasterInstance } from "./master.ts";
+import type { Masters } from "./masters.ts";
+import type { World } from "./world.ts";
 
 // These proxies play the part of the load balancer in an in-process test cluster. One master at a time serves all
 // clients, and the proxies forward each API or store call to it, so that clients keep one address across failovers.

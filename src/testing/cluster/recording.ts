@@ -1,11 +1,11 @@
 import { closeSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { shellQuote, VERSION } from "../../cluster/settings/index.js";
-import { HistoryRecorder, RecordingWriter } from "../../dashboard/recording/index.js";
-import type { Bytes } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { shellQuote, VERSION } from "../../cluster/settings/index.ts";
+import { HistoryRecorder, RecordingWriter } from "../../dashboard/recording/index.ts";
+import type { Bytes } from "../../lib/base/index.ts";
+import type { Clock } from "../../lib/host/index.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
 
 /** Writes what the store remembers into a new file, or over an old one. */
 export async function recordStore(etcd: EtcdApi, clock: Clock, file: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import type { AdmitSocket } from "../../lib/host/node/index.js";
-import { resetSocket } from "../../lib/host/node/index.js";
+import type { AdmitSocket } from "../../lib/host/node/index.ts";
+import { resetSocket } from "../../lib/host/node/index.ts";
 
 export const HOST = "127.0.0.1";
 const CONNECTIONS_MAX = 4_096;

@@ -1,8 +1,8 @@
-import type { FaultKind } from "../../faults/table/index.js";
-import { startInRealTime } from "./cluster.js";
-import { recordFailure } from "./recording.js";
-import type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.js";
-import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.js";
+import type { FaultKind } from "../../faults/table/index.ts";
+import { startInRealTime } from "./cluster.ts";
+import { recordFailure } from "./recording.ts";
+import type { ClusterOptions, FailoverCluster, FailoverOptions, TestCluster } from "./types.ts";
+import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.ts";
 
 /** Starts a cluster whose masters have their own store addresses, to test how a client fails over. */
 export function startCluster(options: FailoverOptions & VirtualOptions): Promise<FailoverCluster & VirtualCluster>;

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../lib/host/index.js";
+import type { Clock, Timer } from "../../lib/host/index.ts";
 
 const POLL_MS = 20;
 /** A stall of this process advances the cluster's clock by at most this much, so that the stall causes no Raft election. */

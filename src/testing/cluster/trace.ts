@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { type Bytes, latin1 } from "../../lib/base/index.js";
-import type { WatchEvent } from "../../store/etcd/api/index.js";
+import { type Bytes, latin1 } from "../../lib/base/index.ts";
+import type { WatchEvent } from "../../store/etcd/api/index.ts";
 
 /** The authority's: no seed makes a key, so another process has another one. */
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;

@@ -1,12 +1,12 @@
-import type { Loop } from "../../cluster/settings/index.js";
-import type { ClientsView } from "../../faults/conduct/index.js";
-import type { FaultKind } from "../../faults/table/index.js";
-import type { RestClient } from "../../kube/client/index.js";
-import type { Stage } from "../../node/kubelet/index.js";
-import type { KvApi } from "../../store/etcd/checked/index.js";
-import type { FaultHandle, FaultOptions } from "./faults.js";
-import type { Credentials } from "./ports.js";
-import type { Duration } from "./world.js";
+import type { Loop } from "../../cluster/settings/index.ts";
+import type { ClientsView } from "../../faults/conduct/index.ts";
+import type { FaultKind } from "../../faults/table/index.ts";
+import type { RestClient } from "../../kube/client/index.ts";
+import type { Stage } from "../../node/kubelet/index.ts";
+import type { KvApi } from "../../store/etcd/checked/index.ts";
+import type { FaultHandle, FaultOptions } from "./faults.ts";
+import type { Credentials } from "./ports.ts";
+import type { Duration } from "./world.ts";
 
 /** The options of `startCluster`, which starts a cluster inside a test's process. */
 export interface ClusterOptions {

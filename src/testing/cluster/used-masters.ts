@@ -1,4 +1,4 @@
-import type { StoreRoute } from "./proxies.js";
+import type { StoreRoute } from "./proxies.ts";
 
 // Clients choose among their endpoints in their own ways. A test that kills the wrong master passes whatever the client does, so
 // `kill`, `pause` and `partition` accept "used" or "used:USER" for the master that a client really chose.

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from "../../lib/host/index.js";
-import { requireRealTimers } from "../../lib/host/node/index.js";
-import { Schedule, SimClock } from "../../lib/host/sim/index.js";
+import type { Clock, Timer } from "../../lib/host/index.ts";
+import { requireRealTimers } from "../../lib/host/node/index.ts";
+import { Schedule, SimClock } from "../../lib/host/sim/index.ts";
 
 /** Real time between two looks at a request that left the process. */
 const ELSEWHERE_LOOK_MS = 1;

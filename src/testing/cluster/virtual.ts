@@ -1,15 +1,15 @@
-import { temporaryPki } from "../../cluster/pki/index.js";
-import type { FaultKind } from "../../faults/table/index.js";
-import { type Random, seededRandom } from "../../lib/base/index.js";
-import type { Identifiers } from "../../lib/host/index.js";
-import { type ClusterSnapshot, startInWorld } from "./cluster.js";
-import { followStore } from "./follow-store.js";
-import { checkOptions } from "./options.js";
-import { Trace } from "./trace.js";
-import type { ClusterOptions, TestCluster } from "./types.js";
-import { VirtualTime } from "./virtual-time.js";
-import { virtualWaiting, waitingMethods } from "./waiting.js";
-import { type Duration, toMilliseconds, type World } from "./world.js";
+import { temporaryPki } from "../../cluster/pki/index.ts";
+import type { FaultKind } from "../../faults/table/index.ts";
+import { type Random, seededRandom } from "../../lib/base/index.ts";
+import type { Identifiers } from "../../lib/host/index.ts";
+import { type ClusterSnapshot, startInWorld } from "./cluster.ts";
+import { followStore } from "./follow-store.ts";
+import { checkOptions } from "./options.ts";
+import { Trace } from "./trace.ts";
+import type { ClusterOptions, TestCluster } from "./types.ts";
+import { VirtualTime } from "./virtual-time.ts";
+import { virtualWaiting, waitingMethods } from "./waiting.ts";
+import { type Duration, toMilliseconds, type World } from "./world.ts";
 
 export interface VirtualOptions extends ClusterOptions {
   /** Time stands still until the test moves it. Default: the machine's time. */

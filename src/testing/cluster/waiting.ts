@@ -1,7 +1,7 @@
-import type { Clock } from "../../lib/host/index.js";
-import type { TestCluster } from "./types.js";
-import type { VirtualTime } from "./virtual-time.js";
-import { toMilliseconds } from "./world.js";
+import type { Clock } from "../../lib/host/index.ts";
+import type { TestCluster } from "./types.ts";
+import type { VirtualTime } from "./virtual-time.ts";
+import { toMilliseconds } from "./world.ts";
 
 /** Without a change of the store, a condition is looked at so often: what it reads may be the test's own. */
 const LOOK_MS = 1_000;

@@ -1,10 +1,10 @@
-import type { temporaryPki } from "../../cluster/pki/index.js";
-import { parseDuration } from "../../cluster/settings/index.js";
-import type { ApiServerOptions } from "../../control-plane/apiserver/index.js";
-import { encodeJson } from "../../lib/base/index.js";
-import type { Host } from "../../lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
-import type { LoopsOptions } from "../../master/loops/index.js";
+import type { temporaryPki } from "../../cluster/pki/index.ts";
+import { parseDuration } from "../../cluster/settings/index.ts";
+import type { ApiServerOptions } from "../../control-plane/apiserver/index.ts";
+import { encodeJson } from "../../lib/base/index.ts";
+import type { Host } from "../../lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.ts";
+import type { LoopsOptions } from "../../master/loops/index.ts";
 
 /** The cluster's temporary CA, and the certificates and kubeconfigs that it issues. */
 export type Keys = ReturnType<typeof temporaryPki>;

@@ -8,9 +8,9 @@ import {
   signalGroup,
   signalPid,
   startedWith,
-} from "../../lib/host/process/index.js";
-import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill } from "./messages.js";
+} from "../../lib/host/process/index.ts";
+import { abandonedDirectories, makeDirectory, removeDirectory, startHeartbeat } from "./directory.ts";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill } from "./messages.ts";
 
 // The main code of the cleanup process, a child process of `trimast run` and `trimast try`. It owns their temporary
 // directory and cluster. When its parent exits, even by SIGKILL, it kills the processes that the parent registered and

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { bundledScriptPath } from "../../cluster/processes/index.js";
-import { getProcessRef } from "../../lib/host/process/index.js";
-import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.js";
+import { bundledScriptPath } from "../../cluster/processes/index.ts";
+import { getProcessRef } from "../../lib/host/process/index.ts";
+import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
+import { OperationError, type Report, type Warning } from "../../operations/base/index.ts";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.ts";
 
 export interface CleanupOptions<Code> {
   /** An "output" event is a line that was written to standard error while the cluster started. */

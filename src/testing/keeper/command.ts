@@ -1,6 +1,6 @@
 import type { EventEmitter } from "node:events";
 import { constants } from "node:os";
-import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
 
 // Runs the user's command for `trimast run`, and forwards signals to it. The command is registered with a cleanup
 // process, which kills it if this process dies.

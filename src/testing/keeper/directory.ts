@@ -1,9 +1,9 @@
 import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.js";
-import { CLUSTER_FOLDER } from "./messages.js";
+import { readClusterFile } from "../../cluster/directory/index.ts";
+import { formatRef, getProcessRef, parseRef, stateOf } from "../../lib/host/process/index.ts";
+import { CLUSTER_FOLDER } from "./messages.ts";
 
 // Manages the temporary directory of `trimast run` and `trimast try`. A cleanup process owns the directory and removes
 // it at the end. If that process is killed too, a later run finds the directory and removes it.

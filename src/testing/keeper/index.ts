@@ -1,4 +1,4 @@
-export { runCleanupProcess, sendToParent } from "./cleanup-main.js";
-export { CleanupProcess } from "./cleanup-process.js";
-export { CommandNotStarted, exitCodeOf, exitCodeOfSignal, type RunningCommand, spawnCommand, startCommand } from "./command.js";
-export { writeStoreCertificates } from "./store-certificates.js";
+export { runCleanupProcess, sendToParent } from "./cleanup-main.ts";
+export { CleanupProcess } from "./cleanup-process.ts";
+export { CommandNotStarted, exitCodeOf, exitCodeOfSignal, type RunningCommand, spawnCommand, startCommand } from "./command.ts";
+export { writeStoreCertificates } from "./store-certificates.ts";

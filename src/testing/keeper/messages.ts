@@ -1,4 +1,4 @@
-import type { ProcessRef } from "../../lib/host/process/index.js";
+import type { ProcessRef } from "../../lib/host/process/index.ts";
 
 // Defines the IPC messages between `trimast run` or `trimast try` and their cleanup process, which owns
 // the temporary cluster and removes it when its parent exits. Requests go to the cleanup process, and events come from it.

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { FILE_MODE } from "../../cluster/limits/index.js";
-import { storeClient } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { FILE_MODE } from "../../cluster/limits/index.ts";
+import { storeClient } from "../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../cluster/settings/index.ts";
 
 /**
  * Issues a client certificate if the store uses the cluster's own CA, and returns the variables with the paths. They are not called

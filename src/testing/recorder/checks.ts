@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { hasQuorum } from "../../cluster/members/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { OperationError } from "../../operations/base/index.js";
-import { observeLocalCluster } from "../../operations/observe/index.js";
+import { hasQuorum } from "../../cluster/members/index.ts";
+import { fixFor } from "../../cluster/settings/index.ts";
+import { OperationError } from "../../operations/base/index.ts";
+import { observeLocalCluster } from "../../operations/observe/index.ts";
 
 // These checks run before `trimast record` writes a cluster's history to a file.
 

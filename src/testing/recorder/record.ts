@@ -1,18 +1,18 @@
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
-import { controlGet } from "../../cluster/control/index.js";
-import { controlSocketPath, listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { kubeconfigPath } from "../../cluster/pki/index.js";
-import { VERSION } from "../../cluster/settings/index.js";
-import { HistoryRecorder, type Recorded, RecordingWriter } from "../../dashboard/recording/index.js";
-import type { StoreFrame } from "../../dashboard/server/feed/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
-import type { Bytes } from "../../lib/base/index.js";
-import { withFailedPath } from "../../lib/host/folders/index.js";
-import { pause as pauseOn } from "../../lib/host/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { quorumFrame } from "../../master/dashboard/index.js";
-import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { controlGet } from "../../cluster/control/index.ts";
+import { controlSocketPath, listLiveMasters, readClusterFile } from "../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import { kubeconfigPath } from "../../cluster/pki/index.ts";
+import { VERSION } from "../../cluster/settings/index.ts";
+import { HistoryRecorder, type Recorded, RecordingWriter } from "../../dashboard/recording/index.ts";
+import type { StoreFrame } from "../../dashboard/server/feed/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.ts";
+import type { Bytes } from "../../lib/base/index.ts";
+import { withFailedPath } from "../../lib/host/folders/index.ts";
+import { pause as pauseOn } from "../../lib/host/index.ts";
+import { createNodeClock } from "../../lib/host/node/index.ts";
+import { quorumFrame } from "../../master/dashboard/index.ts";
+import type { EtcdApi } from "../../store/etcd/api/index.ts";
 
 /** Between two looks at each state. What was recorded until then is in the file. */
 const LOOK_MS = 1_000;

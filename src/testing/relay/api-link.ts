@@ -1,16 +1,16 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createServer, type Server, type TLSSocket } from "node:tls";
-import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.js";
-import { type Pki, readPki } from "../../cluster/pki/index.js";
-import { findAcceptor } from "../../cluster/processes/index.js";
-import { type Issued, issue, makeCa } from "../../lib/pki/index.js";
-import type { Disturbance } from "./disturbance.js";
-import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.js";
-import { type End, link, reset } from "./link.js";
-import type { ApiRoute } from "./messages.js";
-import type { RelayPort } from "./port.js";
-import type { Recorder } from "./recorder.js";
+import { listLiveMasters, readClusterFile } from "../../cluster/directory/index.ts";
+import { type Pki, readPki } from "../../cluster/pki/index.ts";
+import { findAcceptor } from "../../cluster/processes/index.ts";
+import { type Issued, issue, makeCa } from "../../lib/pki/index.ts";
+import type { Disturbance } from "./disturbance.ts";
+import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.ts";
+import { type End, link, reset } from "./link.ts";
+import type { ApiRoute } from "./messages.ts";
+import type { RelayPort } from "./port.ts";
+import type { Recorder } from "./recorder.ts";
 
 const IMITATED_CERTIFICATES_MAX = 1_000;
 

@@ -1,8 +1,8 @@
-import { bundledScriptPath } from "../../cluster/processes/index.js";
-import type { RelayBatch } from "../../faults/calls/index.js";
-import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import type { LinkFault } from "./disturbance.js";
-import type { RelayCommand, RelayConfig, RelayEvent } from "./messages.js";
+import { bundledScriptPath } from "../../cluster/processes/index.ts";
+import type { RelayBatch } from "../../faults/calls/index.ts";
+import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
+import type { LinkFault } from "./disturbance.ts";
+import type { RelayCommand, RelayConfig, RelayEvent } from "./messages.ts";
 
 /** Controls the relay's process, which also ends when this one does. */
 export class RelayProcess {

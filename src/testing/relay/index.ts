@@ -1,2 +1,2 @@
-export { RelayProcess } from "./handle.js";
-export type { Address, Route, StoreTls } from "./messages.js";
+export { RelayProcess } from "./handle.ts";
+export type { Address, Route, StoreTls } from "./messages.ts";

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { ConnectionFollower, type Party } from "../../faults/calls/index.js";
-import { type Disturbance, forward } from "./disturbance.js";
-import type { Recorder } from "./recorder.js";
+import { ConnectionFollower, type Party } from "../../faults/calls/index.ts";
+import { type Disturbance, forward } from "./disturbance.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** `stream` carries the plain bytes. With TLS, only `tcp` can be reset. */
 export interface End {

@@ -1,8 +1,8 @@
-import type { Party, RelayBatch } from "../../faults/calls/index.js";
-import type { TlsFiles, TlsSettings } from "../../lib/host/index.js";
-import type { AllowedUsers } from "../../lib/host/node/index.js";
-import type { Issued } from "../../lib/pki/index.js";
-import type { LinkFault } from "./disturbance.js";
+import type { Party, RelayBatch } from "../../faults/calls/index.ts";
+import type { TlsFiles, TlsSettings } from "../../lib/host/index.ts";
+import type { AllowedUsers } from "../../lib/host/node/index.ts";
+import type { Issued } from "../../lib/pki/index.ts";
+import type { LinkFault } from "./disturbance.ts";
 
 export interface Address {
   readonly host: string;

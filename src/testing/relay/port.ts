@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { Address } from "./messages.js";
+import type { Address } from "./messages.ts";
 
 const CONNECTIONS_MAX = 16_384;
 /** While its master is down, a port looks this often whether it is back. */

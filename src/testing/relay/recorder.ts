@@ -1,4 +1,4 @@
-import { type Call, type ConnectionEvent, type ConnectionFollower, ConnectionWaits, type RelayBatch } from "../../faults/calls/index.js";
+import { type Call, type ConnectionEvent, type ConnectionFollower, ConnectionWaits, type RelayBatch } from "../../faults/calls/index.ts";
 
 /** If the parent process does not read, as while it is suspended, later records are dropped. */
 const UNSENT_RECORDS_MAX = 500_000;

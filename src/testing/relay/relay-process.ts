@@ -1,7 +1,7 @@
-import { replaceNodeLookup } from "../../lib/host/lookup/index.js";
-import type { RelayCommand, RelayEvent } from "./messages.js";
-import { Recorder } from "./recorder.js";
-import { type OpenRelay, openRelay } from "./relay.js";
+import { replaceNodeLookup } from "../../lib/host/lookup/index.ts";
+import type { RelayCommand, RelayEvent } from "./messages.ts";
+import { Recorder } from "./recorder.ts";
+import { type OpenRelay, openRelay } from "./relay.ts";
 
 const BATCH_INTERVAL_MS = 100;
 

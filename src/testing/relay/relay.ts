@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
-import { ApiLinks } from "./api-link.js";
-import { Disturbance, type LinkFault } from "./disturbance.js";
-import type { RelayConfig, Route } from "./messages.js";
-import { RelayPort } from "./port.js";
-import type { Recorder } from "./recorder.js";
-import { createStoreLinks } from "./store-link.js";
+import { ApiLinks } from "./api-link.ts";
+import { Disturbance, type LinkFault } from "./disturbance.ts";
+import type { RelayConfig, Route } from "./messages.ts";
+import { RelayPort } from "./port.ts";
+import type { Recorder } from "./recorder.ts";
+import { createStoreLinks } from "./store-link.ts";
 
 export interface OpenRelay {
   /** Makes all ports follow their masters at once. The store's ports of the `leaving` masters refuse connections in any case. */

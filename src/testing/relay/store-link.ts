@@ -1,17 +1,17 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import type { RelayPreface } from "../../faults/journal/index.js";
-import { SILENT } from "../../lib/host/index.js";
-import { createLocalUserFilter } from "../../lib/host/node/index.js";
-import { Credentials, secureAcceptor } from "../../lib/host/node/tls/index.js";
-import { revokedSerials } from "../../lib/pki/codec/index.js";
-import type { Disturbance } from "./disturbance.js";
-import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.js";
-import { link, reset } from "./link.js";
-import type { StoreRoute, StoreTls } from "./messages.js";
-import type { RelayPort } from "./port.js";
-import type { Recorder } from "./recorder.js";
+import type { RelayPreface } from "../../faults/journal/index.ts";
+import { SILENT } from "../../lib/host/index.ts";
+import { createLocalUserFilter } from "../../lib/host/node/index.ts";
+import { Credentials, secureAcceptor } from "../../lib/host/node/tls/index.ts";
+import { revokedSerials } from "../../lib/pki/codec/index.ts";
+import type { Disturbance } from "./disturbance.ts";
+import { HANDSHAKE_MS_MAX, holdClient, toAddressKey } from "./handshakes.ts";
+import { link, reset } from "./link.ts";
+import type { StoreRoute, StoreTls } from "./messages.ts";
+import type { RelayPort } from "./port.ts";
+import type { Recorder } from "./recorder.ts";
 
 // Links the connections of one instance to the store of one master.
 

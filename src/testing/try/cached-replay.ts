@@ -1,13 +1,13 @@
-import { type Baseline, compileInvariants } from "../../faults/search/index.js";
-import { fingerprintFinding, unpackBaseline } from "./ci/cached-baseline.js";
-import { type Failure, runFirstAttempt } from "./first-attempt.js";
-import type { PlanFile } from "./plan-file.js";
-import { runPlanOnce } from "./play.js";
-import type { PreparedSearch } from "./prepare.js";
-import { savePlanFile } from "./saved-plans.js";
-import type { SearchOptions } from "./search-config.js";
-import type { Testbed } from "./testbed.js";
-import { hasPassedInTime, type PlanResult } from "./types.js";
+import { type Baseline, compileInvariants } from "../../faults/search/index.ts";
+import { fingerprintFinding, unpackBaseline } from "./ci/cached-baseline.ts";
+import { type Failure, runFirstAttempt } from "./first-attempt.ts";
+import type { PlanFile } from "./plan-file.ts";
+import { runPlanOnce } from "./play.ts";
+import type { PreparedSearch } from "./prepare.ts";
+import { savePlanFile } from "./saved-plans.ts";
+import type { SearchOptions } from "./search-config.ts";
+import type { Testbed } from "./testbed.ts";
+import { hasPassedInTime, type PlanResult } from "./types.ts";
 
 // `trimast try --plan FILE` replays the faults that once made a controller fail. To save time, the file caches the baseline: the
 // controller's behavior without faults, with which the replay is compared.

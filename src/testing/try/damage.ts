@@ -1,6 +1,6 @@
-import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot } from "../../faults/search/index.js";
-import { RESOURCES } from "../../kube/api/index.js";
-import type { Testbed } from "./testbed.js";
+import { type Action, findRunningPods, type Item, idOf, parseBody, type Snapshot } from "../../faults/search/index.ts";
+import { RESOURCES } from "../../kube/api/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 // `trimast try` tests a controller by injecting faults. This file injects the faults that delete or modify a child object, which
 // is an object or pod that the controller created and is expected to repair. It also has the fault that cordons all nodes.

@@ -1,8 +1,8 @@
-import { type Difference, findDifferences } from "../../faults/search/index.js";
-import type { PlanRunInputs } from "./play.js";
-import type { FinalWait } from "./run/state.js";
-import { Run } from "./run.js";
-import { Testbed } from "./testbed.js";
+import { type Difference, findDifferences } from "../../faults/search/index.ts";
+import type { PlanRunInputs } from "./play.ts";
+import type { FinalWait } from "./run/state.ts";
+import { Run } from "./run.ts";
+import { Testbed } from "./testbed.ts";
 
 // A field drifts if it changes with time alone, as a counter of retries does. A run that has waited long for a recovery then differs
 // from the baseline, whose runs were short, although the fault did no harm.

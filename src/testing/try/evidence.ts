@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import type { Testbed } from "./testbed.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 // Saves the evidence of a failed `trimast try` run (a fault injection test of a controller): its log, which ends with
 // the verdict, and a recording of the cluster's history that `trimast replay` can show.

@@ -1,7 +1,7 @@
-import type { Finding } from "../../faults/search/index.js";
-import { EXTENDED_WAIT_MS } from "./limits.js";
-import type { Testbed } from "./testbed.js";
-import type { LateOutcome } from "./types.js";
+import type { Finding } from "../../faults/search/index.ts";
+import { EXTENDED_WAIT_MS } from "./limits.ts";
+import type { Testbed } from "./testbed.ts";
+import type { LateOutcome } from "./types.ts";
 
 // In `trimast try`, the controller under test must reach the expected state within a recovery timeout after each
 // injected fault. If it does not, the run may wait once more, for much longer. A controller that recovers in that time

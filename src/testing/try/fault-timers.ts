@@ -1,7 +1,7 @@
-import type { ActiveFault } from "../../faults/injector/index.js";
-import { getFaultDefinition } from "../../faults/table/index.js";
-import { onFirstHit } from "../cluster/inside/index.js";
-import type { Testbed } from "./testbed.js";
+import type { ActiveFault } from "../../faults/injector/index.ts";
+import { getFaultDefinition } from "../../faults/table/index.ts";
+import { onFirstHit } from "../cluster/inside/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 interface FaultTimersOptions {
   readonly testbed: Pick<Testbed, "injector" | "recordDisruption">;

@@ -1,11 +1,11 @@
-import type { Finding } from "../../faults/search/index.js";
-import type { CauseClues } from "./ci/causes.js";
-import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.js";
-import { type PlanRunInputs, type PlanRunOptions, runPlanOnce } from "./play.js";
-import { choosePlanBasePath } from "./saved-plans.js";
-import type { SearchOptions } from "./search-config.js";
-import type { Testbed } from "./testbed.js";
-import type { PlanResult } from "./types.js";
+import type { Finding } from "../../faults/search/index.ts";
+import type { CauseClues } from "./ci/causes.ts";
+import { evidenceFilePaths, saveEvidence, saveLog } from "./evidence.ts";
+import { type PlanRunInputs, type PlanRunOptions, runPlanOnce } from "./play.ts";
+import { choosePlanBasePath } from "./saved-plans.ts";
+import type { SearchOptions } from "./search-config.ts";
+import type { Testbed } from "./testbed.ts";
+import type { PlanResult } from "./types.ts";
 
 // `trimast try` tests a controller once for each plan of faults. A plan that fails is replayed to confirm the failure, but only its
 // first attempt saves files for the user. Each attempt has its own `Testbed`: a cluster, the controller's processes and a log.

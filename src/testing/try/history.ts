@@ -1,6 +1,6 @@
-import { type Change, type Item, idOf, isBookkeeping, type Snapshot } from "../../faults/search/index.js";
-import { utf8Text } from "../../lib/base/index.js";
-import { type EtcdApi, type KeyValue, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.js";
+import { type Change, type Item, idOf, isBookkeeping, type Snapshot } from "../../faults/search/index.ts";
+import { utf8Text } from "../../lib/base/index.ts";
+import { type EtcdApi, type KeyValue, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.ts";
 
 const REGISTRY_PREFIX = "/registry/";
 /** The API server records its compactions under this key. */

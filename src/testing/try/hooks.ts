@@ -1,7 +1,7 @@
-import type { Finding } from "../../faults/search/index.js";
-import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
-import type { Testbed } from "./testbed.js";
-import { SearchAbortedError } from "./types.js";
+import type { Finding } from "../../faults/search/index.ts";
+import { formatStepTitle, resolveStepLimitMs } from "./steps.ts";
+import type { Testbed } from "./testbed.ts";
+import { SearchAbortedError } from "./types.ts";
 
 // Runs the user's `--before-each` and `--check` shell commands during a run of `trimast try`, which tests a controller
 // by injecting faults.

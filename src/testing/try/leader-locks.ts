@@ -1,7 +1,7 @@
-import { type Item, LEADER_ANNOTATION, type Snapshot } from "../../faults/search/index.js";
-import { type ClientEvent, LEASES } from "../../faults/table/index.js";
-import { RESOURCES } from "../../kube/api/index.js";
-import type { Testbed } from "./testbed.js";
+import { type Item, LEADER_ANNOTATION, type Snapshot } from "../../faults/search/index.ts";
+import { type ClientEvent, LEASES } from "../../faults/table/index.ts";
+import { RESOURCES } from "../../kube/api/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 /**
  * Releases the Kubernetes leader election locks of a controller process that `trimast try` has killed, so that the next process does

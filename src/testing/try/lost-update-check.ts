@@ -1,5 +1,5 @@
-import { checkLostUpdate, type Finding } from "../../faults/search/index.js";
-import type { Testbed } from "./testbed.js";
+import { checkLostUpdate, type Finding } from "../../faults/search/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 /**
  * Detects a lost update during a run of `trimast try`. The `write-rival` fault annotates an object just before the

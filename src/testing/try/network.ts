@@ -1,8 +1,8 @@
 import { connect, type Server, type Socket } from "node:net";
-import { joinSockets } from "../../lib/host/node/index.js";
-import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
-import { PROCESS_START_TIMEOUT_MS } from "./limits.js";
-import { SearchAbortedError } from "./types.js";
+import { joinSockets } from "../../lib/host/node/index.ts";
+import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.ts";
+import { PROCESS_START_TIMEOUT_MS } from "./limits.ts";
+import { SearchAbortedError } from "./types.ts";
 
 // Implements `trimast try --isolate`, which gives each test run of the user's controller its own network namespace, so that
 // controllers in parallel runs can listen on the same fixed ports. A helper process keeps the namespace alive, and creates

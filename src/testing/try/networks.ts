@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { NetworkNamespace } from "./network.js";
+import { type Dial, dialTcp } from "../../lib/http/index.ts";
+import { NetworkNamespace } from "./network.ts";
 
 // With `--isolate`, `trimast try` runs the controller under test and the user's test script (the "steps") in network
 // namespaces, so that parallel runs can use the same fixed ports. Tests of leader election start a second replica of the

@@ -1,4 +1,4 @@
-import type { ActiveFault } from "../../faults/injector/index.js";
+import type { ActiveFault } from "../../faults/injector/index.ts";
 import {
   type Action,
   type ActionTiming,
@@ -7,17 +7,17 @@ import {
   findGrantedLeases,
   type Plan,
   type PlannedFault,
-} from "../../faults/search/index.js";
-import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.js";
-import { onFirstHit } from "../cluster/inside/index.js";
-import { type ChildDamage, cordonNodes, damageChild } from "./damage.js";
-import { FaultTimers } from "./fault-timers.js";
-import { STALE_CACHE_LAG_MS, TAKEOVER_MS_MAX } from "./limits.js";
-import { LostUpdateCheck } from "./lost-update-check.js";
-import { ControllerReplica } from "./replica.js";
-import { SilencedWatch } from "./silenced-watch.js";
-import type { Testbed } from "./testbed.js";
-import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
+} from "../../faults/search/index.ts";
+import { getFaultDefinition, killsClient, LEASES } from "../../faults/table/index.ts";
+import { onFirstHit } from "../cluster/inside/index.ts";
+import { type ChildDamage, cordonNodes, damageChild } from "./damage.ts";
+import { FaultTimers } from "./fault-timers.ts";
+import { STALE_CACHE_LAG_MS, TAKEOVER_MS_MAX } from "./limits.ts";
+import { LostUpdateCheck } from "./lost-update-check.ts";
+import { ControllerReplica } from "./replica.ts";
+import { SilencedWatch } from "./silenced-watch.ts";
+import type { Testbed } from "./testbed.ts";
+import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.ts";
 
 // `trimast try` tests a controller by running the user's test steps once for each plan of faults. This file carries out the plan of one
 // run. A plan is a list of actions, each scheduled before or after a step. Some actions act directly, for example by killing the

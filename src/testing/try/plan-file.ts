@@ -1,10 +1,10 @@
 import { posix } from "node:path";
-import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
-import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.js";
-import { SecretValues } from "../../kube/secrets/index.js";
-import { encodeJson, isRecord, omitUndefined, parseJson } from "../../lib/base/index.js";
-import { isIgnoreRule } from "./ci/ignore.js";
-import type { Scenario } from "./types.js";
+import { type Action, isPlanKind, type Plan } from "../../faults/search/index.ts";
+import { type ClientFault, getFaultDefinition, isFaultKind, validateFault } from "../../faults/table/index.ts";
+import { SecretValues } from "../../kube/secrets/index.ts";
+import { encodeJson, isRecord, omitUndefined, parseJson } from "../../lib/base/index.ts";
+import { isIgnoreRule } from "./ci/ignore.ts";
+import type { Scenario } from "./types.ts";
 
 // Writes and reads the plan files of `trimast try`, which tests a controller by injecting faults while it runs the user's
 // test steps. When it finds a failure, it saves the test's settings (the scenario) and the faults that caused the failure

@@ -1,16 +1,16 @@
-import { type Difference, type Finding, hasOnlyFieldDifferences, mayBeRace, type Plan } from "../../faults/search/index.js";
-import { type CachedBaseline, fingerprintFinding, packBaseline } from "./ci/cached-baseline.js";
-import { describeFailedCall, listGroupingKeys } from "./ci/causes.js";
-import { listSymptoms, toCauseKey } from "./ci/symptoms.js";
-import { isExplainedByDrift, measureDrift } from "./drift.js";
-import { type Failure, type NumberedPlan, runFirstAttempt } from "./first-attempt.js";
-import { CONFIRMATIONS_MAX, EXTENDED_WAIT_MS } from "./limits.js";
-import { runPlanOnce } from "./play.js";
-import type { PreparedSearch } from "./prepare.js";
-import { savePlanFile } from "./saved-plans.js";
-import type { SearchOptions } from "./search-config.js";
-import type { Testbed } from "./testbed.js";
-import type { PlanResult } from "./types.js";
+import { type Difference, type Finding, hasOnlyFieldDifferences, mayBeRace, type Plan } from "../../faults/search/index.ts";
+import { type CachedBaseline, fingerprintFinding, packBaseline } from "./ci/cached-baseline.ts";
+import { describeFailedCall, listGroupingKeys } from "./ci/causes.ts";
+import { listSymptoms, toCauseKey } from "./ci/symptoms.ts";
+import { isExplainedByDrift, measureDrift } from "./drift.ts";
+import { type Failure, type NumberedPlan, runFirstAttempt } from "./first-attempt.ts";
+import { CONFIRMATIONS_MAX, EXTENDED_WAIT_MS } from "./limits.ts";
+import { runPlanOnce } from "./play.ts";
+import type { PreparedSearch } from "./prepare.ts";
+import { savePlanFile } from "./saved-plans.ts";
+import type { SearchOptions } from "./search-config.ts";
+import type { Testbed } from "./testbed.ts";
+import type { PlanResult } from "./types.ts";
 
 // `trimast try` tests a controller once for each plan of faults, and compares each run with a baseline of runs without faults.
 //

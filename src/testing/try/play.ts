@@ -1,8 +1,8 @@
-import type { Baseline, Finding, Invariants, Plan } from "../../faults/search/index.js";
-import { Run } from "./run.js";
-import type { SearchConfig } from "./search-config.js";
-import { Testbed } from "./testbed.js";
-import type { Outcome } from "./types.js";
+import type { Baseline, Finding, Invariants, Plan } from "../../faults/search/index.ts";
+import { Run } from "./run.ts";
+import type { SearchConfig } from "./search-config.ts";
+import { Testbed } from "./testbed.ts";
+import type { Outcome } from "./types.ts";
 
 // Runs one fault plan of `trimast try` against the controller under test on a new cluster, and stops that cluster
 // afterwards. The outcome is compared with the baseline, which is the same test recorded without faults.

@@ -1,5 +1,5 @@
-import { temporaryPki } from "../../cluster/pki/index.js";
-import { shellQuote } from "../../cluster/settings/index.js";
+import { temporaryPki } from "../../cluster/pki/index.ts";
+import { shellQuote } from "../../cluster/settings/index.ts";
 import {
   type Baseline,
   buildBaseline,
@@ -11,20 +11,20 @@ import {
   idOf,
   type Snapshot,
   type StepRecord,
-} from "../../faults/search/index.js";
-import { SecretValues } from "../../kube/secrets/index.js";
-import { assertDefined } from "../../lib/base/index.js";
-import type { SetupState } from "./ci/cached-baseline.js";
-import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.js";
-import { evidenceFilePaths, saveEvidence, saveLog, saveLogIfAborted } from "./evidence.js";
-import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.js";
-import { redactDifference } from "./redact.js";
-import { Run } from "./run.js";
-import type { SearchConfig } from "./search-config.js";
-import { setUpCluster } from "./setup.js";
-import { hasStackTrace } from "./stack-traces.js";
-import { Testbed } from "./testbed.js";
-import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.js";
+} from "../../faults/search/index.ts";
+import { SecretValues } from "../../kube/secrets/index.ts";
+import { assertDefined } from "../../lib/base/index.ts";
+import type { SetupState } from "./ci/cached-baseline.ts";
+import { isIgnoredBy, ruleMatchesObject } from "./ci/ignore.ts";
+import { evidenceFilePaths, saveEvidence, saveLog, saveLogIfAborted } from "./evidence.ts";
+import { BASELINE_RUNS, DIFFERENCES_MAX, FIRST_RUN_IDLE_FACTOR, PAUSE_FACTOR } from "./limits.ts";
+import { redactDifference } from "./redact.ts";
+import { Run } from "./run.ts";
+import type { SearchConfig } from "./search-config.ts";
+import { setUpCluster } from "./setup.ts";
+import { hasStackTrace } from "./stack-traces.ts";
+import { Testbed } from "./testbed.ts";
+import { type RunEnvironment, type Scenario, SearchAbortedError } from "./types.ts";
 
 // Prepares `trimast try`, which searches for bugs in the user's program, such as a controller, by injecting faults. After a one-time
 // setup, the user's test steps run several times without faults, each time in a new cluster (a `Testbed`). These runs form the

@@ -1,7 +1,7 @@
-import { isRunnable, signalGroup } from "../../lib/host/process/index.js";
-import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
-import { OUTPUT_CHARS_MAX } from "./limits.js";
-import type { RunEnvironment } from "./types.js";
+import { isRunnable, signalGroup } from "../../lib/host/process/index.ts";
+import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.ts";
+import { OUTPUT_CHARS_MAX } from "./limits.ts";
+import type { RunEnvironment } from "./types.ts";
 
 // Starts the child processes of one `trimast try` run, and collects their output. They are the controller under test and the steps,
 // which are the shell commands of the user's test scenario.

@@ -1,6 +1,6 @@
-import { ABSENT, type Difference, type Race } from "../../faults/search/index.js";
-import { HIDDEN, isSecretField, type SecretValues } from "../../kube/secrets/index.js";
-import type { PlanResult } from "./types.js";
+import { ABSENT, type Difference, type Race } from "../../faults/search/index.ts";
+import { HIDDEN, isSecretField, type SecretValues } from "../../kube/secrets/index.ts";
+import type { PlanResult } from "./types.ts";
 
 // Removes secrets from the results of `trimast try` before they are reported. The search itself compares the real values.
 

@@ -4,10 +4,10 @@ import {
   formatLeasedKeysLabel,
   type GrantedLease,
   keyPrefixOf,
-} from "../../faults/search/index.js";
-import type { ClientEvent } from "../../faults/table/index.js";
-import { leaseId, utf8Text } from "../../lib/base/index.js";
-import type { Testbed } from "./testbed.js";
+} from "../../faults/search/index.ts";
+import type { ClientEvent } from "../../faults/table/index.ts";
+import { leaseId, utf8Text } from "../../lib/base/index.ts";
+import type { Testbed } from "./testbed.ts";
 
 /**
  * Simulates the expiry of the etcd leases of one replica of the controller that `trimast try` tests. They are revoked instead, so that

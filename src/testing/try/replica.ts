@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ClientEvent, isResourceRequest } from "../../faults/table/index.js";
-import { releaseLeaderLocks } from "./leader-locks.js";
-import { BACKOFF_MS, PROCESS_START_TIMEOUT_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX } from "./limits.js";
-import type { GroupProcess } from "./process.js";
-import { ReplicaLeases } from "./replica-leases.js";
-import type { Testbed } from "./testbed.js";
-import { createUserAttributes, FIRST_REPLICA_USER } from "./users.js";
+import { type ClientEvent, isResourceRequest } from "../../faults/table/index.ts";
+import { releaseLeaderLocks } from "./leader-locks.ts";
+import { BACKOFF_MS, PROCESS_START_TIMEOUT_MS, RECOVERY_WAIT_FACTOR, RESTARTS_MAX } from "./limits.ts";
+import type { GroupProcess } from "./process.ts";
+import { ReplicaLeases } from "./replica-leases.ts";
+import type { Testbed } from "./testbed.ts";
+import { createUserAttributes, FIRST_REPLICA_USER } from "./users.ts";
 
 /**
  * Starts, kills and restarts one replica of the controller that `trimast try` tests. A test run has one replica, or two if it tests

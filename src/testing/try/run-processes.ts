@@ -2,17 +2,17 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { omitUndefined } from "../../lib/base/index.js";
-import type { Dial } from "../../lib/http/index.js";
-import type { StartedCluster } from "../cluster/inside/index.js";
-import { POLL_MS } from "./limits.js";
-import { NetworkNamespaces, readServerUrl } from "./networks.js";
-import { type Command, GroupProcess, type RunLog } from "./process.js";
-import type { PodEmulator } from "./project/pod-emulator.js";
-import type { SearchConfig } from "./search-config.js";
-import { hasEndpointsFlag, StepShell } from "./shell.js";
-import { shellFor } from "./steps.js";
-import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.js";
+import { omitUndefined } from "../../lib/base/index.ts";
+import type { Dial } from "../../lib/http/index.ts";
+import type { StartedCluster } from "../cluster/inside/index.ts";
+import { POLL_MS } from "./limits.ts";
+import { NetworkNamespaces, readServerUrl } from "./networks.ts";
+import { type Command, GroupProcess, type RunLog } from "./process.ts";
+import type { PodEmulator } from "./project/pod-emulator.ts";
+import type { SearchConfig } from "./search-config.ts";
+import { hasEndpointsFlag, StepShell } from "./shell.ts";
+import { shellFor } from "./steps.ts";
+import { FIRST_REPLICA_USER, SECOND_REPLICA_USER } from "./users.ts";
 
 // `trimast try` tests a controller by running the user's test steps many times with different faults, each time on a new cluster. The
 // user's options are in `config.scenario`. A run has two kinds of child process:

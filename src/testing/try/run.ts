@@ -1,12 +1,12 @@
-import { isSameWatch, requiredWatches, STARTUP_STEP, type StepRecord, type WatchTarget } from "../../faults/search/index.js";
-import { runBeforeEach, runCheck } from "./hooks.js";
-import { waitUntilIdle } from "./run/idle.js";
-import { createFinding, endRunOrKeepWaiting, getPassingOutcome, RunEnded, recordRecovery } from "./run/outcome.js";
-import { type FinalWait, type RunMode, RunState } from "./run/state.js";
-import { runStep } from "./run/step.js";
-import { waitUntil } from "./run/wait.js";
-import type { Testbed } from "./testbed.js";
-import type { Outcome } from "./types.js";
+import { isSameWatch, requiredWatches, STARTUP_STEP, type StepRecord, type WatchTarget } from "../../faults/search/index.ts";
+import { runBeforeEach, runCheck } from "./hooks.ts";
+import { waitUntilIdle } from "./run/idle.ts";
+import { createFinding, endRunOrKeepWaiting, getPassingOutcome, RunEnded, recordRecovery } from "./run/outcome.ts";
+import { type FinalWait, type RunMode, RunState } from "./run/state.ts";
+import { runStep } from "./run/step.ts";
+import { waitUntil } from "./run/wait.ts";
+import type { Testbed } from "./testbed.ts";
+import type { Outcome } from "./types.ts";
 
 /**
  * Performs one run of `trimast try`, which tests a controller by injecting faults. A run starts the controller and executes the user's

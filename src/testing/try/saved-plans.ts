@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { evidenceFilePaths } from "./evidence.js";
-import { type PlanFile, parsePlanFile, serializePlanFile } from "./plan-file.js";
+import { evidenceFilePaths } from "./evidence.ts";
+import { type PlanFile, parsePlanFile, serializePlanFile } from "./plan-file.ts";
 
 // Users edit plan files and commit them as regression tests, so `trimast try` never replaces one.
 

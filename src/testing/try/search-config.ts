@@ -1,8 +1,8 @@
-import type { SecretValues } from "../../kube/secrets/index.js";
-import type { ClusterSnapshot, Keys } from "../cluster/inside/index.js";
-import type { AcceptedFindings } from "./ci/symptoms.js";
-import type { Account, Workload } from "./project/installed.js";
-import type { PlanResult, RunEnvironment, Scenario, StoppedPlan } from "./types.js";
+import type { SecretValues } from "../../kube/secrets/index.ts";
+import type { ClusterSnapshot, Keys } from "../cluster/inside/index.ts";
+import type { AcceptedFindings } from "./ci/symptoms.ts";
+import type { Account, Workload } from "./project/installed.ts";
+import type { PlanResult, RunEnvironment, Scenario, StoppedPlan } from "./types.ts";
 
 /** `trimast try` searches for bugs in a controller by running a test many times with different faults. All runs share these inputs. */
 export interface SearchConfig extends RunEnvironment {

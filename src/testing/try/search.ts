@@ -1,8 +1,8 @@
-import type { Plan } from "../../faults/search/index.js";
-import { PlanJudge } from "./plan-judge.js";
-import type { PreparedSearch } from "./prepare.js";
-import type { SearchOptions } from "./search-config.js";
-import type { PlanResult } from "./types.js";
+import type { Plan } from "../../faults/search/index.ts";
+import { PlanJudge } from "./plan-judge.ts";
+import type { PreparedSearch } from "./prepare.ts";
+import type { SearchOptions } from "./search-config.ts";
+import type { PlanResult } from "./types.ts";
 
 // `trimast try` searches for bugs in a controller by running a test once for each plan of faults. This file distributes the plans among
 // parallel workers.

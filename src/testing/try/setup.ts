@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import type { Snapshot } from "../../faults/search/index.js";
-import { withoutSecrets } from "../../kube/secrets/index.js";
-import { encodeJson } from "../../lib/base/index.js";
-import { saveLogIfAborted } from "./evidence.js";
-import { createMissingCertificates, withAccount } from "./project/credentials.js";
-import { findWorkloadAndAccount, type Workload } from "./project/installed.js";
-import { findMountProblem } from "./project/mounts.js";
-import type { SearchConfig } from "./search-config.js";
-import { formatStepTitle, resolveStepLimitMs } from "./steps.js";
-import { Testbed } from "./testbed.js";
-import { SearchAbortedError } from "./types.js";
+import type { Snapshot } from "../../faults/search/index.ts";
+import { withoutSecrets } from "../../kube/secrets/index.ts";
+import { encodeJson } from "../../lib/base/index.ts";
+import { saveLogIfAborted } from "./evidence.ts";
+import { createMissingCertificates, withAccount } from "./project/credentials.ts";
+import { findWorkloadAndAccount, type Workload } from "./project/installed.ts";
+import { findMountProblem } from "./project/mounts.ts";
+import type { SearchConfig } from "./search-config.ts";
+import { formatStepTitle, resolveStepLimitMs } from "./steps.ts";
+import { Testbed } from "./testbed.ts";
+import { SearchAbortedError } from "./types.ts";
 
 // `trimast try` tests a controller by running a test many times with different faults. This file runs the user's `--setup` commands
 // once in a new cluster, and takes a snapshot of its store, from which all those runs start.

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { POLL_MS, SHELL_EXIT_TIMEOUT_MS } from "./limits.js";
-import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { extractPreamble, extractShellStateCommands } from "./steps.js";
-import type { ShellName } from "./types.js";
+import { POLL_MS, SHELL_EXIT_TIMEOUT_MS } from "./limits.ts";
+import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.ts";
+import { extractPreamble, extractShellStateCommands } from "./steps.ts";
+import type { ShellName } from "./types.ts";
 
 // Runs the user's test steps for `trimast try`. The steps are the commands of a shell script. They run one at a time, and a failed step
 // may be retried. All steps of a test run share one shell, so that the shell state (variables, functions and the working directory)

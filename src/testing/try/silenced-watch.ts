@@ -1,7 +1,7 @@
-import type { ActiveFault } from "../../faults/injector/index.js";
-import { isSameWatch, type PlannedFault, type WatchTarget } from "../../faults/search/index.js";
-import { SECOND_FAULT_DELAY_MS } from "./limits.js";
-import type { Testbed } from "./testbed.js";
+import type { ActiveFault } from "../../faults/injector/index.ts";
+import { isSameWatch, type PlannedFault, type WatchTarget } from "../../faults/search/index.ts";
+import { SECOND_FAULT_DELAY_MS } from "./limits.ts";
+import type { Testbed } from "./testbed.ts";
 
 interface PendingSecondFault {
   readonly fault: PlannedFault;

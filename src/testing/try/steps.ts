@@ -1,6 +1,6 @@
-import { tryProgram } from "../../lib/host/programs/index.js";
-import { STEP_LIMIT_MS } from "./limits.js";
-import type { Scenario, ShellName } from "./types.js";
+import { tryProgram } from "../../lib/host/programs/index.ts";
+import { STEP_LIMIT_MS } from "./limits.ts";
+import type { Scenario, ShellName } from "./types.ts";
 
 // `trimast try` tests a controller by running the user's shell script one step at a time. After each step, it waits until the controller
 // is idle. This file splits the script into those steps.

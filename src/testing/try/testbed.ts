@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Misconduct, MisconductDetector } from "../../faults/conduct/index.js";
-import type { Injector } from "../../faults/injector/index.js";
+import { type Misconduct, MisconductDetector } from "../../faults/conduct/index.ts";
+import type { Injector } from "../../faults/injector/index.ts";
 import {
   type Finding,
   InvariantChecker,
@@ -11,7 +11,7 @@ import {
   type Snapshot,
   UnresolvedFailures,
   type WatchTarget,
-} from "../../faults/search/index.js";
+} from "../../faults/search/index.ts";
 import {
   type ClientEvent,
   concernsLeaseOrEvent,
@@ -20,9 +20,9 @@ import {
   isResourceRequest,
   type ObjectVersion,
   type RequestAttributes,
-} from "../../faults/table/index.js";
-import type { Secret } from "../../kube/api/index.js";
-import { type Dial, dialTcp } from "../../lib/http/index.js";
+} from "../../faults/table/index.ts";
+import type { Secret } from "../../kube/api/index.ts";
+import { type Dial, dialTcp } from "../../lib/http/index.ts";
 import {
   type ClusterSnapshot,
   followStore,
@@ -31,8 +31,8 @@ import {
   SteadyClock,
   startInWorld,
   type World,
-} from "../cluster/inside/index.js";
-import { History } from "./history.js";
+} from "../cluster/inside/index.ts";
+import { History } from "./history.ts";
 import {
   BUSY_TIME_FACTOR,
   DENIALS_MAX,
@@ -42,13 +42,13 @@ import {
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
   TIMEOUT_RESETS_MAX,
-} from "./limits.js";
-import { type Command, type GroupProcess, RunLog } from "./process.js";
-import { clientNameOf } from "./project/credentials.js";
-import { PodEmulator } from "./project/pod-emulator.js";
-import { RunProcesses } from "./run-processes.js";
-import type { SearchConfig } from "./search-config.js";
-import { isControllerUser } from "./users.js";
+} from "./limits.ts";
+import { type Command, type GroupProcess, RunLog } from "./process.ts";
+import { clientNameOf } from "./project/credentials.ts";
+import { PodEmulator } from "./project/pod-emulator.ts";
+import { RunProcesses } from "./run-processes.ts";
+import type { SearchConfig } from "./search-config.ts";
+import { isControllerUser } from "./users.ts";
 
 // `trimast try` tests a controller by running the user's test steps (shell commands) many times, with different injected faults. A
 // `Testbed` is the environment of one such run. It has a new in-process cluster, and child processes for the controller and the steps.

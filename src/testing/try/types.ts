@@ -1,5 +1,5 @@
-import type { Finding, Plan } from "../../faults/search/index.js";
-import type { Child } from "../../lib/host/programs/index.js";
+import type { Finding, Plan } from "../../faults/search/index.ts";
+import type { Child } from "../../lib/host/programs/index.ts";
 
 // Defines the inputs and results of `trimast try`, which searches for bugs in a controller by injecting faults. The
 // user's test steps first run without faults, to record the expected behavior as a baseline. They then run once for each `Plan`,

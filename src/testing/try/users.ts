@@ -1,4 +1,4 @@
-import type { RequestAttributes } from "../../faults/table/index.js";
+import type { RequestAttributes } from "../../faults/table/index.ts";
 
 /** The replicas of the controller that `trimast try` tests authenticate as these users. */
 export const FIRST_REPLICA_USER = "program";

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { generateLines, type Line } from "./generate.js";
-import { type Ended, linkEtcdctl, runAsProcess, runInThisProcess, TRIMAST } from "./programs.js";
-import { Store } from "./store.js";
+import { generateLines, type Line } from "./generate.ts";
+import { type Ended, linkEtcdctl, runAsProcess, runInThisProcess, TRIMAST } from "./programs.ts";
+import { Store } from "./store.ts";
 
 const USAGE = `usage: npm run beside -- etcdctl --peers DIR [--lines 5000] [--seed 1] [--on-etcd] [--record]
 Gives the same command lines to etcdctl on etcd, both from DIR, and to Trimast's etcdctl on Trimast's store. With --on-etcd, Trimast's

@@ -1,7 +1,7 @@
 // Needs Linux: only there can a program recover the bytes of its arguments.
 import { expect, test } from "vitest";
-import { describeDifferences, playTrimast, RECORDED, readRecording } from "./compare.js";
-import { generateLines } from "./generate.js";
+import { describeDifferences, playTrimast, RECORDED, readRecording } from "./compare.ts";
+import { generateLines } from "./generate.ts";
 
 test("generated command lines have the output, the exit code and the effect that etcdctl 3.7 had", { timeout: 300_000 }, async () => {
   const lines = generateLines(RECORDED.seed, RECORDED.lines);

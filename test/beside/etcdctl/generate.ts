@@ -1,6 +1,6 @@
 // Generates command lines of etcdctl from a seed. Strings have one character for each byte.
-import { encodeText } from "../../../src/compat/etcdctl/index.js";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
+import { encodeText } from "../../../src/compat/etcdctl/index.ts";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
 
 /** A line may contain placeholders such as `<endpoint>`, `<revision-3>` and `<learner>`, which `store.ts` fills in. */
 export interface Line {

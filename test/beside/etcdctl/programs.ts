@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Readable } from "node:stream";
-import { runEtcdctl } from "../../../src/compat/etcdctl/index.js";
-import { fromLatin1, latin1 } from "../../../src/lib/base/index.js";
-import type { Line } from "./generate.js";
+import { runEtcdctl } from "../../../src/compat/etcdctl/index.ts";
+import { fromLatin1, latin1 } from "../../../src/lib/base/index.ts";
+import type { Line } from "./generate.ts";
 
 export const TRIMAST = resolve("dist/trimast.js");
 const COMMAND_MS_MAX = 30_000;

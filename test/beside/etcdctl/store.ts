@@ -6,14 +6,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hexId, latin1, leaseId, memberId } from "../../../src/lib/base/index.js";
-import { Writer, writeId } from "../../../src/lib/wire/index.js";
-import { rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { launchEtcd, stopEtcd } from "../../kit/etcd-member.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { LEASES, type Line, ROOT } from "./generate.js";
+import { hexId, latin1, leaseId, memberId } from "../../../src/lib/base/index.ts";
+import { Writer, writeId } from "../../../src/lib/wire/index.ts";
+import { rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { LEASES, type Line, ROOT } from "./generate.ts";
 
 /** The IDs of a member and its cluster follow from this URL, so all stores have the same. A single member never dials it. */
 const ADVERTISED_PEER_URL = "http://127.0.0.1:2380";

@@ -6,13 +6,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TestCa } from "../../kit/certificates.js";
-import { launchEtcd, stopEtcd } from "../../kit/etcd-member.js";
-import { missingProgram } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { freePorts } from "../../kit/ports.js";
-import { TRIMAST } from "../etcdctl/programs.js";
-import { APISERVER_CASES, ETCD_CASES, ETCDCTL_CASES } from "./cases.js";
+import { TestCa } from "../../kit/certificates.ts";
+import { launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { TRIMAST } from "../etcdctl/programs.ts";
+import { APISERVER_CASES, ETCD_CASES, ETCDCTL_CASES } from "./cases.ts";
 
 const PEERS = process.env["PEERS"];
 const PRELUDE = readFileSync("test/beside/scripts/prelude.sh", "utf8");

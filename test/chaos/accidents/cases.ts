@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import { overwrite } from "../disks/files.js";
-import { A_WHILE_MS, type Machine, MEGABYTE, type Site } from "./site.js";
-import { damageInPromotion, dataDisksLate, faultInReplacement, founderLosesDisk, founderLosesWrite, growFromFirst } from "./starts.js";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import { overwrite } from "../disks/files.ts";
+import { A_WHILE_MS, type Machine, MEGABYTE, type Site } from "./site.ts";
+import { damageInPromotion, dataDisksLate, faultInReplacement, founderLosesDisk, founderLosesWrite, growFromFirst } from "./starts.ts";
 
 export type Outcome = "all serve" | "some need an operator" | "no writes" | "a write is lost" | "two clusters";
 

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { ACCIDENTS, type Accident, type Aftermath, type Outcome } from "./cases.js";
-import { type Machine, Site } from "./site.js";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { ACCIDENTS, type Accident, type Aftermath, type Outcome } from "./cases.ts";
+import { type Machine, Site } from "./site.ts";
 
 export const TRIMAST = [process.execPath, resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js"), "etcd"];
 const RETURN_MS_MAX = 60_000;

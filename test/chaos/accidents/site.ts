@@ -2,10 +2,10 @@ import { type ChildProcess, execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterFlag, launchCommand, memberFlags, stopEtcd } from "../../kit/etcd-member.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { filesIn } from "../disks/files.js";
+import { clusterFlag, launchCommand, memberFlags, stopEtcd } from "../../kit/etcd-member.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { filesIn } from "../disks/files.ts";
 
 export const MEGABYTE = 1024 * 1024;
 /** This is long enough for a leader to step down, and for members to connect to their peers. */

@@ -1,9 +1,9 @@
 import { mkdirSync, renameSync, rmSync, truncateSync } from "node:fs";
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import type { Aftermath } from "./cases.js";
-import { A_WHILE_MS, type Machine, type Site } from "./site.js";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import type { Aftermath } from "./cases.ts";
+import { A_WHILE_MS, type Machine, type Site } from "./site.ts";
 
 /* These accidents happen during start-up or a membership change. */
 

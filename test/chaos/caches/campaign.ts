@@ -1,7 +1,7 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.js";
-import { pick } from "../../sim/weather.js";
-import { BUILT_IN, type ComparedCluster, compareWithStore, insist } from "./compare.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.ts";
+import { pick } from "../../sim/weather.ts";
+import { BUILT_IN, type ComparedCluster, compareWithStore, insist } from "./compare.ts";
 
 const WRITERS = 6;
 const WRITE_PAUSE_MS_MAX = 6;

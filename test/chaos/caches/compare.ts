@@ -1,8 +1,8 @@
 // Compares what each master's API lists with the keys in the store. The simulator and the runs on real processes share it.
-import { builtinRows } from "../../../src/control-plane/apiserver/index.js";
-import type { ApiObject } from "../../../src/kube/api/index.js";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { prefixEnd, type RangeRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
+import { builtinRows } from "../../../src/control-plane/apiserver/index.ts";
+import type { ApiObject } from "../../../src/kube/api/index.ts";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { prefixEnd, type RangeRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
 
 export interface ComparedCluster {
   readonly masters: readonly string[];

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { TestApi } from "../../kit/api.js";
-import { insistOn } from "../attack.js";
-import { playRestarts } from "./campaign.js";
-import { type ComparedCluster, compareWithStore } from "./compare.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { insistOn } from "../attack.ts";
+import { playRestarts } from "./campaign.ts";
+import { type ComparedCluster, compareWithStore } from "./compare.ts";
 
 const READ_MS_MAX = 10_000;
 

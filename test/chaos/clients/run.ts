@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { DEFINITION } from "../../operator/definition.js";
+import { DEFINITION } from "../../operator/definition.ts";
 
 const create = (object: object): string => `echo '${JSON.stringify(object)}' | kubectl create -f -`;
 const site = { apiVersion: "sites.example.com/v1", kind: "WebSite", metadata: { name: "shop" }, spec: { image: "nginx" } };

@@ -4,7 +4,7 @@ import https from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterFile } from "../../../src/cluster/directory/index.js";
+import type { ClusterFile } from "../../../src/cluster/directory/index.ts";
 
 /** A paused master keeps its connections open, so a client leaves one that is silent for this long. */
 const SILENCE_MS = 3_000;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../../kit/until.js";
-import { Clients } from "./clients.js";
-import { findDescriptor, findListeningSocket, isBlocking, listDescriptors, residentMiB } from "./process-table.js";
-import { type Interruption, isForeground, type Session } from "./session.js";
-import type { Step } from "./steps.js";
+import { until } from "../../kit/until.ts";
+import { Clients } from "./clients.ts";
+import { findDescriptor, findListeningSocket, isBlocking, listDescriptors, residentMiB } from "./process-table.ts";
+import { type Interruption, isForeground, type Session } from "./session.ts";
+import type { Step } from "./steps.ts";
 
 const ALL_NAMES = ["m1", "m2", "m3", "m4", "m5"];
 const FIXES_MAX = 12;

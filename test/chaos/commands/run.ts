@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import { Round } from "./round.js";
-import { Session, type SessionOptions } from "./session.js";
-import { type Draw, drawStep, REPAIR, type Step, typed } from "./steps.js";
+import { Round } from "./round.ts";
+import { Session, type SessionOptions } from "./session.ts";
+import { type Draw, drawStep, REPAIR, type Step, typed } from "./steps.ts";
 
 export const OWN_PROGRAM = resolve("dist/trimast.js");
 const COMMANDS_PER_ROUND = 50;

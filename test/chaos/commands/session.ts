@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { ClusterFile } from "../../../src/cluster/directory/index.js";
-import { nodeOptionsWith } from "../../kit/node-options.js";
-import { until } from "../../kit/until.js";
-import { type ClusterProcess, listProcesses, MARKER, sendSignal } from "./process-table.js";
+import type { ClusterFile } from "../../../src/cluster/directory/index.ts";
+import { nodeOptionsWith } from "../../kit/node-options.ts";
+import { until } from "../../kit/until.ts";
+import { type ClusterProcess, listProcesses, MARKER, sendSignal } from "./process-table.ts";
 
 export interface SessionOptions {
   /** The path of trimast.js. */

@@ -1,4 +1,4 @@
-import type { Interruption, Session } from "./session.js";
+import type { Interruption, Session } from "./session.ts";
 
 export type Step =
   /** The commands run at the same time. */

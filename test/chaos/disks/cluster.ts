@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import type { Random } from "../../../src/lib/base/index.js";
-import { clusterFlag, type EtcdMember, memberFlags } from "../../kit/etcd-member.js";
-import { freePorts } from "../../kit/ports.js";
-import { filesIn } from "./files.js";
-import { ask, Ledger, soon } from "./ledger.js";
-import { phaseOf, type Situation, type Steps } from "./steps.js";
-import { BrokenPromise, Subject, waitFor } from "./subject.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { clusterFlag, type EtcdMember, memberFlags } from "../../kit/etcd-member.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { filesIn } from "./files.ts";
+import { ask, Ledger, soon } from "./ledger.ts";
+import { phaseOf, type Situation, type Steps } from "./steps.ts";
+import { BrokenPromise, Subject, waitFor } from "./subject.ts";
 
 /** Few entries stay after a checkpoint, so a member that was away needs a snapshot. */
 const FLAGS = ["--snapshot-catchup-entries", "10", "--election-timeout", "500", "--heartbeat-interval", "100"];

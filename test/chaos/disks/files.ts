@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { closeSync, fchmodSync, fstatSync, openSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "./steps.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "./steps.ts";
 
 export const HARMS = ["flipped bit", "zeroed page", "cut file", "missing file"] as const;
 export type Harm = (typeof HARMS)[number];

@@ -1,9 +1,9 @@
-import type { CallContext } from "../../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { violation } from "../../kit/violation.js";
-import { wait } from "../clients.js";
-import { prefixEnd, putOf, rangeOf, text } from "../requests.js";
-import { BrokenPromise, type Subject, waitFor } from "./subject.js";
+import type { CallContext } from "../../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { violation } from "../../kit/violation.ts";
+import { wait } from "../clients.ts";
+import { prefixEnd, putOf, rangeOf, text } from "../requests.ts";
+import { BrokenPromise, type Subject, waitFor } from "./subject.ts";
 
 const WRITERS = 2;
 const WRITER_PAUSE_MS = 60;

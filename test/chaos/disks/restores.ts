@@ -1,13 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
-import { has, startRealEtcd } from "../../kit/etcd.js";
-import { freePorts } from "../../kit/ports.js";
-import { putOf } from "../requests.js";
-import { type Campaign, subjectIn } from "./cluster.js";
-import { filesIn } from "./files.js";
-import { ask, soon } from "./ledger.js";
-import { type Subject, waitFor } from "./subject.js";
+import type { EtcdApi } from "../../../src/store/etcd/api/index.ts";
+import { has, startRealEtcd } from "../../kit/etcd.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { putOf } from "../requests.ts";
+import { type Campaign, subjectIn } from "./cluster.ts";
+import { filesIn } from "./files.ts";
+import { ask, soon } from "./ledger.ts";
+import { type Subject, waitFor } from "./subject.ts";
 
 export type Command = "restore" | "import";
 const SOURCE = { keys: 200, valueBytes: 2_000 };

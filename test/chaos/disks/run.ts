@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { WaitTimeout } from "../../kit/until.js";
-import { type Campaign, Cluster } from "./cluster.js";
-import { type Command, Restores } from "./restores.js";
-import { CLUSTER_SCENARIOS, founding } from "./scenarios.js";
-import { pick, Steps } from "./steps.js";
-import { BrokenPromise } from "./subject.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { WaitTimeout } from "../../kit/until.ts";
+import { type Campaign, Cluster } from "./cluster.ts";
+import { type Command, Restores } from "./restores.ts";
+import { CLUSTER_SCENARIOS, founding } from "./scenarios.ts";
+import { pick, Steps } from "./steps.ts";
+import { BrokenPromise } from "./subject.ts";
 
 /** How often each scenario is in one shuffled deck. */
 const DECK = {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { awakeMs } from "../../kit/until.js";
-import type { Cluster } from "./cluster.js";
-import { changedFiles, chooseFile, dataDigests, HARMS, harmFile, kindOf, makeUnreadable } from "./files.js";
-import { ask, soon } from "./ledger.js";
-import { pick } from "./steps.js";
-import { type Subject, waitFor } from "./subject.js";
+import { awakeMs } from "../../kit/until.ts";
+import type { Cluster } from "./cluster.ts";
+import { changedFiles, chooseFile, dataDigests, HARMS, harmFile, kindOf, makeUnreadable } from "./files.ts";
+import { ask, soon } from "./ledger.ts";
+import { pick } from "./steps.ts";
+import { type Subject, waitFor } from "./subject.ts";
 
 /** Injects a fault into `victim` while all other members are healthy, and returns when it has recovered. */
 export type Scenario = (cluster: Cluster, victim: Subject) => Promise<void>;

@@ -1,4 +1,4 @@
-import type { Random } from "../../../src/lib/base/index.js";
+import type { Random } from "../../../src/lib/base/index.ts";
 
 /** Where preload.cjs kills its process. */
 export interface Kill {

@@ -3,11 +3,11 @@ import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { launchCommand } from "../../kit/etcd-member.js";
-import { nodeOptionsWith } from "../../kit/node-options.js";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { type Kill, phaseOf, type Situation, type Steps } from "./steps.js";
+import { launchCommand } from "../../kit/etcd-member.ts";
+import { nodeOptionsWith } from "../../kit/node-options.ts";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { type Kill, phaseOf, type Situation, type Steps } from "./steps.ts";
 
 /** npm and vitest both run in the project's root; this file itself may run as part of a bundle elsewhere. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js");

@@ -1,8 +1,8 @@
 // A workload on a store in memory: `memory-program WORKLOAD COUNT`. Run it with --expose-gc and a small heap. It prints a `MemoryReport`.
 import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
-import { EtcdError, open, putRequest } from "../../../src/library/entries/kv.js";
-import type { MemoryReport } from "./run.js";
+import { EtcdError, open, putRequest } from "../../../src/library/entries/kv.ts";
+import type { MemoryReport } from "./run.ts";
 
 const WRITERS = 100;
 const SAMPLES = 5;

@@ -1,10 +1,10 @@
 // One life of an embedded store with a small quota: `quota-program DIRECTORY SEED`. It takes random steps until it is killed or closes
 // the store, and prints each step's name first. Each write must be accepted if the current values fit with it, and refused otherwise.
 import assert from "node:assert/strict";
-import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { EtcdError, open, putRequest } from "../../../src/library/entries/kv.js";
-import { mvccLimits } from "../../../src/store/mvcc/index.js";
+import { DEFAULT_STORE } from "../../../src/cluster/settings/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { EtcdError, open, putRequest } from "../../../src/library/entries/kv.ts";
+import { mvccLimits } from "../../../src/store/mvcc/index.ts";
 
 const QUOTA_BYTES = 1_000_000;
 const STEPS_MAX = 8;

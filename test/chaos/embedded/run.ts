@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { bundleOf } from "../../kit/bundle.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { bundleOf } from "../../kit/bundle.ts";
 
 const LIFE_MS_MAX = 120_000;
 const KILL_DELAY_MS_MAX = 40;

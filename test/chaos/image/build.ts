@@ -1,7 +1,7 @@
 // Builds the Dockerfile on a stand-in for the official image of Node.js, which is made of this machine's own programs.
 import { cpSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { attempt, IMAGE, podman, run } from "./podman.js";
+import { attempt, IMAGE, podman, run } from "./podman.ts";
 
 const BASE = "localhost/stand-in-base";
 /** The Dockerfile and the image need the first six. The others are for the checks. */

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { until } from "../../kit/until.js";
-import { attempt, IMAGE, inspect, isHealthy, logsOf, podman, run, untilHealthy } from "./podman.js";
-import { call, put, VerifiedWrites } from "./writes.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { until } from "../../kit/until.ts";
+import { attempt, IMAGE, inspect, isHealthy, logsOf, podman, run, untilHealthy } from "./podman.ts";
+import { call, put, VerifiedWrites } from "./writes.ts";
 
 const SIZES = { three: 3, five: 5 } as const;
 const MEMORY_BYTES = 256 * 2 ** 20;

@@ -1,8 +1,8 @@
 // Uses the image's etcdctl as compose files and charts for etcd do.
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import { until } from "../../kit/until.js";
-import { IMAGE, inspect, isHealthy, logsOf, podman, run, untilHealthy } from "./podman.js";
+import { until } from "../../kit/until.ts";
+import { IMAGE, inspect, isHealthy, logsOf, podman, run, untilHealthy } from "./podman.ts";
 
 const PROJECT = "trimast-etcdctl";
 const SERVICES = ["m1", "m2", "m3"];

@@ -1,6 +1,6 @@
 // Runs the failover tests of examples/go and examples/java, which must pass, and their faulty variants, which must miss an event.
 import assert from "node:assert/strict";
-import { attempt, run } from "./podman.js";
+import { attempt, run } from "./podman.ts";
 
 const COMMANDS = { go: ["go", "test", "-count=1", "."], java: ["mvn", "--quiet", "--batch-mode", "test"] } as const;
 

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "../../kit/until.js";
+import { until } from "../../kit/until.ts";
 
 export const IMAGE = "trimast";
 /** These options allow the least that a platform may: any user, no capabilities, and no writable place but the volume and /dev/shm. */

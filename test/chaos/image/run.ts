@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { buildImage } from "./build.js";
-import { type ComposeOptions, playCompose } from "./compose.js";
-import { playEtcdctl } from "./etcdctl.js";
-import { attempt, configurePodman, logsOf, podman, removeContainers } from "./podman.js";
-import { measureStarts, playEarlyStops, playEtcdStarts, playWholeCluster } from "./single.js";
+import { buildImage } from "./build.ts";
+import { type ComposeOptions, playCompose } from "./compose.ts";
+import { playEtcdctl } from "./etcdctl.ts";
+import { attempt, configurePodman, logsOf, podman, removeContainers } from "./podman.ts";
+import { measureStarts, playEarlyStops, playEtcdStarts, playWholeCluster } from "./single.ts";
 
 const PARTS: Readonly<Record<string, (options: ComposeOptions) => Promise<readonly string[]>>> = {
   starts: measureStarts,

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { until } from "../../kit/until.js";
-import type { ComposeOptions } from "./compose.js";
-import { attempt, IMAGE, inspect, isHealthy, logsOf, podman, RESTRICTED, run, untilHealthy } from "./podman.js";
-import { put } from "./writes.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { until } from "../../kit/until.ts";
+import type { ComposeOptions } from "./compose.ts";
+import { attempt, IMAGE, inspect, isHealthy, logsOf, podman, RESTRICTED, run, untilHealthy } from "./podman.ts";
+import { put } from "./writes.ts";
 
 const API_PORTS = [6443, 16443, 26443, 36443];
 const STORE_PORTS = [2379, 22379, 32379];

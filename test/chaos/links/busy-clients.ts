@@ -9,8 +9,8 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
-import { accessOf, CONFIG_MAPS } from "../sick/clients.js";
-import type { Subject } from "../sick/subject.js";
+import { accessOf, CONFIG_MAPS } from "../sick/clients.ts";
+import type { Subject } from "../sick/subject.ts";
 
 export const SERVED = "served";
 /** Administrators are exempt from flow control, so the API's clients act as this user. */

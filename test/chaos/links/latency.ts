@@ -1,10 +1,10 @@
 // Writes steadily at the leader while the peers' round trip jumps, with a burst at each jump.
-import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
-import { type CallContext, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { PROGRAM } from "../../kit/api.js";
-import { wait } from "../clients.js";
-import { bothWays, MEMBERS, Network } from "./network.js";
-import { type LinksOptions, selectCases } from "./options.js";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.ts";
+import { type CallContext, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { PROGRAM } from "../../kit/api.ts";
+import { wait } from "../clients.ts";
+import { bothWays, MEMBERS, Network } from "./network.ts";
+import { type LinksOptions, selectCases } from "./options.ts";
 
 const ROUND_TRIPS_MS = [0, 400, 0, 600, 200];
 const PHASE_MS = 6_000;

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { clusterFlag, launchEtcd } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import { isIsolated } from "../sick/isolated.js";
-import { Links } from "../sick/relays.js";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { clusterFlag, launchEtcd } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import { isIsolated } from "../sick/isolated.ts";
+import { Links } from "../sick/relays.ts";
 
 export const MEMBERS = [0, 1, 2];
 /** Packets go from the first member to the second. */

@@ -1,14 +1,14 @@
 // Pauses two of three members for a minute, while busy clients use the third. No guard may take them for a flood.
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import { BEAT, CONFIG_MAPS, call } from "../sick/clients.js";
-import { startOurs } from "../sick/ours.js";
-import { patientAt } from "../sick/run.js";
-import type { Place, Subject } from "../sick/subject.js";
-import { startTheirs } from "../sick/theirs.js";
-import { apiClients, type BusyClient, SERVED, storeClients, USER } from "./busy-clients.js";
-import { type LinksOptions, selectCases } from "./options.js";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import { BEAT, CONFIG_MAPS, call } from "../sick/clients.ts";
+import { startOurs } from "../sick/ours.ts";
+import { patientAt } from "../sick/run.ts";
+import type { Place, Subject } from "../sick/subject.ts";
+import { startTheirs } from "../sick/theirs.ts";
+import { apiClients, type BusyClient, SERVED, storeClients, USER } from "./busy-clients.ts";
+import { type LinksOptions, selectCases } from "./options.ts";
 
 const OUTAGE_MS = 60_000;
 /** The clients go on for this long after the return, which is one period of the flood guard. */

@@ -1,7 +1,7 @@
-import { runLatency } from "./latency.js";
-import type { LinksOptions } from "./options.js";
-import { runOutage } from "./outage.js";
-import { runTwins } from "./twins.js";
+import { runLatency } from "./latency.ts";
+import type { LinksOptions } from "./options.ts";
+import { runOutage } from "./outage.ts";
+import { runTwins } from "./twins.ts";
 
 const PARTS = { twins: runTwins, latency: runLatency, outage: runOutage };
 

@@ -1,11 +1,11 @@
 // Plays each network fault of the command line, and then the real fault that it stands for. Users must see the same.
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { CLIENTS } from "../sick/clients.js";
-import { measure, PROMISED_MS } from "../sick/run.js";
-import { type Sickness, SLOW_LINK_MS, type Subject } from "../sick/subject.js";
-import { apiUrlOf, Masters, type Roles } from "./masters.js";
-import { bothWays, clientUrlOf, type Direction, MEMBERS, nameOf, type Verdict } from "./network.js";
-import { type LinksOptions, selectCases } from "./options.js";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { CLIENTS } from "../sick/clients.ts";
+import { measure, PROMISED_MS } from "../sick/run.ts";
+import { type Sickness, SLOW_LINK_MS, type Subject } from "../sick/subject.ts";
+import { apiUrlOf, Masters, type Roles } from "./masters.ts";
+import { bothWays, clientUrlOf, type Direction, MEMBERS, nameOf, type Verdict } from "./network.ts";
+import { type LinksOptions, selectCases } from "./options.ts";
 
 /** This outlasts a Lease of 15 s that is no longer renewed. */
 const FAULT_MS = { min: 20_000, max: 30_000 };

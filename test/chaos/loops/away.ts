@@ -1,11 +1,11 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/index.js";
-import type { TestApi } from "../../kit/api.js";
-import { lastSeen, until } from "../../kit/until.js";
-import { NODE_COUNT } from "./campaign.js";
-import type { Event } from "./checks.js";
-import { NodesProcess } from "./nodes.js";
-import { insist, NAMESPACE } from "./workload.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/index.ts";
+import type { TestApi } from "../../kit/api.ts";
+import { lastSeen, until } from "../../kit/until.ts";
+import { NODE_COUNT } from "./campaign.ts";
+import type { Event } from "./checks.ts";
+import { NodesProcess } from "./nodes.ts";
+import { insist, NAMESPACE } from "./workload.ts";
 
 const NODES = 3;
 /** Silence until a node counts as dead (50 s), a zone's nodes one after another, and a leader that begins to count anew. */

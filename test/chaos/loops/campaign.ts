@@ -1,15 +1,15 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { isAlreadyExists, type RestClient } from "../../../src/kube/client/index.js";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import type { Clock, Log } from "../../../src/lib/host/index.js";
-import { pause } from "../../../src/lib/host/index.js";
-import { timeOf, until } from "../../kit/until.js";
-import { violation, withFindings } from "../../kit/violation.js";
-import { type AttackOptions, attackWith, type MasterVerbs } from "../attack.js";
-import { broken, type Event, snapshot, stuckIn, unsettled, versionsOf } from "./checks.js";
-import { IDLE_MS, type LoopsReport } from "./report.js";
-import { Witness } from "./witness.js";
-import { insist, type Load, NAMESPACE, THINGS, THINGS_DEFINITION, unless, type Wanted, Workload } from "./workload.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { isAlreadyExists, type RestClient } from "../../../src/kube/client/index.ts";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import type { Clock, Log } from "../../../src/lib/host/index.ts";
+import { pause } from "../../../src/lib/host/index.ts";
+import { timeOf, until } from "../../kit/until.ts";
+import { violation, withFindings } from "../../kit/violation.ts";
+import { type AttackOptions, attackWith, type MasterVerbs } from "../attack.ts";
+import { broken, type Event, snapshot, stuckIn, unsettled, versionsOf } from "./checks.ts";
+import { IDLE_MS, type LoopsReport } from "./report.ts";
+import { Witness } from "./witness.ts";
+import { insist, type Load, NAMESPACE, THINGS, THINGS_DEFINITION, unless, type Wanted, Workload } from "./workload.ts";
 
 export const NODE_COUNT = 5;
 const NODE_FAULTS = ["kill nodes", "pause nodes"] as const;

@@ -1,7 +1,7 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/index.js";
-import type { Pod, Witness } from "./witness.js";
-import { insist, NAMESPACE, THINGS, type Wanted } from "./workload.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { ApiObject, Resource, RestClient } from "../../../src/kube/client/index.ts";
+import type { Pod, Witness } from "./witness.ts";
+import { insist, NAMESPACE, THINGS, type Wanted } from "./workload.ts";
 
 /** The same thing said more often than this is a loop that runs hot. */
 const EVENT_COUNT_MAX = 100;

@@ -1,6 +1,6 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { timeOf, until } from "../../kit/until.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { timeOf, until } from "../../kit/until.ts";
 
 export const NEW_WORK = "new-work";
 /** With a few replicas, a controller that repeats its names gets past the used ones before anybody notices. */

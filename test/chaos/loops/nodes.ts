@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.js";
-import type { ComponentProcess } from "../../../src/cluster/directory/formats.js";
-import { getProcessRef, isAlive, type ProcessRef } from "../../../src/lib/host/process/index.js";
-import { PROGRAM, type TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
+import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.ts";
+import type { ComponentProcess } from "../../../src/cluster/directory/formats.ts";
+import { getProcessRef, isAlive, type ProcessRef } from "../../../src/lib/host/process/index.ts";
+import { PROGRAM, type TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
 
 const NODES_PROGRAM = join(PROGRAM, "..", "component-process.js");
 

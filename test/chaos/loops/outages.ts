@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { NewWork, REPLICAS } from "./new-work.js";
-import { clientOf } from "./run.js";
-import { insist } from "./workload.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { NewWork, REPLICAS } from "./new-work.ts";
+import { clientOf } from "./run.ts";
+import { insist } from "./workload.ts";
 
 const OUTAGES = 3;
 /** The survivor keeps its Leases for 30 to 40 s without renewing them, and then still awaits its running attempt. */

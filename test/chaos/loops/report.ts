@@ -1,7 +1,7 @@
-import type { ApiObject } from "../../../src/kube/client/index.js";
-import type { Recording } from "../../guarantees/play/play.js";
-import type { Pod } from "./witness.js";
-import type { Workload } from "./workload.js";
+import type { ApiObject } from "../../../src/kube/client/index.ts";
+import type { Recording } from "../../guarantees/play/play.ts";
+import type { Pod } from "./witness.ts";
+import type { Workload } from "./workload.ts";
 
 /** This is twice the longest retry backoff of a controller or an informer. */
 export const IDLE_MS = 60_000;

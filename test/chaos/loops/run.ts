@@ -1,19 +1,19 @@
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiObject, fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
-import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { historiesOf } from "../../guarantees/play/play.js";
-import { playOnProcesses } from "../../guarantees/play/real.js";
-import { faultsOf, saveRecording } from "../../guarantees/recordings.js";
-import { TestApi } from "../../kit/api.js";
-import { withFindings } from "../../kit/violation.js";
-import { verbsOf } from "../attack.js";
-import { cacheDifferences } from "../caches/run.js";
-import { awayForLong } from "./away.js";
-import { type LoopsCluster, type LoopsOptions, NODE_COUNT, playLoops } from "./campaign.js";
-import { NodesProcess } from "./nodes.js";
-import { isGoodLoops, type LoopsReport } from "./report.js";
+import { type ApiObject, fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.ts";
+import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { historiesOf } from "../../guarantees/play/play.ts";
+import { playOnProcesses } from "../../guarantees/play/real.ts";
+import { faultsOf, saveRecording } from "../../guarantees/recordings.ts";
+import { TestApi } from "../../kit/api.ts";
+import { withFindings } from "../../kit/violation.ts";
+import { verbsOf } from "../attack.ts";
+import { cacheDifferences } from "../caches/run.ts";
+import { awayForLong } from "./away.ts";
+import { type LoopsCluster, type LoopsOptions, NODE_COUNT, playLoops } from "./campaign.ts";
+import { NodesProcess } from "./nodes.ts";
+import { isGoodLoops, type LoopsReport } from "./report.ts";
 
 export interface LoopsChaosOptions extends LoopsOptions {
   /** At the end some nodes are away until their pods are put out: that takes a minute or two. */

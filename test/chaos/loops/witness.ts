@@ -1,8 +1,8 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, controllerOf, Informer, type RestClient } from "../../../src/kube/client/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import type { Clock, Log } from "../../../src/lib/host/index.js";
-import { NAMESPACE } from "./workload.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, controllerOf, Informer, type RestClient } from "../../../src/kube/client/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import type { Clock, Log } from "../../../src/lib/host/index.ts";
+import { NAMESPACE } from "./workload.ts";
 
 export interface Pod extends ApiObject {
   readonly spec: { readonly nodeName?: string; readonly containers: readonly { readonly image?: string }[] };

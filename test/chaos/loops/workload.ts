@@ -1,10 +1,10 @@
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, isAlreadyExists, isNotFound, type Resource, type RestClient, resource } from "../../../src/kube/client/index.js";
-import { StatusError } from "../../../src/kube/meta/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { pause } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, isAlreadyExists, isNotFound, type Resource, type RestClient, resource } from "../../../src/kube/client/index.ts";
+import { StatusError } from "../../../src/kube/meta/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { pause } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
 
 export const NAMESPACE = "default";
 export const THINGS = resource("chaos.example.com", "v1", "things", "Thing");

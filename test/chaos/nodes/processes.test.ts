@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { lacks } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
-import { missingForContainers, TestMachine } from "../../node/containers/machine.js";
-import { CONTAINER, POD } from "../../node/containers/samples.js";
-import { describeDoubles, listProcesses, MARK, podProcesses } from "./processes.js";
+import { lacks } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
+import { missingForContainers, TestMachine } from "../../node/containers/machine.ts";
+import { CONTAINER, POD } from "../../node/containers/samples.ts";
+import { describeDoubles, listProcesses, MARK, podProcesses } from "./processes.ts";
 
 describe.skipIf(lacks(missingForContainers()))("counting the containers of a pod", () => {
   let machine: TestMachine;

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { ENDED_RUNS_MAX } from "../../../src/node/kubelet/pods/limits.js";
-import { NodeCluster } from "../../kit/node-cluster.js";
-import { lastSeen, until } from "../../kit/until.js";
-import { violation, withFindings } from "../../kit/violation.js";
-import { wait } from "../clients.js";
-import { describeDoubles, type ListedProcess, MARK, podProcesses } from "./processes.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { ENDED_RUNS_MAX } from "../../../src/node/kubelet/pods/limits.ts";
+import { NodeCluster } from "../../kit/node-cluster.ts";
+import { lastSeen, until } from "../../kit/until.ts";
+import { violation, withFindings } from "../../kit/violation.ts";
+import { wait } from "../clients.ts";
+import { describeDoubles, type ListedProcess, MARK, podProcesses } from "./processes.ts";
 
 export interface NodesChaosOptions {
   readonly seed: number;

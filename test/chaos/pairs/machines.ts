@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Fleet } from "../../kit/fleet.js";
-import { MachineApi } from "../../kit/machine-api.js";
-import { until } from "../../kit/until.js";
-import { clusterFileText, strongKeys, WEAK } from "./protections.js";
-import type { Subject } from "./run.js";
+import { Fleet } from "../../kit/fleet.ts";
+import { MachineApi } from "../../kit/machine-api.ts";
+import { until } from "../../kit/until.ts";
+import { clusterFileText, strongKeys, WEAK } from "./protections.ts";
+import type { Subject } from "./run.ts";
 
 const MACHINES = { a: "10.86.0.1", b: "10.86.0.2", c: "10.86.0.3" };
 const NAMES = Object.keys(MACHINES);

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { MachineApi } from "../../kit/machine-api.js";
-import { until } from "../../kit/until.js";
+import type { ClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { MachineApi } from "../../kit/machine-api.ts";
+import { until } from "../../kit/until.ts";
 
 const API_CONFIG = "apiserver.config.k8s.io/v1";
 const FILES = {

@@ -1,4 +1,4 @@
-import { type Entrance, lostProtections } from "./protections.js";
+import { type Entrance, lostProtections } from "./protections.ts";
 
 /** A cluster with all protections, and what can be done to it. Each operation leaves it running. */
 export interface Subject {

@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { Workshop } from "../../kit/command-line.js";
-import { MachineApi } from "../../kit/machine-api.js";
-import { until } from "../../kit/until.js";
-import { clusterFileText, strongKeys, WEAK } from "./protections.js";
-import type { Subject } from "./run.js";
+import { Workshop } from "../../kit/command-line.ts";
+import { MachineApi } from "../../kit/machine-api.ts";
+import { until } from "../../kit/until.ts";
+import { clusterFileText, strongKeys, WEAK } from "./protections.ts";
+import type { Subject } from "./run.ts";
 
 const MASTERS = ["m1", "m2", "m3"];
 /** With these default addresses and no file, only the data directory tells `trimast master` that this is not the built-in cluster. */

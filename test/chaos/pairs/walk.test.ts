@@ -1,6 +1,6 @@
 // Tier change: it is cheap for its folder.
 import { expect, test } from "vitest";
-import { allPairs } from "./run.js";
+import { allPairs } from "./run.ts";
 
 test("the long run of pairs plays each operation after each other one exactly once", () => {
   const walk = allPairs(["a", "b", "c", "d"]);

@@ -1,8 +1,8 @@
 // Runs the named clients against ETCD_ENDPOINTS until its input closes. It prints "CLIENT KEY" for an event, and "CLIENT" for a read.
-import type { Context } from "../../libraries/bugs/context.js";
-import { watchWithModel } from "../../libraries/bugs/model-clients.js";
-import { pollKey, watchKeys } from "../../libraries/bugs/store-clients.js";
-import { type ClientName, SCOPE } from "./table.js";
+import type { Context } from "../../libraries/bugs/context.ts";
+import { watchWithModel } from "../../libraries/bugs/model-clients.ts";
+import { pollKey, watchKeys } from "../../libraries/bugs/store-clients.ts";
+import { type ClientName, SCOPE } from "./table.ts";
 
 const RUN: Readonly<Record<ClientName, (context: Context) => Promise<void>>> = {
   "model-watch": watchWithModel,

@@ -3,15 +3,15 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata } from "@grpc/grpc-js";
-import { WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { connect as connectStore } from "../../../src/library/entries/kv.js";
-import { HOST, Relay } from "../../../src/testing/cluster/relay.js";
-import { bundleOf } from "../../kit/bundle.js";
-import { until } from "../../kit/until.js";
-import { findRow } from "../../libraries/bugs/table.js";
-import { connect, openStream } from "../../libraries/store-calls.js";
-import type { Subject } from "./subjects.js";
-import { CLIENTS, expectedOutcomes, type Fault, type Outcome, type Outcomes, SCOPE } from "./table.js";
+import { WatchService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { connect as connectStore } from "../../../src/library/entries/kv.ts";
+import { HOST, Relay } from "../../../src/testing/cluster/relay.ts";
+import { bundleOf } from "../../kit/bundle.ts";
+import { until } from "../../kit/until.ts";
+import { findRow } from "../../libraries/bugs/table.ts";
+import { connect, openStream } from "../../libraries/store-calls.ts";
+import type { Subject } from "./subjects.ts";
+import { CLIENTS, expectedOutcomes, type Fault, type Outcome, type Outcomes, SCOPE } from "./table.ts";
 
 /** These are frozen until the first write after the fault, so that no race decides whether they must resume from the history. */
 const LATE_CLIENTS = ["watcher", "no-revision"];

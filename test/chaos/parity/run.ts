@@ -1,7 +1,7 @@
 // Faulty and correct clients must fare the same on `trimast/testing` as on real masters.
-import { playFault } from "./play.js";
-import { SUBJECTS } from "./subjects.js";
-import { CLIENTS, expectedOutcomes, FAULTS } from "./table.js";
+import { playFault } from "./play.ts";
+import { SUBJECTS } from "./subjects.ts";
+import { CLIENTS, expectedOutcomes, FAULTS } from "./table.ts";
 
 /** Plays the table on a new cluster of each kind, and returns the cells that differ from it. */
 export async function runParity(progress: (line: string) => void): Promise<readonly string[]> {

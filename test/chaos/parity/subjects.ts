@@ -1,7 +1,7 @@
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { startCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { Field } from "../field.js";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { startCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { Field } from "../field.ts";
 
 /** Three masters, which are identified by their URLs. */
 export interface Subject {

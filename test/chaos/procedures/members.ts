@@ -1,6 +1,6 @@
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import type { Machine } from "../accidents/site.js";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import type { Machine } from "../accidents/site.ts";
 
 export interface ListedMember {
   readonly ID: string;

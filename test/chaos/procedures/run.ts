@@ -1,15 +1,15 @@
 import { deepStrictEqual } from "node:assert";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { TestCa } from "../../kit/certificates.js";
-import { has } from "../../kit/etcd.js";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { TRIMAST } from "../accidents/run.js";
-import { type Machine, Site } from "../accidents/site.js";
-import { listMembers } from "./members.js";
-import { type Cluster, SETUPS } from "./setups.js";
-import { STEPS, type Tools } from "./steps.js";
+import { TestCa } from "../../kit/certificates.ts";
+import { has } from "../../kit/etcd.ts";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { TRIMAST } from "../accidents/run.ts";
+import { type Machine, Site } from "../accidents/site.ts";
+import { listMembers } from "./members.ts";
+import { type Cluster, SETUPS } from "./setups.ts";
+import { STEPS, type Tools } from "./steps.ts";
 
 type Step = keyof typeof STEPS;
 const ALL_STEPS: readonly Step[] = ["found", "unmount", "restart", "update", "replace", "restore", "move", "unmount", "restart", "replace"];

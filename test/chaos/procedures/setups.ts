@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TestCa } from "../../kit/certificates.js";
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import type { Machine, Site } from "../accidents/site.js";
-import { addMember, changeMember } from "./members.js";
+import type { TestCa } from "../../kit/certificates.ts";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import type { Machine, Site } from "../accidents/site.ts";
+import { addMember, changeMember } from "./members.ts";
 
 export interface Cluster {
   readonly site: Site;

@@ -3,14 +3,14 @@ import { execFile } from "node:child_process";
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { TRIMAST } from "../accidents/run.js";
-import type { Machine } from "../accidents/site.js";
-import { addMember, changeMember } from "./members.js";
-import type { Cluster, Setup } from "./setups.js";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { TRIMAST } from "../accidents/run.ts";
+import type { Machine } from "../accidents/site.ts";
+import { addMember, changeMember } from "./members.ts";
+import type { Cluster, Setup } from "./setups.ts";
 
 export interface Tools {
   readonly etcd: string;

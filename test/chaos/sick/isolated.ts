@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { missingForNodeCluster } from "../../kit/node-cluster.js";
+import { missingForNodeCluster } from "../../kit/node-cluster.ts";
 
 const MARK = "TRIMAST_CHAOS_ISOLATED";
 

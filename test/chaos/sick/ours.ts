@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { PROGRAM, TestApi } from "../../kit/api.js";
-import { fillDisk } from "../../kit/small-disk.js";
-import { testImage } from "../../node/containers/machine.js";
-import { insistOn } from "../attack.js";
-import { filesIn } from "../disks/files.js";
-import { type Patient, type Sickness, SLOW_LINK_MS, type Subject } from "./subject.js";
+import { PROGRAM, TestApi } from "../../kit/api.ts";
+import { fillDisk } from "../../kit/small-disk.ts";
+import { testImage } from "../../node/containers/machine.ts";
+import { insistOn } from "../attack.ts";
+import { filesIn } from "../disks/files.ts";
+import { type Patient, type Sickness, SLOW_LINK_MS, type Subject } from "./subject.ts";
 
 const NAMES = ["m1", "m2", "m3"];
 const DISK_MEGABYTES = 256;

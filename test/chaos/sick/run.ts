@@ -1,9 +1,9 @@
 import { setMaxListeners } from "node:events";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import { BEAT, beat, CLIENTS, CONFIG_MAPS, call, createRolled } from "./clients.js";
-import { type Patient, PLACES, type Place, SICKNESSES, type Sickness, type Subject } from "./subject.js";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import { BEAT, beat, CLIENTS, CONFIG_MAPS, call, createRolled } from "./clients.ts";
+import { type Patient, PLACES, type Place, SICKNESSES, type Sickness, type Subject } from "./subject.ts";
 
 export const PROMISED_MS = 3_000;
 

@@ -3,12 +3,12 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { clusterFlag, launchEtcd } from "../../kit/etcd-member.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { Links } from "./relays.js";
-import { type Patient, type Sickness, SLOW_LINK_MS, type Subject } from "./subject.js";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { clusterFlag, launchEtcd } from "../../kit/etcd-member.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { Links } from "./relays.ts";
+import { type Patient, type Sickness, SLOW_LINK_MS, type Subject } from "./subject.ts";
 
 const MEMBERS = [0, 1, 2];
 const TOKEN = "administrator";

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { type Server, type Side, stopProcess } from "./server.js";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { type Server, type Side, stopProcess } from "./server.ts";
 
 export type ProxyName = "haproxy" | "haproxy-large" | "nginx";
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { countConnections } from "./connections.js";
-import { type ProxyName, startProxy } from "./proxies.js";
-import { CONFIG_MAPS, Server, type Side, stopProcess } from "./server.js";
-import { type Job, LATE_UPDATE_BYTES, STACKS, type Stack } from "./stacks.js";
+import { countConnections } from "./connections.ts";
+import { type ProxyName, startProxy } from "./proxies.ts";
+import { CONFIG_MAPS, Server, type Side, stopProcess } from "./server.ts";
+import { type Job, LATE_UPDATE_BYTES, STACKS, type Stack } from "./stacks.ts";
 
 /** These are the sizes of frames and windows in the stacks, and the fractions of a window at which they return it. */
 const BOUNDARIES = [4_096, 16_384, 32_768, 65_535, 1_048_576];

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
-import { KVService, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { until } from "../../kit/until.js";
-import { callUnary, connect, prefixRange } from "../../libraries/store-calls.js";
+import type { ClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { KVService, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { until } from "../../kit/until.ts";
+import { callUnary, connect, prefixRange } from "../../libraries/store-calls.ts";
 
 export type Side = "store" | "api";
 export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";

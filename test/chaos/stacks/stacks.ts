@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { KVService } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { messageHead } from "../../../src/lib/wire/grpc/index.js";
-import { bundleOf } from "../../kit/bundle.js";
-import { installClient } from "../../libraries/install.js";
-import { GO, JAVA, PYTHON } from "../../libraries/subjects.js";
-import type { ProxyName } from "./proxies.js";
-import type { Side } from "./server.js";
+import { KVService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { messageHead } from "../../../src/lib/wire/grpc/index.ts";
+import { bundleOf } from "../../kit/bundle.ts";
+import { installClient } from "../../libraries/install.ts";
+import { GO, JAVA, PYTHON } from "../../libraries/subjects.ts";
+import type { ProxyName } from "./proxies.ts";
+import type { Side } from "./server.ts";
 
 /** What a client is to do. Each command that a stack makes of it uses one connection. */
 export interface Job {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { resolve } from "node:path";
-import { type NodeCluster, pod } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
+import { type NodeCluster, pod } from "../../kit/node-cluster.ts";
+import { until } from "../../kit/until.ts";
 
 /** What became of the requests. */
 export interface Said {

@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { NODE, NodeCluster, pod, WEB } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import { ECHO_PORT, echoPod, ended, type Said, service, startClient, WEB_PORT } from "./client.js";
+import { NODE, NodeCluster, pod, WEB } from "../../kit/node-cluster.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import { ECHO_PORT, echoPod, ended, type Said, service, startClient, WEB_PORT } from "./client.ts";
 
 export interface LostNodeOptions {
   /** Requests, each on a connection of its own. */

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { resolve } from "node:path";
-import { httpGateway, httpRoute, installGatewayApi } from "../../kit/gateway-api.js";
-import { type NodeCluster, webService } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
-import { ended, type Said } from "./client.js";
+import { httpGateway, httpRoute, installGatewayApi } from "../../kit/gateway-api.ts";
+import { type NodeCluster, webService } from "../../kit/node-cluster.ts";
+import { until } from "../../kit/until.ts";
+import { ended, type Said } from "./client.ts";
 
 const [INGRESS_PORT, GATEWAY_PORT] = [80, 81];
 export const POSTS_SERVICE = "posts";

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { NodeCluster } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
-import { ECHO_PORT, echoPod, ended, type Said, service, startClient, WEB_PORT } from "./client.js";
-import { BROKEN_FILE, POSTS_PORT, POSTS_SERVER, POSTS_SERVICE, Posts } from "./posts.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { NodeCluster } from "../../kit/node-cluster.ts";
+import { until } from "../../kit/until.ts";
+import { wait } from "../clients.ts";
+import { ECHO_PORT, echoPod, ended, type Said, service, startClient, WEB_PORT } from "./client.ts";
+import { BROKEN_FILE, POSTS_PORT, POSTS_SERVER, POSTS_SERVICE, Posts } from "./posts.ts";
 
 export interface TrafficChaosOptions {
   readonly seed: number;

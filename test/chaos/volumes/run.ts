@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
-import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { TestApi } from "../../kit/api.js";
-import { lastSeen } from "../../kit/until.js";
-import { violation, withFindings } from "../../kit/violation.js";
-import { attackMasters } from "../attack.js";
-import { insist } from "../loops/workload.js";
-import { VolumesWitness } from "./witness.js";
-import { makeVolumes, VolumesWorkload } from "./workload.js";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { lastSeen } from "../../kit/until.ts";
+import { violation, withFindings } from "../../kit/violation.ts";
+import { attackMasters } from "../attack.ts";
+import { insist } from "../loops/workload.ts";
+import { VolumesWitness } from "./witness.ts";
+import { makeVolumes, VolumesWorkload } from "./workload.ts";
 
 export interface VolumesChaosOptions {
   readonly seed: number;

@@ -1,6 +1,6 @@
-import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import { Informer, type InformerFactoryOptions, keyOf } from "../../../src/kube/client/index.js";
-import { NAMESPACE } from "../loops/workload.js";
+import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import { Informer, type InformerFactoryOptions, keyOf } from "../../../src/kube/client/index.ts";
+import { NAMESPACE } from "../loops/workload.ts";
 
 const LOOK_MS = 100;
 export const HOST = "kubernetes.io/hostname";

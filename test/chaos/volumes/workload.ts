@@ -1,9 +1,9 @@
-import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../../src/kube/client/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import { wait } from "../clients.js";
-import { insist, NAMESPACE } from "../loops/workload.js";
-import { HOST } from "./witness.js";
+import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../../src/kube/client/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { wait } from "../clients.ts";
+import { insist, NAMESPACE } from "../loops/workload.ts";
+import { HOST } from "./witness.ts";
 
 const CLASS = "local";
 const ACCESS = ["ReadWriteOnce"] as const;

@@ -1,7 +1,7 @@
 import http2 from "node:http2";
 import { request } from "node:https";
 import { KubeConfig, Watch } from "@kubernetes/client-node";
-import type { HttpsOptions } from "../../../src/kube/client/index.js";
+import type { HttpsOptions } from "../../../src/kube/client/index.ts";
 
 export interface Event {
   readonly type: string;

@@ -1,7 +1,7 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import { wait } from "../clients.js";
-import type { ClientKind, Event, watchClients } from "./clients.js";
-import { Listener, type Scope } from "./story.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { wait } from "../clients.ts";
+import type { ClientKind, Event, watchClients } from "./clients.ts";
+import { Listener, type Scope } from "./story.ts";
 
 /** Goes elsewhere by itself after so many events at most: it must not matter who is asked. */
 const EVENTS_BEFORE_HOP_MAX = 200;

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
 import {
   type ApiObject,
   httpsTransport,
@@ -9,18 +9,18 @@ import {
   type ResourceClient,
   RestClient,
   readKubeconfig,
-} from "../../../src/kube/client/index.js";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { violation, withFindings } from "../../kit/violation.js";
-import { type ApiFault, attackMasters } from "../attack.js";
-import { wait } from "../clients.js";
-import { insist, NAMESPACE, THINGS, THINGS_DEFINITION } from "../loops/workload.js";
-import { CLIENT_KINDS, watchClients } from "./clients.js";
-import { Follower } from "./follower.js";
-import { nameOf, SCOPES, STEPS_MAX, shiftOf } from "./story.js";
+} from "../../../src/kube/client/index.ts";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { violation, withFindings } from "../../kit/violation.ts";
+import { type ApiFault, attackMasters } from "../attack.ts";
+import { wait } from "../clients.ts";
+import { insist, NAMESPACE, THINGS, THINGS_DEFINITION } from "../loops/workload.ts";
+import { CLIENT_KINDS, watchClients } from "./clients.ts";
+import { Follower } from "./follower.ts";
+import { nameOf, SCOPES, STEPS_MAX, shiftOf } from "./story.ts";
 
 export interface WatchesChaosOptions {
   readonly seed: number;

@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../../src/kube/meta/index.js";
-import { answering, requestOf } from "../../control-plane/apiserver/admission/webhooks/kit.js";
-import { type Asked, serveWebhook, type TestWebhook } from "../../kit/webhook.js";
+import type { JsonObject } from "../../../src/kube/meta/index.ts";
+import { answering, requestOf } from "../../control-plane/apiserver/admission/webhooks/kit.ts";
+import { type Asked, serveWebhook, type TestWebhook } from "../../kit/webhook.ts";
 
 export type Data = Readonly<Record<string, string>>;
 

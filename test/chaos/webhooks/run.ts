@@ -1,10 +1,10 @@
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { type Answer, TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { violation, withFindings } from "../../kit/violation.js";
-import { type ApiFault, attackMasters } from "../attack.js";
-import { wait } from "../clients.js";
-import { configurationOf, type Data, isRefused, isRefusedLater, isSlow, NAMESPACE, serveGuard } from "./guard.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { type Answer, TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { violation, withFindings } from "../../kit/violation.ts";
+import { type ApiFault, attackMasters } from "../attack.ts";
+import { wait } from "../clients.ts";
+import { configurationOf, type Data, isRefused, isRefusedLater, isSlow, NAMESPACE, serveGuard } from "./guard.ts";
 
 export interface WebhooksChaosOptions {
   readonly seed: number;

@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, connect, constants } from "node:http2";
 import { Agent, request } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
-import type { Reply, Sent } from "../../sim/writes/client.js";
+import type { Reply, Sent } from "../../sim/writes/client.ts";
 
 const PROBE_MS_MAX = 30_000;
 const headersOf = ({ headers }: Sent) => ({ "content-type": "application/json", ...headers });

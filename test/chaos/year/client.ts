@@ -2,15 +2,15 @@
 // running master's data directory. Credentials are reloaded from there, as if an administrator handed out new ones.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readClusterFile } from "../../../src/cluster/directory/index.js";
-import { kubeconfigPath } from "../../../src/cluster/pki/index.js";
-import { ApiServers, httpsTransport, isAlreadyExists, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
-import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { tlsFor } from "../../../src/operations/store-tls/client-tls.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { type ClientKind, CONFIG_MAPS, STORE_PREFIX } from "./clients.js";
+import { readClusterFile } from "../../../src/cluster/directory/index.ts";
+import { kubeconfigPath } from "../../../src/cluster/pki/index.ts";
+import { ApiServers, httpsTransport, isAlreadyExists, RestClient, readKubeconfig } from "../../../src/kube/client/index.ts";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { tlsFor } from "../../../src/operations/store-tls/client-tls.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { type ClientKind, CONFIG_MAPS, STORE_PREFIX } from "./clients.ts";
 
 const BEAT_MS = 100;
 /** Clients that connect for each request pause longer, since handshakes cost CPU. This can only lengthen the measured waits. */

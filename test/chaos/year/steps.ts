@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import * as CLUSTER_LIMITS from "../../../src/cluster/limits/index.js";
-import { type Fleet, joinLines } from "../../kit/fleet.js";
-import { until } from "../../kit/until.js";
-import type { Recovery } from "./clients.js";
+import * as CLUSTER_LIMITS from "../../../src/cluster/limits/index.ts";
+import { type Fleet, joinLines } from "../../kit/fleet.ts";
+import { until } from "../../kit/until.ts";
+import type { Recovery } from "./clients.ts";
 
 export interface Year {
   readonly fleet: Fleet;

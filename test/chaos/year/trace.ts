@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import type { Fleet } from "../../kit/fleet.js";
-import { type ClientKind, type Gap, lengthOf } from "./clients.js";
+import type { Fleet } from "../../kit/fleet.ts";
+import { type ClientKind, type Gap, lengthOf } from "./clients.ts";
 
 const PRESSURE = "/proc/pressure/cpu";
 const SAMPLE_MS = 250;

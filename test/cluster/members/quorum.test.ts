@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ClusterMember, MasterStatus } from "../../../src/cluster/control/index.js";
-import type { MemberView } from "../../../src/cluster/members/index.js";
-import { computeQuorum } from "../../../src/cluster/members/index.js";
+import type { ClusterMember, MasterStatus } from "../../../src/cluster/control/index.ts";
+import type { MemberView } from "../../../src/cluster/members/index.ts";
+import { computeQuorum } from "../../../src/cluster/members/index.ts";
 
 const member = (name: string, isLearner = false): ClusterMember => ({ name, peerUrls: [`http://${name}`], clientUrls: [], isLearner });
 interface Row {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decideRemoval, keepsQuorum, type MemberHealth } from "../../../src/cluster/membership/index.js";
+import { decideRemoval, keepsQuorum, type MemberHealth } from "../../../src/cluster/membership/index.ts";
 
 /** Each letter is a member: V and L are a healthy voter and learner, and v and l unhealthy ones. They are named m1, m2 and so on. */
 const membersOf = (letters: string): readonly MemberHealth[] =>

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { FLAGS, type FlagDefinition, helpText, parseFlags, SECURITY_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.js";
-import { checkGatesAndApis } from "../../../src/compat/kube-apiserver/runtime-config.js";
-import { readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.js";
+import { FLAGS, type FlagDefinition, helpText, parseFlags, SECURITY_GATES, splitCsv } from "../../../src/compat/apiserver-flags/index.ts";
+import { checkGatesAndApis } from "../../../src/compat/kube-apiserver/runtime-config.ts";
+import { readNodePortRange, readServiceCidrs } from "../../../src/compat/kube-apiserver/serving.ts";
 
 const SAMPLES = { bool: "true", string: "x", int: "7", float: "0.5", duration: "1m30s", ip: "127.0.0.1", strings: "a,b", stringArray: "a" };
 const ROWS = Object.entries<FlagDefinition>(FLAGS);

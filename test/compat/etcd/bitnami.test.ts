@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkBitnamiSetup, readRootPassword } from "../../../src/compat/etcd/bitnami.js";
-import { type Env, etcdSettings } from "../../../src/compat/etcd/flags.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import type { OperationError } from "../../../src/operations/base/index.js";
-import { folderFor } from "../../kit/folder.js";
+import { checkBitnamiSetup, readRootPassword } from "../../../src/compat/etcd/bitnami.ts";
+import { type Env, etcdSettings } from "../../../src/compat/etcd/flags.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import type { OperationError } from "../../../src/operations/base/index.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 const OPEN = { ALLOW_NONE_AUTHENTICATION: "yes" };
 const EXPLICIT = { ETCD_DATA_DIR: "/bitnami/etcd/data", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" };

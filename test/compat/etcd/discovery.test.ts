@@ -3,10 +3,10 @@ import { getServers, setServers } from "node:dns/promises";
 import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { clientEndpoints } from "../../../src/compat/etcd/client-records.js";
-import { discoverCluster } from "../../../src/compat/etcd/discovery.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { readQuery, writeAnswer } from "../../../src/networking/dns/message/index.js";
+import { clientEndpoints } from "../../../src/compat/etcd/client-records.ts";
+import { discoverCluster } from "../../../src/compat/etcd/discovery.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { readQuery, writeAnswer } from "../../../src/networking/dns/message/index.ts";
 
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 /** Names, and where their services are. */

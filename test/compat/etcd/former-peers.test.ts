@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { waitForFormerPeers } from "../../../src/compat/etcd/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
+import { waitForFormerPeers } from "../../../src/compat/etcd/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
 
 // Real members race the clock, so they are played in `integration/etcd-starts` and `chaos -- procedures`. This table has the decision alone.
 

@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { logFile, rotationOf } from "../../../src/compat/etcd/log-files.js";
+import { logFile, rotationOf } from "../../../src/compat/etcd/log-files.ts";
 
 let root: string;
 beforeEach(() => {

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { etcdSettings, inUsersFormat, prepareMember, readConfigFile, storeFlags } from "../../../src/compat/etcd/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { OperationError } from "../../../src/operations/base/index.js";
+import { etcdSettings, inUsersFormat, prepareMember, readConfigFile, storeFlags } from "../../../src/compat/etcd/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { OperationError } from "../../../src/operations/base/index.ts";
 
 interface Input {
   readonly flags?: string;

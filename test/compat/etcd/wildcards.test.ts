@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { etcdSettings, prepareMember } from "../../../src/compat/etcd/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { TRIMAST } from "../../chaos/accidents/run.js";
-import { Site } from "../../chaos/accidents/site.js";
-import { clusterFlag } from "../../kit/etcd-member.js";
-import { folderFor } from "../../kit/folder.js";
-import { missingIpv6, missingLinux } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { freePorts } from "../../kit/ports.js";
+import { etcdSettings, prepareMember } from "../../../src/compat/etcd/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { TRIMAST } from "../../chaos/accidents/run.ts";
+import { Site } from "../../chaos/accidents/site.ts";
+import { clusterFlag } from "../../kit/etcd-member.ts";
+import { folderFor } from "../../kit/folder.ts";
+import { missingIpv6, missingLinux } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { freePorts } from "../../kit/ports.ts";
 
 const dataDir = folderFor("trimast-wildcards-");
 const SERVER_TLS = "--cert-file=c --key-file=k";

@@ -1,10 +1,10 @@
 import { expect } from "vitest";
-import { fromLatin1, latin1, leaseId, memberId, NO_LEASE, NO_MEMBER } from "../../../src/lib/base/index.js";
-import { type CallContext, EtcdError, type PermissionType } from "../../../src/store/etcd/api/index.js";
-import { until } from "../../kit/until.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { refused, type Subject } from "./subject.js";
-import { Watching } from "./watching.js";
+import { fromLatin1, latin1, leaseId, memberId, NO_LEASE, NO_MEMBER } from "../../../src/lib/base/index.ts";
+import { type CallContext, EtcdError, type PermissionType } from "../../../src/store/etcd/api/index.ts";
+import { until } from "../../kit/until.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { refused, type Subject } from "./subject.ts";
+import { Watching } from "./watching.ts";
 
 /** A store with auth on: root, and whoever the case brings in. Off and empty again afterwards, whatever happened. */
 class Guarded {

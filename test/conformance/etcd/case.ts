@@ -1,4 +1,4 @@
-import type { Subject } from "./subject.js";
+import type { Subject } from "./subject.ts";
 
 /** What a store under test can do beyond plain keys: the model has neither a clock nor members. */
 export type Ability = "time" | "cluster" | "maintenance" | "limits" | "headers";

@@ -1,10 +1,10 @@
 import { expect } from "vitest";
-import { type MemberId, memberId } from "../../../src/lib/base/index.js";
-import { EtcdError } from "../../../src/store/etcd/api/index.js";
-import { RemoteError } from "../../../src/store/etcd/rpc/client/index.js";
-import { until } from "../../kit/until.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, refused, type Subject } from "./subject.js";
+import { type MemberId, memberId } from "../../../src/lib/base/index.ts";
+import { EtcdError } from "../../../src/store/etcd/api/index.ts";
+import { RemoteError } from "../../../src/store/etcd/rpc/client/index.ts";
+import { until } from "../../kit/until.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, refused, type Subject } from "./subject.ts";
 
 const NOBODY = memberId(0xdeadbeefn);
 /** Nobody listens there, and no member has the same: the learners of these cases never come up. Below the ports that the system gives

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { type EtcdCase, sentence } from "./case.js";
-import { refused, type Subject } from "./subject.js";
+import { type EtcdCase, sentence } from "./case.ts";
+import { refused, type Subject } from "./subject.ts";
 
 /** a=1 a=2 a=3, compacted at the second; gives the revisions. */
 async function compacted(s: Subject): Promise<readonly [number, number, number]> {

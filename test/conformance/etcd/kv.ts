@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { fromLatin1, latin1, leaseId } from "../../../src/lib/base/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, refused, type Subject } from "./subject.js";
+import { fromLatin1, latin1, leaseId } from "../../../src/lib/base/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, refused, type Subject } from "./subject.ts";
 
 const only = async (s: Subject, key: string) => present((await s.get(key)).kvs[0]);
 

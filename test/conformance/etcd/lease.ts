@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { leaseId } from "../../../src/lib/base/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, refused, type Subject } from "./subject.js";
+import { leaseId } from "../../../src/lib/base/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, refused, type Subject } from "./subject.ts";
 
 /** A lease id of this case's own, so that cases share a store. */
 const ownId = (s: Subject, salt: number): bigint => {

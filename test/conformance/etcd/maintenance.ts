@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { expect } from "vitest";
-import { memberId, NO_MEMBER } from "../../../src/lib/base/index.js";
-import { type AlarmKind, EtcdError } from "../../../src/store/etcd/api/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, refused, type Subject } from "./subject.js";
+import { memberId, NO_MEMBER } from "../../../src/lib/base/index.ts";
+import { type AlarmKind, EtcdError } from "../../../src/store/etcd/api/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, refused, type Subject } from "./subject.ts";
 
 const maintained = (title: string, run: (s: Subject) => Promise<void>, since?: string): EtcdCase =>
   sentence(title, run, { needs: ["maintenance"], ...(since === undefined ? {} : { since }) });

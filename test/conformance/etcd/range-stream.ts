@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import type { RangeRequest } from "../../../src/store/etcd/api/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { refused, type Subject } from "./subject.js";
+import type { RangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { refused, type Subject } from "./subject.ts";
 
 async function chunks(s: Subject, key: string, rangeEnd = "", more: Partial<RangeRequest> = {}) {
   const all = [];

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import type { RangeRequest, SortTarget } from "../../../src/store/etcd/api/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, refused, type Subject } from "./subject.js";
+import type { RangeRequest, SortTarget } from "../../../src/store/etcd/api/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, refused, type Subject } from "./subject.ts";
 
 /** a..e with values, versions and revisions that sort differently: value e..a, versions 1 3 1 2 1. */
 async function sortable(s: Subject): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { type Bytes, fromLatin1, type LeaseId, latin1, leaseId } from "../../../src/lib/base/index.js";
+import { type Bytes, fromLatin1, type LeaseId, latin1, leaseId } from "../../../src/lib/base/index.ts";
 import {
   type Compare,
   type CompareResult,
@@ -16,8 +16,8 @@ import {
   type RequestOp,
   rangeRequest,
   type TxnRequest,
-} from "../../../src/store/etcd/api/index.js";
-import { Watching } from "./watching.js";
+} from "../../../src/store/etcd/api/index.ts";
+import { Watching } from "./watching.ts";
 
 export interface Store {
   readonly api: EtcdApi;

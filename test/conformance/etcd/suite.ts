@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { underOneLeader } from "../../kit/leaders.js";
-import { AUTH_CASES } from "./auth.js";
-import { type Ability, compareVersions, type EtcdCase } from "./case.js";
-import { CLUSTER_CASES } from "./cluster.js";
-import { COMPACTION_CASES } from "./compaction.js";
-import { KV_CASES } from "./kv.js";
-import { LEASE_CASES } from "./lease.js";
-import { MAINTENANCE_CASES } from "./maintenance.js";
-import { RANGE_CASES } from "./range.js";
-import { RANGE_STREAM_CASES } from "./range-stream.js";
-import { type Store, Subject } from "./subject.js";
-import { TXN_CASES } from "./txn.js";
-import { WATCH_CASES } from "./watch.js";
+import { underOneLeader } from "../../kit/leaders.ts";
+import { AUTH_CASES } from "./auth.ts";
+import { type Ability, compareVersions, type EtcdCase } from "./case.ts";
+import { CLUSTER_CASES } from "./cluster.ts";
+import { COMPACTION_CASES } from "./compaction.ts";
+import { KV_CASES } from "./kv.ts";
+import { LEASE_CASES } from "./lease.ts";
+import { MAINTENANCE_CASES } from "./maintenance.ts";
+import { RANGE_CASES } from "./range.ts";
+import { RANGE_STREAM_CASES } from "./range-stream.ts";
+import { type Store, Subject } from "./subject.ts";
+import { TXN_CASES } from "./txn.ts";
+import { WATCH_CASES } from "./watch.ts";
 
 export const TOPICS: Readonly<Record<string, readonly EtcdCase[]>> = {
   "puts and deletes": KV_CASES,

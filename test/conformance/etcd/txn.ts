@@ -1,8 +1,8 @@
 import { expect } from "vitest";
-import { fromLatin1, leaseId } from "../../../src/lib/base/index.js";
-import type { CompareResult, CompareTarget, OpResult } from "../../../src/store/etcd/api/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, rangeOf, refused, type Subject } from "./subject.js";
+import { fromLatin1, leaseId } from "../../../src/lib/base/index.ts";
+import type { CompareResult, CompareTarget, OpResult } from "../../../src/store/etcd/api/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, rangeOf, refused, type Subject } from "./subject.ts";
 
 const value = (text: string): CompareTarget => ({ kind: "value", value: fromLatin1(text) });
 const holds = async (s: Subject, key: string, result: CompareResult, target: CompareTarget, rangeEnd = ""): Promise<boolean> =>

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { latin1 } from "../../../src/lib/base/index.js";
-import { type EtcdCase, sentence } from "./case.js";
-import { present, type Subject } from "./subject.js";
+import { latin1 } from "../../../src/lib/base/index.ts";
+import { type EtcdCase, sentence } from "./case.ts";
+import { present, type Subject } from "./subject.ts";
 
 const EVENTS: readonly EtcdCase[] = [
   sentence("a watcher is told that it was created, before anything else", async (s) => {

@@ -1,4 +1,4 @@
-import { fromLatin1, latin1 } from "../../../src/lib/base/index.js";
+import { fromLatin1, latin1 } from "../../../src/lib/base/index.ts";
 import type {
   CallContext,
   EtcdApi,
@@ -6,8 +6,8 @@ import type {
   WatchEvent,
   WatchResponse,
   WatchStream,
-} from "../../../src/store/etcd/api/index.js";
-import type { Subject } from "./subject.js";
+} from "../../../src/store/etcd/api/index.ts";
+import type { Subject } from "./subject.ts";
 
 const PATIENCE_MS = 60_000;
 const NO_BYTES = fromLatin1("");

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
-import type { ApiRequest, ApiResponse, RequestInfo } from "../../../src/control-plane/apiserver/chain/index.js";
-import { requestInfo } from "../../../src/control-plane/apiserver/chain/index.js";
-import { utf8Text } from "../../../src/lib/base/index.js";
+import type { ApiRequest, ApiResponse, RequestInfo } from "../../../src/control-plane/apiserver/chain/index.ts";
+import { requestInfo } from "../../../src/control-plane/apiserver/chain/index.ts";
+import { utf8Text } from "../../../src/lib/base/index.ts";
 
 export interface Asked {
   readonly request: ApiRequest;

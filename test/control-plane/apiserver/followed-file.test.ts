@@ -1,10 +1,10 @@
 import { afterEach, expect, test } from "vitest";
-import { FollowedFile } from "../../../src/control-plane/apiserver/index.js";
-import { familiesText } from "../../../src/lib/base/index.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { sumOf } from "../../kit/samples.js";
-import { until } from "../../kit/until.js";
+import { FollowedFile } from "../../../src/control-plane/apiserver/index.ts";
+import { familiesText } from "../../../src/lib/base/index.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { sumOf } from "../../kit/samples.ts";
+import { until } from "../../kit/until.ts";
 
 const LOOK_MS = 2_000;
 const AGAIN_MS = 60_000;

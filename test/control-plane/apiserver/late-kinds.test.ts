@@ -1,9 +1,9 @@
 import { request } from "node:https";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { utf8Text } from "../../../src/lib/base/index.js";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
 
 function get({ trust, ca }: SecureApi, path: string): Promise<{ code: number | undefined; text: string }> {
   const { certPem: cert, keyPem: key } = ca.issue("root", { organizations: ["system:masters"], usages: ["client"] });

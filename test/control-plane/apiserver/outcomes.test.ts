@@ -1,19 +1,19 @@
 // A request takes effect at most once, and its work stops when it ends. The tests inject store and webhook failures at exact points.
 // Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { StepAsideGate } from "../../../src/control-plane/apiserver/step-aside-gate.js";
-import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.js";
-import type { Json, KubeObject } from "../../../src/kube/meta/index.js";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { asUnsent, type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { serveWebhook, type TestWebhook } from "../../kit/webhook.js";
-import { answering, rule } from "./admission/webhooks/kit.js";
-import { answerTo, definition } from "./custom/conversion/converter.js";
+import { StepAsideGate } from "../../../src/control-plane/apiserver/step-aside-gate.ts";
+import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.ts";
+import type { Json, KubeObject } from "../../../src/kube/meta/index.ts";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
+import { asUnsent, type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { serveWebhook, type TestWebhook } from "../../kit/webhook.ts";
+import { answering, rule } from "./admission/webhooks/kit.ts";
+import { answerTo, definition } from "./custom/conversion/converter.ts";
 
 const NS = "/api/v1/namespaces/default";
 const MAPS = `${NS}/configmaps`;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { statusForm } from "../../../src/control-plane/apiserver/status-form.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
+import { statusForm } from "../../../src/control-plane/apiserver/status-form.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
 
 let at: SecureApi;
 beforeAll(async () => {

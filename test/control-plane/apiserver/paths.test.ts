@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { HEALTH_CHECKS, type HealthFacts, healthPaths, isHealthPath } from "../../../src/control-plane/apiserver/health.js";
-import { indexPath, issuerPaths } from "../../../src/control-plane/apiserver/paths.js";
-import type { User } from "../../../src/control-plane/apiserver/resources/index.js";
-import { builtinRows, ResourceTable } from "../../../src/control-plane/apiserver/resources/index.js";
-import { needing } from "../../kit/needs.js";
-import { DATA, MISSING_DATA } from "../../kube/schema/data.js";
-import { answered, asked } from "./asked.js";
+import { HEALTH_CHECKS, type HealthFacts, healthPaths, isHealthPath } from "../../../src/control-plane/apiserver/health.ts";
+import { indexPath, issuerPaths } from "../../../src/control-plane/apiserver/paths.ts";
+import type { User } from "../../../src/control-plane/apiserver/resources/index.ts";
+import { builtinRows, ResourceTable } from "../../../src/control-plane/apiserver/resources/index.ts";
+import { needing } from "../../kit/needs.ts";
+import { DATA, MISSING_DATA } from "../../kube/schema/data.ts";
+import { answered, asked } from "./asked.ts";
 
 const USER: User = { name: "u", uid: "", groups: [], extra: new Map() };
 const FINE: HealthFacts = { isReady: () => true, isStopping: () => false, storeAnswers: () => Promise.resolve(true) };

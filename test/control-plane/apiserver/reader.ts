@@ -1,5 +1,5 @@
-import type { ObjectReader, User } from "../../../src/control-plane/apiserver/resources/index.js";
-import type { KubeObject } from "../../../src/kube/meta/index.js";
+import type { ObjectReader, User } from "../../../src/control-plane/apiserver/resources/index.ts";
+import type { KubeObject } from "../../../src/kube/meta/index.ts";
 
 /** Objects by resource; what was asked is written down. */
 export class TestReader implements ObjectReader {

@@ -1,10 +1,10 @@
 // Tier change: it starts a whole API server.
 import { expect, onTestFinished, test } from "vitest";
-import { systemRequest } from "../../../src/control-plane/apiserver/chain/index.js";
-import { requestWith, userOf } from "../../../src/control-plane/apiserver/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { openSecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { systemRequest } from "../../../src/control-plane/apiserver/chain/index.ts";
+import { requestWith, userOf } from "../../../src/control-plane/apiserver/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 test("an open terminal needs the verb create, although its WebSocket began with a GET", async () => {
   const at = await openSecureApi();

@@ -1,7 +1,7 @@
 import { request } from "node:https";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { StatusError } from "../../../src/kube/meta/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
+import type { StatusError } from "../../../src/kube/meta/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 
 interface Answer {
   readonly code: number | undefined;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.js";
-import { openSecureApi } from "../../kit/secure-api.js";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
 
 const NAMESPACE = "/api/v1/namespaces/default";
 

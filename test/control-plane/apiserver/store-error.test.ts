@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { errorResponse } from "../../../src/control-plane/apiserver/chain/responses.js";
-import { translateStoreError, withUnknownOutcome } from "../../../src/control-plane/apiserver/store-error.js";
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.js";
+import { errorResponse } from "../../../src/control-plane/apiserver/chain/responses.ts";
+import { translateStoreError, withUnknownOutcome } from "../../../src/control-plane/apiserver/store-error.ts";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.ts";
 
 test.each([
   { error: new EtcdError("noLeader"), notStored: [503, "1"], unknown: [500, undefined] },

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { balancerAddresses, findBalancerNodes, ingressAddresses } from "../../../src/control-plane/cloud/addresses/plan.js";
-import type { EndpointSlice, Node, Service } from "../../../src/kube/api/index.js";
-import { ADDONS, ADDONS_KEY, OPEN_PORTS_KEY } from "../../../src/kube/meta/index.js";
+import { balancerAddresses, findBalancerNodes, ingressAddresses } from "../../../src/control-plane/cloud/addresses/plan.ts";
+import type { EndpointSlice, Node, Service } from "../../../src/kube/api/index.ts";
+import { ADDONS, ADDONS_KEY, OPEN_PORTS_KEY } from "../../../src/kube/meta/index.ts";
 
 interface Traits {
   readonly ip?: string;

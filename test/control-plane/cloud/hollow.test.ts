@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { addressFor } from "../../../src/control-plane/cloud/hollow/addresses.js";
-import { startHollowAddresses } from "../../../src/control-plane/cloud/hollow/index.js";
-import { type Ingress, RESOURCES, type Service } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { addressFor } from "../../../src/control-plane/cloud/hollow/addresses.ts";
+import { startHollowAddresses } from "../../../src/control-plane/cloud/hollow/index.ts";
+import { type Ingress, RESOURCES, type Service } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 /** While nothing carries traffic, load balancers and Ingresses have addresses that lead nowhere. */
 

@@ -1,5 +1,5 @@
-import type { CloudProvider, Instance, Route } from "../../../src/control-plane/cloud/types.js";
-import type { LoadBalancerIngress, Node, Service } from "../../../src/kube/api/index.js";
+import type { CloudProvider, Instance, Route } from "../../../src/control-plane/cloud/types.ts";
+import type { LoadBalancerIngress, Node, Service } from "../../../src/kube/api/index.ts";
 
 /** A cloud as a vendor's would be: its machines, balancers and routes are somewhere else and go on without these loops. */
 export class MemoryCloud implements CloudProvider {

@@ -1,15 +1,15 @@
 // A node of ours that starts for a cloud, and the manager of that cloud.
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCloudControllers } from "../../../src/control-plane/cloud/index.js";
-import { isLocalNode } from "../../../src/control-plane/cloud/local/instances.js";
-import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { MemoryCri } from "../../kit/memory-cri.js";
-import { NodeApi } from "../../kit/node-api.js";
-import { until } from "../../kit/until.js";
-import { MemoryCloud } from "./memory-cloud.js";
+import { startCloudControllers } from "../../../src/control-plane/cloud/index.ts";
+import { isLocalNode } from "../../../src/control-plane/cloud/local/instances.ts";
+import { type Node, RESOURCES } from "../../../src/kube/api/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { MemoryCri } from "../../kit/memory-cri.ts";
+import { NodeApi } from "../../kit/node-api.ts";
+import { until } from "../../kit/until.ts";
+import { MemoryCloud } from "./memory-cloud.ts";
 
 const UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized";
 const OUTSIDE = { type: "ExternalIP", address: "198.51.100.10" };

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { isHeld, isLoadBalancerNode, nodeNames, statusPatch, wantsLoadBalancer } from "../../../src/control-plane/cloud/balancing/index.js";
-import { shutdownPatch } from "../../../src/control-plane/cloud/lifecycle/plan.js";
-import { isLocalNode, localInstance } from "../../../src/control-plane/cloud/local/instances.js";
-import { addressPlan, followingLabels, initialPatch, isNew } from "../../../src/control-plane/cloud/nodes/plan.js";
-import { networkCondition, routePlan } from "../../../src/control-plane/cloud/routes/plan.js";
-import type { Node, Service } from "../../../src/kube/api/index.js";
-import { UNINITIALIZED } from "../../../src/kube/meta/index.js";
+import { isHeld, isLoadBalancerNode, nodeNames, statusPatch, wantsLoadBalancer } from "../../../src/control-plane/cloud/balancing/index.ts";
+import { shutdownPatch } from "../../../src/control-plane/cloud/lifecycle/plan.ts";
+import { isLocalNode, localInstance } from "../../../src/control-plane/cloud/local/instances.ts";
+import { addressPlan, followingLabels, initialPatch, isNew } from "../../../src/control-plane/cloud/nodes/plan.ts";
+import { networkCondition, routePlan } from "../../../src/control-plane/cloud/routes/plan.ts";
+import type { Node, Service } from "../../../src/kube/api/index.ts";
+import { UNINITIALIZED } from "../../../src/kube/meta/index.ts";
 
 const node = (more: { readonly metadata?: object; readonly spec?: object; readonly status?: object } = {}): Node =>
   ({ ...more, metadata: { name: "a", uid: "u", resourceVersion: "7", ...more.metadata } }) as unknown as Node;

@@ -1,13 +1,13 @@
 // All four loops over a provider that is not the local one: what they need of a cloud is in the port alone.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCloudControllers } from "../../../src/control-plane/cloud/index.js";
-import type { InstanceFacts } from "../../../src/control-plane/cloud/types.js";
-import type { Node, Service } from "../../../src/kube/api/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { MemoryCloud } from "./memory-cloud.js";
+import { startCloudControllers } from "../../../src/control-plane/cloud/index.ts";
+import type { InstanceFacts } from "../../../src/control-plane/cloud/types.ts";
+import type { Node, Service } from "../../../src/kube/api/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { MemoryCloud } from "./memory-cloud.ts";
 
 interface Event extends ApiObject {
   readonly reason: string;

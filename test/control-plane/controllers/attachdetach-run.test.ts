@@ -1,14 +1,14 @@
 // The loop beside the real API, with a clock that the test sets forward. The test is the driver's attacher.
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { UNMOUNT_MS_MAX } from "../../../src/control-plane/controllers/attachdetach/plan.js";
-import { attachDetachRow } from "../../../src/control-plane/controllers/attachdetach/reconcile.js";
-import type { Node, PersistentVolumeClaim, VolumeAttachment } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { attachmentName } from "../../../src/kube/csi/names/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { OneLoop } from "./one-loop.js";
+import { UNMOUNT_MS_MAX } from "../../../src/control-plane/controllers/attachdetach/plan.ts";
+import { attachDetachRow } from "../../../src/control-plane/controllers/attachdetach/reconcile.ts";
+import type { Node, PersistentVolumeClaim, VolumeAttachment } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { attachmentName } from "../../../src/kube/csi/names/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { OneLoop } from "./one-loop.ts";
 
 const DRIVER = "disks.example.com";
 const UNIQUE = `kubernetes.io/csi/${DRIVER}^h1`;

@@ -9,8 +9,8 @@ import {
   planDetach,
   stateOf,
   UNMOUNT_MS_MAX,
-} from "../../../src/control-plane/controllers/attachdetach/plan.js";
-import type { Node, PersistentVolumeSpec, VolumeAttachment } from "../../../src/kube/api/index.js";
+} from "../../../src/control-plane/controllers/attachdetach/plan.ts";
+import type { Node, PersistentVolumeSpec, VolumeAttachment } from "../../../src/kube/api/index.ts";
 
 type Modes = PersistentVolumeSpec["accessModes"];
 const ONCE: Modes = ["ReadWriteOnce"];

@@ -1,16 +1,16 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { deploymentRow } from "../../../src/control-plane/controllers/deployment/reconcile.js";
-import { type RunningControllers, runControllers } from "../../../src/control-plane/controllers/framework/manager.js";
-import { horizontalPodAutoscalerRow } from "../../../src/control-plane/controllers/horizontalpodautoscaler/reconcile.js";
-import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.js";
-import { replicaSetRow } from "../../../src/control-plane/controllers/replicaset/reconcile.js";
-import { serviceAccountRow } from "../../../src/control-plane/controllers/serviceaccount/reconcile.js";
-import type { HorizontalPodAutoscaler } from "../../../src/kube/api/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { type MetricsQuery, serveAdapter, type Values } from "./metrics-server.js";
+import { deploymentRow } from "../../../src/control-plane/controllers/deployment/reconcile.ts";
+import { type RunningControllers, runControllers } from "../../../src/control-plane/controllers/framework/manager.ts";
+import { horizontalPodAutoscalerRow } from "../../../src/control-plane/controllers/horizontalpodautoscaler/reconcile.ts";
+import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.ts";
+import { replicaSetRow } from "../../../src/control-plane/controllers/replicaset/reconcile.ts";
+import { serviceAccountRow } from "../../../src/control-plane/controllers/serviceaccount/reconcile.ts";
+import type { HorizontalPodAutoscaler } from "../../../src/kube/api/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { type MetricsQuery, serveAdapter, type Values } from "./metrics-server.ts";
 
 const common = { clock: createNodeClock(), random: createNodeRandom(), log: createNodeLog({ level: "error" }) };
 let cluster: TestCluster;

@@ -1,24 +1,24 @@
 import { describe, expect, test } from "vitest";
-import { selectorText } from "../../../src/control-plane/controllers/horizontalpodautoscaler/metrics.js";
-import { normalize, remembered } from "../../../src/control-plane/controllers/horizontalpodautoscaler/normalize.js";
+import { selectorText } from "../../../src/control-plane/controllers/horizontalpodautoscaler/metrics.ts";
+import { normalize, remembered } from "../../../src/control-plane/controllers/horizontalpodautoscaler/normalize.ts";
 import {
   type Measured,
   plan,
   rescaled,
   scaleFailed,
   statusOf,
-} from "../../../src/control-plane/controllers/horizontalpodautoscaler/plan.js";
+} from "../../../src/control-plane/controllers/horizontalpodautoscaler/plan.ts";
 import {
   byAverage,
   byShare,
   byUtilization,
   byValue,
   type Facts,
-} from "../../../src/control-plane/controllers/horizontalpodautoscaler/replicas.js";
-import { type History, NO_HISTORY, type Observed } from "../../../src/control-plane/controllers/horizontalpodautoscaler/types.js";
-import type { Draft, HorizontalPodAutoscaler, HorizontalPodAutoscalerBehavior, Pod } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { NOW, pod, time } from "./objects.js";
+} from "../../../src/control-plane/controllers/horizontalpodautoscaler/replicas.ts";
+import { type History, NO_HISTORY, type Observed } from "../../../src/control-plane/controllers/horizontalpodautoscaler/types.ts";
+import type { Draft, HorizontalPodAutoscaler, HorizontalPodAutoscalerBehavior, Pod } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { NOW, pod, time } from "./objects.ts";
 
 interface P {
   readonly use?: number;

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { podTemplate, type Thing, World, workload } from "./world.js";
+import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { podTemplate, type Thing, World, workload } from "./world.ts";
 
 /** Every wait has a deadline of its own; this one is for all waits of the longest case on the slowest machine. */
 vi.setConfig({ testTimeout: 600_000 });

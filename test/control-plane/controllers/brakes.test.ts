@@ -1,13 +1,13 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, onTestFinished, test } from "vitest";
-import { temporaryPki } from "../../../src/cluster/pki/index.js";
-import type { ResourceClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { startInWorld } from "../../../src/testing/cluster/cluster.js";
-import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.js";
-import { identifiersOf } from "../../../src/testing/cluster/virtual.js";
-import { VirtualTime } from "../../../src/testing/cluster/virtual-time.js";
-import { podTemplate, type Thing, workload } from "./world.js";
+import { temporaryPki } from "../../../src/cluster/pki/index.ts";
+import type { ResourceClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { startInWorld } from "../../../src/testing/cluster/cluster.ts";
+import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.ts";
+import { identifiersOf } from "../../../src/testing/cluster/virtual.ts";
+import { VirtualTime } from "../../../src/testing/cluster/virtual-time.ts";
+import { podTemplate, type Thing, workload } from "./world.ts";
 
 const NAMESPACE = "refusing";
 const MINUTE_MS = 60_000;

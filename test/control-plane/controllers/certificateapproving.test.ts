@@ -1,12 +1,12 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { decideBinding } from "../../../src/control-plane/controllers/certificateapproving/binding.js";
-import { isOpen, permissionsOf, servingApproval } from "../../../src/control-plane/controllers/certificateapproving/plan.js";
-import type { CertificateSigningRequest, Draft, Node, Service } from "../../../src/kube/api/index.js";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { KUBELETS_REQUEST } from "../../kit/certificates.js";
-import { stored } from "../../kit/stored.js";
-import { until } from "../../kit/until.js";
+import { decideBinding } from "../../../src/control-plane/controllers/certificateapproving/binding.ts";
+import { isOpen, permissionsOf, servingApproval } from "../../../src/control-plane/controllers/certificateapproving/plan.ts";
+import type { CertificateSigningRequest, Draft, Node, Service } from "../../../src/kube/api/index.ts";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { KUBELETS_REQUEST } from "../../kit/certificates.ts";
+import { stored } from "../../kit/stored.ts";
+import { until } from "../../kit/until.ts";
 
 const SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 const USAGES = ["digital signature", "client auth"];

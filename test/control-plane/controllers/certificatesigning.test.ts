@@ -1,11 +1,11 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { signerOf } from "../../../src/cluster/pki/index.js";
-import { leftMs, plan, waits } from "../../../src/control-plane/controllers/certificatesigning/plan.js";
-import type { CertificateSigningRequest, Draft } from "../../../src/kube/api/index.js";
-import { makeCa, publicKeyHash } from "../../../src/lib/pki/index.js";
-import { JANES_REQUEST } from "../../kit/certificates.js";
-import { stored } from "../../kit/stored.js";
+import { signerOf } from "../../../src/cluster/pki/index.ts";
+import { leftMs, plan, waits } from "../../../src/control-plane/controllers/certificatesigning/plan.ts";
+import type { CertificateSigningRequest, Draft } from "../../../src/kube/api/index.ts";
+import { makeCa, publicKeyHash } from "../../../src/lib/pki/index.ts";
+import { JANES_REQUEST } from "../../kit/certificates.ts";
+import { stored } from "../../kit/stored.ts";
 
 const NOW = Date.parse("2026-01-02T00:00:00Z");
 const HOUR = 3_600_000;

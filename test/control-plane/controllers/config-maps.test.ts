@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { until } from "../../kit/until.js";
-import { World } from "./world.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { until } from "../../kit/until.ts";
+import { World } from "./world.ts";
 
 let world: World;
 beforeAll(async () => {

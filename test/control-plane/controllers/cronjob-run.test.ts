@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.js";
-import { ttlAfterFinishedRow } from "../../../src/control-plane/controllers/ttlafterfinished/reconcile.js";
-import type { CronJob, Job } from "../../../src/kube/api/index.js";
-import { timeText } from "../../../src/kube/client/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { OneLoop } from "./one-loop.js";
+import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.ts";
+import { ttlAfterFinishedRow } from "../../../src/control-plane/controllers/ttlafterfinished/reconcile.ts";
+import type { CronJob, Job } from "../../../src/kube/api/index.ts";
+import { timeText } from "../../../src/kube/client/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { OneLoop } from "./one-loop.ts";
 
 const HOUR_MS = 3_600_000;
 let cluster: TestCluster;

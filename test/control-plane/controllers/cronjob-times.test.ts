@@ -2,10 +2,10 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { expect } from "vitest";
-import { plan } from "../../../src/control-plane/controllers/cronjob/plan.js";
-import type { CronJob } from "../../../src/kube/api/index.js";
-import { property } from "../../kit/property.js";
-import { stored } from "../../kit/stored.js";
+import { plan } from "../../../src/control-plane/controllers/cronjob/plan.ts";
+import type { CronJob } from "../../../src/kube/api/index.ts";
+import { property } from "../../kit/property.ts";
+import { stored } from "../../kit/stored.ts";
 
 const [SECOND, MINUTE, HALF_HOUR, HOUR, DAY] = [1_000, 60_000, 1_800_000, 3_600_000, 86_400_000];
 

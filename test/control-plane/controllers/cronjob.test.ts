@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Plan, plan } from "../../../src/control-plane/controllers/cronjob/plan.js";
-import { nextTime, parseSchedule } from "../../../src/control-plane/controllers/cronjob/schedule.js";
-import type { CronJob, Draft, Job } from "../../../src/kube/api/index.js";
-import type { CronSchedule } from "../../../src/kube/meta/index.js";
-import { stored } from "../../kit/stored.js";
+import { type Plan, plan } from "../../../src/control-plane/controllers/cronjob/plan.ts";
+import { nextTime, parseSchedule } from "../../../src/control-plane/controllers/cronjob/schedule.ts";
+import type { CronJob, Draft, Job } from "../../../src/kube/api/index.ts";
+import type { CronSchedule } from "../../../src/kube/meta/index.ts";
+import { stored } from "../../kit/stored.ts";
 
 const ms = (text: string): number => Date.parse(text);
 const iso = (at: number | undefined): string | undefined =>

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { nodeOfPod, placementOf, templateFor } from "../../../src/control-plane/controllers/daemonset/placement.js";
-import { type Observed, plan, planUpdate, statusOf } from "../../../src/control-plane/controllers/daemonset/plan.js";
-import type { DaemonSet, Node, Pod, Taint } from "../../../src/kube/api/index.js";
-import { tolerates } from "../../../src/kube/meta/index.js";
-import { stored } from "../../kit/stored.js";
-import { NOW, type PodGiven, pod } from "./objects.js";
+import { nodeOfPod, placementOf, templateFor } from "../../../src/control-plane/controllers/daemonset/placement.ts";
+import { type Observed, plan, planUpdate, statusOf } from "../../../src/control-plane/controllers/daemonset/plan.ts";
+import type { DaemonSet, Node, Pod, Taint } from "../../../src/kube/api/index.ts";
+import { tolerates } from "../../../src/kube/meta/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { NOW, type PodGiven, pod } from "./objects.ts";
 
 const set = (spec: object = {}, rolling: object = { maxUnavailable: 1 }): DaemonSet =>
   stored<DaemonSet>({

@@ -1,8 +1,8 @@
 // A client deletes objects that the control plane keeps writing.
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
-import { RESOURCES, startCluster, type TestCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.ts";
+import { RESOURCES, startCluster, type TestCluster, type VirtualCluster } from "../../../src/testing/cluster/index.ts";
 
 let cluster: VirtualCluster;
 beforeAll(async () => {

@@ -8,8 +8,8 @@ import {
   resource,
   startCluster,
   type VirtualCluster,
-} from "../../../src/testing/cluster/index.js";
-import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.js";
+} from "../../../src/testing/cluster/index.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.ts";
 
 /** Of the cluster's own time: a range of services stays for ten seconds, an empty namespace for five. */
 const WITHIN = "1m";

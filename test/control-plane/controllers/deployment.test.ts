@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { maxSurge, maxUnavailable } from "../../../src/control-plane/controllers/deployment/arithmetic.js";
-import { type Action, type Plan, plan } from "../../../src/control-plane/controllers/deployment/plan.js";
-import type { Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.js";
-import { type DeploymentGiven, deployment, NOW, pod, set, time } from "./objects.js";
+import { maxSurge, maxUnavailable } from "../../../src/control-plane/controllers/deployment/arithmetic.ts";
+import { type Action, type Plan, plan } from "../../../src/control-plane/controllers/deployment/plan.ts";
+import type { Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.ts";
+import { type DeploymentGiven, deployment, NOW, pod, set, time } from "./objects.ts";
 
 const planned = (d: Deployment, sets: readonly ReplicaSet[], pods: ReadonlyMap<string, readonly Pod[]> = new Map()): Plan =>
   plan({ deployment: d, sets, pods, nowMs: NOW });

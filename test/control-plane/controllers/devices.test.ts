@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Pod, ResourceClaim } from "../../../src/kube/api/index.js";
-import { RESOURCES } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { World } from "./world.js";
+import type { Pod, ResourceClaim } from "../../../src/kube/api/index.ts";
+import { RESOURCES } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { World } from "./world.ts";
 
 /** Devices that drivers prepare, devices as extended resources, and shares of devices: scheduler and controllers together. */
 

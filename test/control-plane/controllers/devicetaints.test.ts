@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { claimsOf, leavesAtMs } from "../../../src/control-plane/controllers/devicetainteviction/plan.js";
-import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../src/kube/api/index.js";
+import { claimsOf, leavesAtMs } from "../../../src/control-plane/controllers/devicetainteviction/plan.ts";
+import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../src/kube/api/index.ts";
 
 const ADDED = "2026-01-01T00:00:00Z";
 const ADDED_MS = Date.parse(ADDED);

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, resource } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { podTemplate, type Thing, World, workload } from "./world.js";
+import { RESOURCES, resource } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { podTemplate, type Thing, World, workload } from "./world.ts";
 
 /** Budgets over pods of every kind, and announced disruptions that came to nothing. */
 

@@ -1,7 +1,7 @@
 // The garbage collector while its dependents, or the versions of their kind, change.
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { ResourceClient } from "../../../src/kube/client/resource-client.js";
-import { type ApiObject, RESOURCES, resource, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
+import { ResourceClient } from "../../../src/kube/client/resource-client.ts";
+import { type ApiObject, RESOURCES, resource, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.ts";
 
 let cluster: VirtualCluster;
 beforeAll(async () => {

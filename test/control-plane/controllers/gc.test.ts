@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Node, OwnerGraph } from "../../../src/control-plane/controllers/gc/graph.js";
-import { type OwnerState, plan } from "../../../src/control-plane/controllers/gc/plan.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { set } from "./objects.js";
+import { type Node, OwnerGraph } from "../../../src/control-plane/controllers/gc/graph.ts";
+import { type OwnerState, plan } from "../../../src/control-plane/controllers/gc/plan.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { set } from "./objects.ts";
 
 const node = (uid: string, more: Partial<Node> = {}): Node =>
   stored<Node>({

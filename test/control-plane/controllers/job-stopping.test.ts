@@ -1,11 +1,11 @@
 // The controller of a Job stops pods while its cache lacks the last change of one pod.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { jobRow } from "../../../src/control-plane/controllers/job/reconcile.js";
-import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.js";
-import { type Job, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { Cache } from "./decisions/scripted.js";
+import { jobRow } from "../../../src/control-plane/controllers/job/reconcile.ts";
+import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.ts";
+import { type Job, type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { Cache } from "./decisions/scripted.ts";
 
 let api: SecureApi;
 beforeAll(async () => {

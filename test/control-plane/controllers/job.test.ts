@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { formatIndexes, parseIndexes } from "../../../src/control-plane/controllers/job/indexes.js";
-import { type Plan, plan } from "../../../src/control-plane/controllers/job/plan.js";
-import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.js";
-import type { Draft, Job, Pod } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { NOW, type PodGiven, pod, time } from "./objects.js";
+import { formatIndexes, parseIndexes } from "../../../src/control-plane/controllers/job/indexes.ts";
+import { type Plan, plan } from "../../../src/control-plane/controllers/job/plan.ts";
+import { TRACKING } from "../../../src/control-plane/controllers/job/tracking.ts";
+import type { Draft, Job, Pod } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { NOW, type PodGiven, pod, time } from "./objects.ts";
 
 const job = (spec: Draft<Job["spec"]> = {}, status: Draft<Job["status"]> = { startTime: time(60), uncountedTerminatedPods: {} }): Job =>
   stored<Job>({

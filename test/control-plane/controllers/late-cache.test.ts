@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { endpointsRow } from "../../../src/control-plane/controllers/endpoints/reconcile.js";
-import { resourceClaimRow } from "../../../src/control-plane/controllers/resourceclaim/reconcile.js";
-import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
-import type { PersistentVolumeClaim, ResourceClaim } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { OneLoop } from "./one-loop.js";
+import { endpointsRow } from "../../../src/control-plane/controllers/endpoints/reconcile.ts";
+import { resourceClaimRow } from "../../../src/control-plane/controllers/resourceclaim/reconcile.ts";
+import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.ts";
+import type { PersistentVolumeClaim, ResourceClaim } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { OneLoop } from "./one-loop.ts";
 
 // Nothing is given up because a cache does not show its user yet.
 

@@ -1,8 +1,8 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { type ApiObject, RESOURCES, type RestClient, resource } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { type ApiObject, RESOURCES, type RestClient, resource } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);
 type ApiService = ApiObject & { readonly status?: { readonly conditions?: readonly { readonly status: string }[] } };

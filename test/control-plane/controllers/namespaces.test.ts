@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { conditions } from "../../../src/control-plane/controllers/namespace/plan.js";
-import { plan as planRootCa } from "../../../src/control-plane/controllers/rootca/plan.js";
-import { plan as planAccounts } from "../../../src/control-plane/controllers/serviceaccount/plan.js";
-import type { Namespace } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { NOW } from "./objects.js";
+import { conditions } from "../../../src/control-plane/controllers/namespace/plan.ts";
+import { plan as planRootCa } from "../../../src/control-plane/controllers/rootca/plan.ts";
+import { plan as planAccounts } from "../../../src/control-plane/controllers/serviceaccount/plan.ts";
+import type { Namespace } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { NOW } from "./objects.ts";
 
 const namespace = (phase: Namespace["status"]["phase"]): Namespace =>
   stored<Namespace>({

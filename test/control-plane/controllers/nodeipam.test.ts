@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PodRanges, rangeOf, secondRangeOf } from "../../../src/control-plane/controllers/nodeipam/plan.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { ApiObject } from "../../../src/kube/client/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { PodRanges, rangeOf, secondRangeOf } from "../../../src/control-plane/controllers/nodeipam/plan.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { ApiObject } from "../../../src/kube/client/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 describe("ranges of addresses", () => {
   test("begin where kubeadm's do, and go on behind its 256", () => {

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { staleInMs } from "../../../src/control-plane/controllers/disruption/stale.js";
-import { evictionRate, heartbeatFactor, zoneOf } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
-import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.js";
-import type { Lease, Node, Pod } from "../../../src/kube/api/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { stored } from "../../kit/stored.js";
-import { OneLoop } from "./one-loop.js";
+import { staleInMs } from "../../../src/control-plane/controllers/disruption/stale.ts";
+import { evictionRate, heartbeatFactor, zoneOf } from "../../../src/control-plane/controllers/nodelifecycle/plan.ts";
+import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.ts";
+import type { Lease, Node, Pod } from "../../../src/kube/api/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { OneLoop } from "./one-loop.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {

@@ -1,5 +1,5 @@
-import type { Deployment, Draft, Pod, ReplicaSet } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
+import type { Deployment, Draft, Pod, ReplicaSet } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
 
 /** Objects of tests: only what is said differs from a plain one. */
 const T0 = "2026-01-01T00:00:00Z";

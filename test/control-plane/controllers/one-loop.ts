@@ -3,10 +3,10 @@ import type {
   ControllerDefinition,
   Enqueue,
   RunningController,
-} from "../../../src/control-plane/controllers/framework/types.js";
-import { type ApiObject, Informer, type Resource, type RestClient } from "../../../src/kube/client/index.js";
-import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+} from "../../../src/control-plane/controllers/framework/types.ts";
+import { type ApiObject, Informer, type Resource, type RestClient } from "../../../src/kube/client/index.ts";
+import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 const log = createNodeLog({ level: "error" });
 

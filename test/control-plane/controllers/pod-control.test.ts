@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.js";
-import { POD_WRITES_MAX, RETRY_MS_MAX } from "../../../src/control-plane/controllers/framework/limits.js";
-import type { ControllerContext } from "../../../src/control-plane/controllers/framework/types.js";
-import { PodControl } from "../../../src/control-plane/controllers/shared/pod-control.js";
-import { TerminatingBrake } from "../../../src/control-plane/controllers/shared/terminating.js";
-import type { PodTemplateSpec } from "../../../src/kube/api/index.js";
-import { conflict, failure, notFound } from "../../../src/kube/meta/index.js";
-import { stored } from "../../kit/stored.js";
-import { pod, time } from "./objects.js";
+import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.ts";
+import { POD_WRITES_MAX, RETRY_MS_MAX } from "../../../src/control-plane/controllers/framework/limits.ts";
+import type { ControllerContext } from "../../../src/control-plane/controllers/framework/types.ts";
+import { PodControl } from "../../../src/control-plane/controllers/shared/pod-control.ts";
+import { TerminatingBrake } from "../../../src/control-plane/controllers/shared/terminating.ts";
+import type { PodTemplateSpec } from "../../../src/kube/api/index.ts";
+import { conflict, failure, notFound } from "../../../src/kube/meta/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { pod, time } from "./objects.ts";
 
 const KEY = "ns/rs";
 const OWNER = {

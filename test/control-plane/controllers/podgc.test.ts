@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { plan } from "../../../src/control-plane/controllers/podgc/plan.js";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { pod } from "./objects.js";
+import { plan } from "../../../src/control-plane/controllers/podgc/plan.ts";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { pod } from "./objects.ts";
 
 test("of too many finished pods the evicted ones go first, then the oldest", () => {
   const over = (name: string, ageSeconds: number, reason?: string): Pod => {

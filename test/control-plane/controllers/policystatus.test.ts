@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { isDue, resourcesOf } from "../../../src/control-plane/controllers/validatingadmissionpolicystatus/plan.js";
-import type { ValidatingAdmissionPolicy } from "../../../src/kube/api/index.js";
+import { isDue, resourcesOf } from "../../../src/control-plane/controllers/validatingadmissionpolicystatus/plan.ts";
+import type { ValidatingAdmissionPolicy } from "../../../src/kube/api/index.ts";
 
 const policy = (resourceRules: readonly object[], status?: object): ValidatingAdmissionPolicy =>
   ({

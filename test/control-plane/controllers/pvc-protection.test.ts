@@ -1,12 +1,12 @@
 // The controller lists pods from the server before it releases a PVC. These tests cover when one list may serve several PVCs.
 import { expect, test } from "vitest";
-import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
-import { CLAIM_FINALIZER } from "../../../src/control-plane/controllers/volumeprotection/plan.js";
-import type { ApiObject, Resource } from "../../../src/kube/client/index.js";
-import { stored } from "../../kit/stored.js";
-import { violation } from "../../kit/violation.js";
-import { Cache } from "./decisions/scripted.js";
-import { time } from "./objects.js";
+import { pvcProtectionController } from "../../../src/control-plane/controllers/volumeprotection/claims.ts";
+import { CLAIM_FINALIZER } from "../../../src/control-plane/controllers/volumeprotection/plan.ts";
+import type { ApiObject, Resource } from "../../../src/kube/client/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { violation } from "../../kit/violation.ts";
+import { Cache } from "./decisions/scripted.ts";
+import { time } from "./objects.ts";
 
 const IN_USE = violation("a PVC in use is released");
 

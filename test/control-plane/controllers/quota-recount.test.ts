@@ -1,6 +1,6 @@
 // A recount drops the charges of creations that are under way, so it may happen only when it can free something.
 import { expect, test } from "vitest";
-import { resourceQuotaRow } from "../../../src/control-plane/controllers/resourcequota/reconcile.js";
+import { resourceQuotaRow } from "../../../src/control-plane/controllers/resourcequota/reconcile.ts";
 
 const NOW = "2030-01-01T00:00:00Z";
 const metadata = { name: "a", namespace: "n", generation: 1 };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { nextLookMs, plan, statusOf } from "../../../src/control-plane/controllers/replicaset/plan.js";
-import { claimOf } from "../../../src/control-plane/controllers/shared/claim.js";
-import { NOW, type PodGiven, pod, set } from "./objects.js";
+import { nextLookMs, plan, statusOf } from "../../../src/control-plane/controllers/replicaset/plan.ts";
+import { claimOf } from "../../../src/control-plane/controllers/shared/claim.ts";
+import { NOW, type PodGiven, pod, set } from "./objects.ts";
 
 const wanting = (replicas: number, active: readonly ReturnType<typeof pod>[]) =>
   plan({ set: set("rs", { replicas }), active, family: active, nowMs: NOW });

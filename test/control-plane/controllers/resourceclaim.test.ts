@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { ResourceClaim } from "../../../src/kube/api/index.js";
-import { RESOURCES } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { World } from "./world.js";
+import type { ResourceClaim } from "../../../src/kube/api/index.ts";
+import { RESOURCES } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { World } from "./world.ts";
 
 /** Pods that ask for devices wait until there is one, and give it back when they are over. */
 

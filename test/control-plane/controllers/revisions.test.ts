@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { keepRevision } from "../../../src/control-plane/controllers/shared/keep-revision.js";
-import { templateData } from "../../../src/control-plane/controllers/shared/revisions.js";
-import type { ControllerRevision, PodTemplateSpec } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { failure } from "../../../src/kube/meta/index.js";
-import { stored } from "../../kit/stored.js";
-import { time } from "./objects.js";
+import { keepRevision } from "../../../src/control-plane/controllers/shared/keep-revision.ts";
+import { templateData } from "../../../src/control-plane/controllers/shared/revisions.ts";
+import type { ControllerRevision, PodTemplateSpec } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { failure } from "../../../src/kube/meta/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { time } from "./objects.ts";
 
 const LABEL = "hash";
 const template = (image: string): PodTemplateSpec => stored<PodTemplateSpec>({ spec: { containers: [{ name: image }] } });

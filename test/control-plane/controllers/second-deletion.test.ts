@@ -1,15 +1,15 @@
 // A controller deletes a finished Job, and a client's request for the same Job arrives just before.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.js";
-import type { ControllerDefinition } from "../../../src/control-plane/controllers/framework/types.js";
-import { ownerReference } from "../../../src/control-plane/controllers/shared/claim.js";
-import { deleteDependent } from "../../../src/control-plane/controllers/shared/delete-dependent.js";
-import { ttlAfterFinishedRow } from "../../../src/control-plane/controllers/ttlafterfinished/reconcile.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { isConflict, type Resource } from "../../../src/kube/client/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { Cache } from "./decisions/scripted.js";
+import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.ts";
+import type { ControllerDefinition } from "../../../src/control-plane/controllers/framework/types.ts";
+import { ownerReference } from "../../../src/control-plane/controllers/shared/claim.ts";
+import { deleteDependent } from "../../../src/control-plane/controllers/shared/delete-dependent.ts";
+import { ttlAfterFinishedRow } from "../../../src/control-plane/controllers/ttlafterfinished/reconcile.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { isConflict, type Resource } from "../../../src/kube/client/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { Cache } from "./decisions/scripted.ts";
 
 let api: SecureApi;
 beforeAll(async () => {

@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { isAlone, isCovered } from "../../../src/control-plane/controllers/servicecidr/plan.js";
-import type { Service, ServiceCIDR } from "../../../src/kube/api/index.js";
-import { RESOURCES } from "../../../src/testing/cluster/index.js";
-import { stored } from "../../kit/stored.js";
-import { until } from "../../kit/until.js";
-import { World } from "./world.js";
+import { isAlone, isCovered } from "../../../src/control-plane/controllers/servicecidr/plan.ts";
+import type { Service, ServiceCIDR } from "../../../src/kube/api/index.ts";
+import { RESOURCES } from "../../../src/testing/cluster/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { until } from "../../kit/until.ts";
+import { World } from "./world.ts";
 
 const range = (...cidrs: readonly string[]): ServiceCIDR =>
   stored<ServiceCIDR>({

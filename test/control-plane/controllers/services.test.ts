@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { plan as planEndpoints } from "../../../src/control-plane/controllers/endpoints/plan.js";
-import { type Action, plan as planSlices } from "../../../src/control-plane/controllers/endpointslice/plan.js";
-import { followsTopology, hintsFor, sharesOf } from "../../../src/control-plane/controllers/endpointslice/topology.js";
-import type { Draft, EndpointSlice, Node, Pod, Service } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { pod } from "./objects.js";
+import { plan as planEndpoints } from "../../../src/control-plane/controllers/endpoints/plan.ts";
+import { type Action, plan as planSlices } from "../../../src/control-plane/controllers/endpointslice/plan.ts";
+import { followsTopology, hintsFor, sharesOf } from "../../../src/control-plane/controllers/endpointslice/topology.ts";
+import type { Draft, EndpointSlice, Node, Pod, Service } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { pod } from "./objects.ts";
 
 const service = (spec: Draft<Service["spec"]> = {}): Service =>
   stored<Service>({

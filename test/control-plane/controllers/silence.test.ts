@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { taintPlan } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
-import type { Node } from "../../../src/kube/api/index.js";
-import { timeText } from "../../../src/kube/client/index.js";
-import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
-import type { Thing } from "./world.js";
+import { taintPlan } from "../../../src/control-plane/controllers/nodelifecycle/plan.ts";
+import type { Node } from "../../../src/kube/api/index.ts";
+import { timeText } from "../../../src/kube/client/index.ts";
+import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.ts";
+import type { Thing } from "./world.ts";
 
 const UNREACHABLE = "node.kubernetes.io/unreachable";
 const node = (taints: readonly object[]): Node =>

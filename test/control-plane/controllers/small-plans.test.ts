@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { plan as planRules } from "../../../src/control-plane/controllers/clusterroleaggregation/plan.js";
-import { isMirrored, plan as planMirror } from "../../../src/control-plane/controllers/endpointslicemirroring/plan.js";
-import { hasOwnClaim, plan as planOwnClaims, podNamesOf } from "../../../src/control-plane/controllers/ephemeralvolume/plan.js";
-import { nodePatch } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
-import { ttlPlan } from "../../../src/control-plane/controllers/ttl/plan.js";
-import type { ClusterRole, EndpointSlice, Endpoints, Node, PersistentVolumeClaim, Pod, Service } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
+import { plan as planRules } from "../../../src/control-plane/controllers/clusterroleaggregation/plan.ts";
+import { isMirrored, plan as planMirror } from "../../../src/control-plane/controllers/endpointslicemirroring/plan.ts";
+import { hasOwnClaim, plan as planOwnClaims, podNamesOf } from "../../../src/control-plane/controllers/ephemeralvolume/plan.ts";
+import { nodePatch } from "../../../src/control-plane/controllers/nodelifecycle/plan.ts";
+import { ttlPlan } from "../../../src/control-plane/controllers/ttl/plan.ts";
+import type { ClusterRole, EndpointSlice, Endpoints, Node, PersistentVolumeClaim, Pod, Service } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
 
 const metadata = (name: string, more: object = {}) => ({
   name,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.js";
-import { EXPECTATIONS_MS } from "../../../src/control-plane/controllers/framework/limits.js";
-import { TakeoverGuard } from "../../../src/control-plane/controllers/shared/takeover.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { Expectations } from "../../../src/control-plane/controllers/framework/expectations.ts";
+import { EXPECTATIONS_MS } from "../../../src/control-plane/controllers/framework/limits.ts";
+import { TakeoverGuard } from "../../../src/control-plane/controllers/shared/takeover.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
 
 test("a key whose expectations are not met is enqueued again for the time that they have left", () => {
   let nowMs = 0;

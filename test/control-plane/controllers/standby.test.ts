@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startControllers } from "../../../src/control-plane/controllers/index.js";
-import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
-import { fromKubeconfig, httpsTransport, RestClient, type Transport, type TransportRequest } from "../../../src/kube/client/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { startControllers } from "../../../src/control-plane/controllers/index.ts";
+import { startScheduler } from "../../../src/control-plane/scheduler/index.ts";
+import { fromKubeconfig, httpsTransport, RestClient, type Transport, type TransportRequest } from "../../../src/kube/client/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 let cluster: TestCluster;
 let kubeconfig: string;

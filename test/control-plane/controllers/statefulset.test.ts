@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { claimOwners, claimsOf, ordinalOf, templateOf } from "../../../src/control-plane/controllers/statefulset/identity.js";
-import { type Action, plan, statusOf } from "../../../src/control-plane/controllers/statefulset/plan.js";
-import type { Draft, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../../src/kube/api/index.js";
-import { stored } from "../../kit/stored.js";
-import { NOW, type PodGiven, pod } from "./objects.js";
+import { claimOwners, claimsOf, ordinalOf, templateOf } from "../../../src/control-plane/controllers/statefulset/identity.ts";
+import { type Action, plan, statusOf } from "../../../src/control-plane/controllers/statefulset/plan.ts";
+import type { Draft, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../../src/kube/api/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { NOW, type PodGiven, pod } from "./objects.ts";
 
 const set = (spec: Draft<StatefulSet["spec"]> = {}): StatefulSet =>
   stored<StatefulSet>({

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { leaving, staysMs } from "../../../src/control-plane/controllers/tainteviction/plan.js";
-import type { Node, Toleration } from "../../../src/kube/api/index.js";
-import { RESOURCES, startCluster } from "../../../src/testing/cluster/index.js";
-import { stored } from "../../kit/stored.js";
+import { leaving, staysMs } from "../../../src/control-plane/controllers/tainteviction/plan.ts";
+import type { Node, Toleration } from "../../../src/kube/api/index.ts";
+import { RESOURCES, startCluster } from "../../../src/testing/cluster/index.ts";
+import { stored } from "../../kit/stored.ts";
 
 const node = (...keys: readonly string[]): Node =>
   stored<Node>({

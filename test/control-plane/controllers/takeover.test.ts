@@ -1,15 +1,15 @@
 // What a new leader waits for before it starts its controllers.
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { type ControllersOptions, runControllers } from "../../../src/control-plane/controllers/framework/manager.js";
-import type { ControllerDefinition } from "../../../src/control-plane/controllers/framework/types.js";
-import { resourceQuotaRow } from "../../../src/control-plane/controllers/resourcequota/reconcile.js";
-import { type ApiObject, Informer, InformerFactory } from "../../../src/kube/client/index.js";
-import { ResourceClient } from "../../../src/kube/client/resource-client.js";
-import { StatusError } from "../../../src/kube/meta/index.js";
-import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import { type ControllersOptions, runControllers } from "../../../src/control-plane/controllers/framework/manager.ts";
+import type { ControllerDefinition } from "../../../src/control-plane/controllers/framework/types.ts";
+import { resourceQuotaRow } from "../../../src/control-plane/controllers/resourcequota/reconcile.ts";
+import { type ApiObject, Informer, InformerFactory } from "../../../src/kube/client/index.ts";
+import { ResourceClient } from "../../../src/kube/client/resource-client.ts";
+import { StatusError } from "../../../src/kube/meta/index.ts";
+import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {

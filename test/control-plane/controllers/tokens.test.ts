@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { signedData, signingToken } from "../../../src/control-plane/controllers/bootstrapsigner/plan.js";
-import { plan, recordedSinceMs, secretsIn } from "../../../src/control-plane/controllers/legacytokencleaner/plan.js";
-import { accountOf, filled, isMeant } from "../../../src/control-plane/controllers/serviceaccounttoken/plan.js";
-import { leftMs } from "../../../src/control-plane/controllers/tokencleaner/plan.js";
-import type { Pod, Secret, ServiceAccount } from "../../../src/kube/api/index.js";
+import { signedData, signingToken } from "../../../src/control-plane/controllers/bootstrapsigner/plan.ts";
+import { plan, recordedSinceMs, secretsIn } from "../../../src/control-plane/controllers/legacytokencleaner/plan.ts";
+import { accountOf, filled, isMeant } from "../../../src/control-plane/controllers/serviceaccounttoken/plan.ts";
+import { leftMs } from "../../../src/control-plane/controllers/tokencleaner/plan.ts";
+import type { Pod, Secret, ServiceAccount } from "../../../src/kube/api/index.ts";
 
 const metadata = (name: string, uid: string) => ({
   name,

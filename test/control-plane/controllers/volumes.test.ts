@@ -5,11 +5,11 @@ import {
   claimStatus,
   planClaim,
   planVolume,
-} from "../../../src/control-plane/controllers/persistentvolume/plan.js";
-import { plan as planProtection, VOLUME_FINALIZER } from "../../../src/control-plane/controllers/volumeprotection/plan.js";
-import type { Draft, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../src/kube/api/index.js";
-import { bestVolume, boundVolume, unboundVolume } from "../../../src/kube/volumes/index.js";
-import { stored } from "../../kit/stored.js";
+} from "../../../src/control-plane/controllers/persistentvolume/plan.ts";
+import { plan as planProtection, VOLUME_FINALIZER } from "../../../src/control-plane/controllers/volumeprotection/plan.ts";
+import type { Draft, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../src/kube/api/index.ts";
+import { bestVolume, boundVolume, unboundVolume } from "../../../src/kube/volumes/index.ts";
+import { stored } from "../../kit/stored.ts";
 
 const metadata = (name: string, more: object = {}) => ({
   name,

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type RunningControllers, startControllers } from "../../../src/control-plane/controllers/index.js";
-import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../../src/kube/client/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import { type RunningControllers, startControllers } from "../../../src/control-plane/controllers/index.ts";
+import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../../src/kube/client/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 export interface Condition {
   readonly type: string;

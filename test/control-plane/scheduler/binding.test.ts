@@ -1,11 +1,11 @@
 import { expect, test, vi } from "vitest";
-import { DEFAULT_PROFILES } from "../../../src/control-plane/scheduler/config.js";
-import { Scheduler } from "../../../src/control-plane/scheduler/scheduler.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { violation } from "../../kit/violation.js";
-import { node, on, pod } from "./cycle/kit.js";
-import { ManualClock } from "./manual-clock.js";
+import { DEFAULT_PROFILES } from "../../../src/control-plane/scheduler/config.ts";
+import { Scheduler } from "../../../src/control-plane/scheduler/scheduler.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { violation } from "../../kit/violation.ts";
+import { node, on, pod } from "./cycle/kit.ts";
+import { ManualClock } from "./manual-clock.ts";
 
 const POD = pod("p", { meta: { uid: "uid" } });
 const BINDING_MS = 30;

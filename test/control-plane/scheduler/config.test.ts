@@ -2,12 +2,12 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import { parseSchedulerConfig } from "../../../src/control-plane/scheduler/config.js";
-import { type CyclePlugin, explain, podInfo, schedule } from "../../../src/control-plane/scheduler/cycle/index.js";
-import { scheduleWith } from "../../../src/control-plane/scheduler/extended-cycle.js";
-import { Extender } from "../../../src/control-plane/scheduler/extender.js";
-import { serveWebhook } from "../../kit/webhook.js";
-import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.js";
+import { parseSchedulerConfig } from "../../../src/control-plane/scheduler/config.ts";
+import { type CyclePlugin, explain, podInfo, schedule } from "../../../src/control-plane/scheduler/cycle/index.ts";
+import { scheduleWith } from "../../../src/control-plane/scheduler/extended-cycle.ts";
+import { Extender } from "../../../src/control-plane/scheduler/extender.ts";
+import { serveWebhook } from "../../kit/webhook.ts";
+import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.ts";
 
 const HEAD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";
 const parsed = (text: string, own: readonly CyclePlugin[] = []) => parseSchedulerConfig(HEAD + text, "s.yaml", own);

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseSchedulerConfig } from "../../../src/control-plane/scheduler/config.js";
-import { type Candidate, podInfo, preemptionCandidates, schedule } from "../../../src/control-plane/scheduler/cycle/index.js";
-import { preemptWith } from "../../../src/control-plane/scheduler/extended-cycle.js";
-import { Extender } from "../../../src/control-plane/scheduler/extender.js";
-import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { startCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
-import { serveWebhook, type TestWebhook } from "../../kit/webhook.js";
-import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.js";
+import { parseSchedulerConfig } from "../../../src/control-plane/scheduler/config.ts";
+import { type Candidate, podInfo, preemptionCandidates, schedule } from "../../../src/control-plane/scheduler/cycle/index.ts";
+import { preemptWith } from "../../../src/control-plane/scheduler/extended-cycle.ts";
+import { Extender } from "../../../src/control-plane/scheduler/extender.ts";
+import { startScheduler } from "../../../src/control-plane/scheduler/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { startCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
+import { serveWebhook, type TestWebhook } from "../../kit/webhook.ts";
+import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.ts";
 
 /** Extenders that decide about preemption, as kube-scheduler asks them (extender.go ProcessPreemption, preemption.go callExtenders). */
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { podInfo } from "../../../src/control-plane/scheduler/cycle/index.js";
-import { aspectsOf, type ClusterEvent, mayHelp, type StorageKind } from "../../../src/control-plane/scheduler/hints/index.js";
-import type { DeviceClass, ResourceClaim } from "../../../src/kube/api/index.js";
-import type { KubeObject } from "../../../src/kube/meta/index.js";
-import { node, pod } from "./cycle/kit.js";
+import { podInfo } from "../../../src/control-plane/scheduler/cycle/index.ts";
+import { aspectsOf, type ClusterEvent, mayHelp, type StorageKind } from "../../../src/control-plane/scheduler/hints/index.ts";
+import type { DeviceClass, ResourceClaim } from "../../../src/kube/api/index.ts";
+import type { KubeObject } from "../../../src/kube/meta/index.ts";
+import { node, pod } from "./cycle/kit.ts";
 
 /** Which event lets a pod that a plugin rejected be tried again: the decisions of kube-scheduler's plugins (isSchedulableAfter...). */
 

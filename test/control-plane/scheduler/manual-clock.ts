@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../src/lib/host/index.js";
+import type { Clock, Timer } from "../../../src/lib/host/index.ts";
 
 /** Time that passes when a test says so. */
 export class ManualClock implements Clock {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { ApiObject } from "../../../src/kube/client/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { ApiObject } from "../../../src/kube/client/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string } };
 

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type RunningScheduler, startScheduler } from "../../../src/control-plane/scheduler/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, fromKubeconfig, httpsTransport, RestClient, type Transport } from "../../../src/kube/client/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { type RunningScheduler, startScheduler } from "../../../src/control-plane/scheduler/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, fromKubeconfig, httpsTransport, RestClient, type Transport } from "../../../src/kube/client/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string }; readonly status?: { readonly nominatedNodeName?: string } };
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { podInfo } from "../../../src/control-plane/scheduler/cycle/index.js";
-import type { ClusterEvent } from "../../../src/control-plane/scheduler/hints/index.js";
-import { SchedulingQueue } from "../../../src/control-plane/scheduler/queue.js";
-import type { ResourceClaim } from "../../../src/kube/api/index.js";
-import type { KubeObject } from "../../../src/kube/meta/index.js";
-import { node, pod } from "./cycle/kit.js";
-import { ManualClock } from "./manual-clock.js";
+import { podInfo } from "../../../src/control-plane/scheduler/cycle/index.ts";
+import type { ClusterEvent } from "../../../src/control-plane/scheduler/hints/index.ts";
+import { SchedulingQueue } from "../../../src/control-plane/scheduler/queue.ts";
+import type { ResourceClaim } from "../../../src/kube/api/index.ts";
+import type { KubeObject } from "../../../src/kube/meta/index.ts";
+import { node, pod } from "./cycle/kit.ts";
+import { ManualClock } from "./manual-clock.ts";
 
 function queueAt(isHeld = (): boolean => false) {
   const clock = new ManualClock();

@@ -5,11 +5,11 @@ import {
   checkBinding,
   podInfo,
   schedule,
-} from "../../../src/control-plane/scheduler/cycle/index.js";
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../src/kube/api/index.js";
-import type { KubeObject } from "../../../src/kube/meta/index.js";
-import { stored } from "../../kit/stored.js";
-import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.js";
+} from "../../../src/control-plane/scheduler/cycle/index.ts";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../src/kube/api/index.ts";
+import type { KubeObject } from "../../../src/kube/meta/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.ts";
 
 const HOST = "kubernetes.io/hostname";
 const nodes = ["n1", "n2"].map((name) => node(name, { labels: { [HOST]: name } }));

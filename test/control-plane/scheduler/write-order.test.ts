@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { SchedulerApi } from "../../../src/control-plane/scheduler/api.js";
+import { SchedulerApi } from "../../../src/control-plane/scheduler/api.ts";
 
 test.each([
   ["the scheduler", "resolve"],

@@ -2,7 +2,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Packr } from "msgpackr";
 import { describe, expect, test } from "vitest";
-import { writeBlock } from "../../../src/dashboard/recording/blocks.js";
+import { writeBlock } from "../../../src/dashboard/recording/blocks.ts";
 import {
   type Ending,
   fromBytes,
@@ -10,9 +10,9 @@ import {
   RecordingUnreadable,
   RecordingWriter,
   readRecording,
-} from "../../../src/dashboard/recording/index.js";
-import { BLOCK_BYTES, BLOCK_BYTES_MAX, VALUES_MAX } from "../../../src/dashboard/recording/limits.js";
-import { seededRandom, utf8 } from "../../../src/lib/base/index.js";
+} from "../../../src/dashboard/recording/index.ts";
+import { BLOCK_BYTES, BLOCK_BYTES_MAX, VALUES_MAX } from "../../../src/dashboard/recording/limits.ts";
+import { seededRandom, utf8 } from "../../../src/lib/base/index.ts";
 
 const START = { program: "0.1.0", atMs: 1, withSecrets: false };
 const change = (revision: number, value = `value ${revision}`): Recorded => ({

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { HistoryRecorder, type Recorded } from "../../../src/dashboard/recording/index.js";
-import type { Secret } from "../../../src/kube/api/index.js";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { HistoryRecorder, type Recorded } from "../../../src/dashboard/recording/index.ts";
+import type { Secret } from "../../../src/kube/api/index.ts";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 const running: TestCluster[] = [];
 afterEach(async () => {

@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { FEED_PROTOCOL, packed, unpacked } from "../../../src/dashboard/server/feed/index.js";
-import { TestApi } from "../../kit/api.js";
-import { TestDashboard } from "../../kit/dashboard.js";
-import { until } from "../../kit/until.js";
-import { isOpen, webSocket } from "../../kit/upgrades.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { FEED_PROTOCOL, packed, unpacked } from "../../../src/dashboard/server/feed/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { TestDashboard } from "../../kit/dashboard.ts";
+import { until } from "../../kit/until.ts";
+import { isOpen, webSocket } from "../../kit/upgrades.ts";
 
 let api: TestApi;
 let dashboard: TestDashboard;

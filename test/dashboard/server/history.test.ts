@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { changeOf, differences, type Value } from "../../../src/dashboard/server/history/index.js";
+import { changeOf, differences, type Value } from "../../../src/dashboard/server/history/index.ts";
 
 describe("differences", () => {
   const rows: readonly (readonly [string, Value, Value, readonly string[]])[] = [

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatKeyName, parseKeyName } from "../../../src/master/dashboard/key-names.js";
-import { RUN_SEED } from "../../kit/seeds.js";
+import { formatKeyName, parseKeyName } from "../../../src/master/dashboard/key-names.ts";
+import { RUN_SEED } from "../../kit/seeds.ts";
 
 test.each([
   [Buffer.from("/é/日本 x"), "/é/日本 x"],

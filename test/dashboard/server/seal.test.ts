@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Holder, Seal } from "../../../src/dashboard/server/seal/index.js";
+import { type Holder, Seal } from "../../../src/dashboard/server/seal/index.ts";
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2026, 0, 1);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { closestFittingNode, listRemedies, type NodeResult, type Shortage } from "../../../src/dashboard/ui/why/advice.js";
+import { closestFittingNode, listRemedies, type NodeResult, type Shortage } from "../../../src/dashboard/ui/why/advice.ts";
 
 const SHORT: Shortage = {
   ...{ reason: "Insufficient cpu", resource: "cpu", asked: "500m", free: "200m", missing: "300m", allocatable: "1" },

@@ -2,14 +2,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { TestApi } from "../../kit/api.js";
-import { folderFor } from "../../kit/folder.js";
-import { missingUnless } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { hasBrowser, openBrowser } from "../../kit/page.js";
-import { until } from "../../kit/until.js";
-import { missingForContainers, testImage } from "../../node/containers/machine.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { folderFor } from "../../kit/folder.ts";
+import { missingUnless } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { hasBrowser, openBrowser } from "../../kit/page.ts";
+import { until } from "../../kit/until.ts";
+import { missingForContainers, testImage } from "../../node/containers/machine.ts";
 
 test.skipIf(lacks(missingUnless(hasBrowser, "chromium"), missingForContainers()))(
   "logs, a terminal and the buttons of a container node",

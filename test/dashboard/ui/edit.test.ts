@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { diff } from "../../../src/dashboard/ui/explorer/edit/diff.js";
-import { merge } from "../../../src/dashboard/ui/explorer/edit/merge.js";
-import { pathAt } from "../../../src/dashboard/ui/explorer/edit/place.js";
-import { lineOf, readYaml, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.js";
-import { runsIn } from "../../../src/dashboard/ui/parts/ansi.js";
-import { encodeJson } from "../../../src/lib/base/json/index.js";
+import { diff } from "../../../src/dashboard/ui/explorer/edit/diff.ts";
+import { merge } from "../../../src/dashboard/ui/explorer/edit/merge.ts";
+import { pathAt } from "../../../src/dashboard/ui/explorer/edit/place.ts";
+import { lineOf, readYaml, writeYaml } from "../../../src/dashboard/ui/explorer/edit/yaml.ts";
+import { runsIn } from "../../../src/dashboard/ui/parts/ansi.ts";
+import { encodeJson } from "../../../src/lib/base/json/index.ts";
 
 describe("YAML in the page", () => {
   test("values survive the way through the editor, long numbers too", () => {

@@ -2,17 +2,17 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { barriersIn } from "../../kit/accessibility.js";
-import { TestApi } from "../../kit/api.js";
-import { type FakeNode, registerFakeNode, startFakeNode } from "../../kit/fake-node.js";
-import { IS_LONG_RUN, longCases } from "../../kit/long.js";
-import { missingUnless } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
-import { until } from "../../kit/until.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { barriersIn } from "../../kit/accessibility.ts";
+import { TestApi } from "../../kit/api.ts";
+import { type FakeNode, registerFakeNode, startFakeNode } from "../../kit/fake-node.ts";
+import { IS_LONG_RUN, longCases } from "../../kit/long.ts";
+import { missingUnless } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.ts";
+import { until } from "../../kit/until.ts";
 
 const MARKUP = "<img src=x onerror=document.title='run'>";
 const MANY = IS_LONG_RUN ? 10_000 : 1_000;

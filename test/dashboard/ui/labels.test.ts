@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { QuorumFrame } from "../../../src/dashboard/server/feed/index.js";
-import { placeLabels } from "../../../src/dashboard/ui/quorum/labels.js";
-import { eventsBetween } from "../../../src/dashboard/ui/quorum/story.js";
+import type { QuorumFrame } from "../../../src/dashboard/server/feed/index.ts";
+import { placeLabels } from "../../../src/dashboard/ui/quorum/labels.ts";
+import { eventsBetween } from "../../../src/dashboard/ui/quorum/story.ts";
 
 test.each([
   { name: "far apart share a row", xs: [100, 300, 500], rows: [0, 0, 0] },

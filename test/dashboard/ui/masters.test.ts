@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { MemberFrame, QuorumFrame } from "../../../src/dashboard/server/feed/index.js";
-import { getDisplayState, summarizeQuorum } from "../../../src/dashboard/ui/parts/masters.js";
+import type { MemberFrame, QuorumFrame } from "../../../src/dashboard/server/feed/index.ts";
+import { getDisplayState, summarizeQuorum } from "../../../src/dashboard/ui/parts/masters.ts";
 
 const HERE: MemberFrame = { name: "m1", state: "running" };
 const frame = (state: MemberFrame["state"], more: Partial<QuorumFrame>): QuorumFrame => ({

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { toFaultCliArguments } from "../../../src/dashboard/server/feed/index.js";
-import { availableFaults } from "../../../src/dashboard/ui/clients/offers.js";
-import { FAULT_KINDS, getFaultDefinition, validateFault } from "../../../src/faults/table/index.js";
+import { toFaultCliArguments } from "../../../src/dashboard/server/feed/index.ts";
+import { availableFaults } from "../../../src/dashboard/ui/clients/offers.ts";
+import { FAULT_KINDS, getFaultDefinition, validateFault } from "../../../src/faults/table/index.ts";
 
 test.each(["api", "store"] as const)("every fault of the table for the %s is offered, and can be set as it is offered", (side) => {
   const faults = availableFaults({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);

@@ -2,14 +2,14 @@
 
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readClusterFile } from "../../../src/cluster/directory/index.js";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { barriersIn } from "../../kit/accessibility.js";
-import { TestApi } from "../../kit/api.js";
-import { findMarkers, MARKERS } from "../../kit/markers.js";
-import { missingUnless } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.js";
+import { readClusterFile } from "../../../src/cluster/directory/index.ts";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { barriersIn } from "../../kit/accessibility.ts";
+import { TestApi } from "../../kit/api.ts";
+import { findMarkers, MARKERS } from "../../kit/markers.ts";
+import { missingUnless } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { complaintsOf, hasBrowser, openBrowser } from "../../kit/page.ts";
 
 const WAITING = { nodeSelector: { disk: "ssd" }, containers: [{ name: "a", image: "a" }] };
 

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { TestApi } from "../../kit/api.js";
-import { missingUnless } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { CLAIMS_OF_NOTHING, hasBrowser, openBrowser } from "../../kit/page.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { missingUnless } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { CLAIMS_OF_NOTHING, hasBrowser, openBrowser } from "../../kit/page.ts";
 
 describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("sessions of the dashboard", () => {
   let api: TestApi;

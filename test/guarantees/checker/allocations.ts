@@ -1,8 +1,8 @@
-import type { ApiObject, ResourceQuota, Service } from "../../../src/kube/api/index.js";
-import { isKind } from "./history.js";
-import { isActive, milliCpuOf, sum, thousandthsOf } from "./objects.js";
-import { existing, type Life, type Past } from "./past.js";
-import { ACTIONS, demand, on, type Rule } from "./rule.js";
+import type { ApiObject, ResourceQuota, Service } from "../../../src/kube/api/index.ts";
+import { isKind } from "./history.ts";
+import { isActive, milliCpuOf, sum, thousandthsOf } from "./objects.ts";
+import { existing, type Life, type Past } from "./past.ts";
+import { ACTIONS, demand, on, type Rule } from "./rule.ts";
 
 const uniqueAmongServices = (valuesOf: (service: Service) => readonly (string | number)[]): Rule =>
   on("write", "Service", (service, past) => {

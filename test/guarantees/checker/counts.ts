@@ -1,7 +1,7 @@
-import type { ApiObject, Pod } from "../../../src/kube/api/index.js";
-import { isActive, isDeleting, outcomeOf } from "./objects.js";
-import { inView, isLiving, type Life, type Past, versionsOf } from "./past.js";
-import { demand, on, type Rule } from "./rule.js";
+import type { ApiObject, Pod } from "../../../src/kube/api/index.ts";
+import { isActive, isDeleting, outcomeOf } from "./objects.ts";
+import { inView, isLiving, type Life, type Past, versionsOf } from "./past.ts";
+import { demand, on, type Rule } from "./rule.ts";
 
 const isRunning = (pod: Life<Pod>): boolean => isLiving(pod) && isActive(pod.now);
 /** A pod that succeeds only after its deletion began may count as failed. */

@@ -1,7 +1,7 @@
-import type { Pod, Taint } from "../../../src/kube/api/index.js";
-import { amountOf, disruptionOf, isReady, selects } from "./objects.js";
-import { existing, isLiving, type Life } from "./past.js";
-import { demand, on, type Rule } from "./rule.js";
+import type { Pod, Taint } from "../../../src/kube/api/index.ts";
+import { amountOf, disruptionOf, isReady, selects } from "./objects.ts";
+import { existing, isLiving, type Life } from "./past.ts";
+import { demand, on, type Rule } from "./rule.ts";
 
 const isEvicted = (pod: Life<Pod>): boolean => !isLiving(pod) && disruptionOf(pod.now) === "EvictionByEvictionAPI";
 

@@ -1,6 +1,6 @@
-import type { ApiObject, Deployment, Job, Pod } from "../../../src/kube/api/index.js";
-import { isKind } from "./history.js";
-import { imageOf, isActive, isDeleting, isReady, isRolledOut, isWorkload, outcomeOf, selects, type Workload, wantedOf } from "./objects.js";
+import type { ApiObject, Deployment, Job, Pod } from "../../../src/kube/api/index.ts";
+import { isKind } from "./history.ts";
+import { imageOf, isActive, isDeleting, isReady, isRolledOut, isWorkload, outcomeOf, selects, type Workload, wantedOf } from "./objects.ts";
 
 const activePods = (objects: readonly ApiObject[]): readonly Pod[] => objects.filter((each) => isKind(each, "Pod")).filter(isActive);
 

@@ -1,4 +1,4 @@
-import type * as api from "../../../src/kube/api/index.js";
+import type * as api from "../../../src/kube/api/index.ts";
 
 /** The kinds that a history holds. A Thing is a custom object. */
 export interface Kinds {

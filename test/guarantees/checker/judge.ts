@@ -1,13 +1,13 @@
-import { ALLOCATION_RULES } from "./allocations.js";
-import { COUNT_RULES } from "./counts.js";
-import { EVICTION_RULES } from "./evictions.js";
-import { type Exception, ONLY_OF_KUBERNETES } from "./exceptions.js";
-import { type Change, type History, revisionOf, scopeOf } from "./history.js";
-import { OWNERSHIP_RULES } from "./ownership.js";
-import { Past } from "./past.js";
-import { PLACEMENT_RULES } from "./placement.js";
-import { ROLLOUT_RULES } from "./rollouts.js";
-import { STATEFUL_RULES } from "./stateful.js";
+import { ALLOCATION_RULES } from "./allocations.ts";
+import { COUNT_RULES } from "./counts.ts";
+import { EVICTION_RULES } from "./evictions.ts";
+import { type Exception, ONLY_OF_KUBERNETES } from "./exceptions.ts";
+import { type Change, type History, revisionOf, scopeOf } from "./history.ts";
+import { OWNERSHIP_RULES } from "./ownership.ts";
+import { Past } from "./past.ts";
+import { PLACEMENT_RULES } from "./placement.ts";
+import { ROLLOUT_RULES } from "./rollouts.ts";
+import { STATEFUL_RULES } from "./stateful.ts";
 
 const RULES = {
   ...ROLLOUT_RULES,

@@ -9,8 +9,8 @@ import type {
   PodSpec,
   ReplicaSet,
   StatefulSet,
-} from "../../../src/kube/api/index.js";
-import { isKind } from "./history.js";
+} from "../../../src/kube/api/index.ts";
+import { isKind } from "./history.ts";
 
 export const isDeleting = (object: ApiObject): boolean => object.metadata.deletionTimestamp !== undefined;
 export const hasEnded = (pod: Pod): boolean => pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";

@@ -1,8 +1,8 @@
-import type { ApiObject } from "../../../src/kube/api/index.js";
-import { isKind } from "./history.js";
-import { disruptionOf, outcomeOf } from "./objects.js";
-import { existing, isLiving, type Life, type Past } from "./past.js";
-import { ACTIONS, demand, on, type Rule } from "./rule.js";
+import type { ApiObject } from "../../../src/kube/api/index.ts";
+import { isKind } from "./history.ts";
+import { disruptionOf, outcomeOf } from "./objects.ts";
+import { existing, isLiving, type Life, type Past } from "./past.ts";
+import { ACTIONS, demand, on, type Rule } from "./rule.ts";
 
 const hasFinalizer = (object: ApiObject | undefined, name: string): boolean => object?.metadata.finalizers?.includes(name) === true;
 const isWaiting = (object: ApiObject | undefined): boolean => hasFinalizer(object, "foregroundDeletion");

@@ -1,6 +1,6 @@
-import type { ApiObject, Pod } from "../../../src/kube/api/index.js";
-import { type Change, type History, isKind, type Kind, type Kinds, revisionOf, scopeOf } from "./history.js";
-import { disruptionOf, isActive, isAvailable, isDeleting, isReady, isRolledOut, type Workload } from "./objects.js";
+import type { ApiObject, Pod } from "../../../src/kube/api/index.ts";
+import { type Change, type History, isKind, type Kind, type Kinds, revisionOf, scopeOf } from "./history.ts";
+import { disruptionOf, isActive, isAvailable, isDeleting, isReady, isRolledOut, type Workload } from "./objects.ts";
 
 /** All versions of one object, up to the revision that is being judged. */
 export interface Life<T extends ApiObject = ApiObject> {

@@ -1,7 +1,7 @@
-import type { Node, NodeSelectorRequirement, Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../../src/kube/api/index.js";
-import { hasEnded, hasLabels, isActive, milliCpuOf, selects, sum, thousandthsOf } from "./objects.js";
-import { existing } from "./past.js";
-import { demand, on, type Rule, type Verdict } from "./rule.js";
+import type { Node, NodeSelectorRequirement, Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../../src/kube/api/index.ts";
+import { hasEnded, hasLabels, isActive, milliCpuOf, selects, sum, thousandthsOf } from "./objects.ts";
+import { existing } from "./past.ts";
+import { demand, on, type Rule, type Verdict } from "./rule.ts";
 
 interface Binding {
   readonly pod: Pod;

@@ -1,8 +1,8 @@
-import type { DaemonSet, Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.js";
-import { type Change, revisionOf } from "./history.js";
-import { amountOf, hasEnded, hasLabels, imageOf, isActive, isAvailable, isWorkload, reportedAvailable, sum } from "./objects.js";
-import { existing, inView, isEstablished, isLiving, type Life, type Past, sinceRolledOut, versionsOf } from "./past.js";
-import { demand, on, type Rule } from "./rule.js";
+import type { DaemonSet, Deployment, Pod, ReplicaSet } from "../../../src/kube/api/index.ts";
+import { type Change, revisionOf } from "./history.ts";
+import { amountOf, hasEnded, hasLabels, imageOf, isActive, isAvailable, isWorkload, reportedAvailable, sum } from "./objects.ts";
+import { existing, inView, isEstablished, isLiving, type Life, type Past, sinceRolledOut, versionsOf } from "./past.ts";
+import { demand, on, type Rule } from "./rule.ts";
 
 const surgeOf = ({ spec }: Deployment): number => amountOf(spec.strategy.rollingUpdate?.maxSurge, spec.replicas, Math.ceil);
 function minimumOf(deployment: Deployment): number {

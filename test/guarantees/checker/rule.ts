@@ -1,7 +1,7 @@
-import type { ApiObject } from "../../../src/kube/api/index.js";
-import type { Exception } from "./exceptions.js";
-import { isKind, type Kind, type Kinds } from "./history.js";
-import type { Life, Past } from "./past.js";
+import type { ApiObject } from "../../../src/kube/api/index.ts";
+import type { Exception } from "./exceptions.ts";
+import { isKind, type Kind, type Kinds } from "./history.ts";
+import type { Life, Past } from "./past.ts";
 
 export type Verdict =
   { readonly kind: "kept" } | { readonly kind: "broken"; readonly text: string; readonly exception: Exception | undefined };

@@ -1,7 +1,7 @@
-import type { Pod, StatefulSet } from "../../../src/kube/api/index.js";
-import { imageOf, isAvailable, ordinalOf } from "./objects.js";
-import { existing, inView, isLiving, type Life, type Past, versionsOf } from "./past.js";
-import { demand, on, type Rule } from "./rule.js";
+import type { Pod, StatefulSet } from "../../../src/kube/api/index.ts";
+import { imageOf, isAvailable, ordinalOf } from "./objects.ts";
+import { existing, inView, isLiving, type Life, type Past, versionsOf } from "./past.ts";
+import { demand, on, type Rule } from "./rule.ts";
 
 const isOrdered = ({ spec }: StatefulSet): boolean => spec.podManagementPolicy !== "Parallel";
 const partitionOf = ({ spec }: StatefulSet): number => spec.updateStrategy.rollingUpdate?.partition ?? 0;

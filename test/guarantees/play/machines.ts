@@ -1,10 +1,10 @@
-import type { ApiObject, Node, Pod } from "../../../src/kube/api/index.js";
-import { timeText } from "../../../src/kube/client/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../../sim/weather.js";
-import { isKind, type Kind } from "../checker/history.js";
-import { hasEnded, imageOf, isDeleting, isReady } from "../checker/objects.js";
-import type { User } from "./user.js";
+import type { ApiObject, Node, Pod } from "../../../src/kube/api/index.ts";
+import { timeText } from "../../../src/kube/client/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../../sim/weather.ts";
+import { isKind, type Kind } from "../checker/history.ts";
+import { hasEnded, imageOf, isDeleting, isReady } from "../checker/objects.ts";
+import type { User } from "./user.ts";
 
 /** The key of the label and of the taint that reserve a node for one history. */
 export const RESERVED = "example.com/history";

@@ -1,9 +1,9 @@
 // These stories block a workload, change its settings meanwhile, and then unblock it. Their states are compared after each step.
-import type { Kind } from "../checker/history.js";
-import { ordinalOf } from "../checker/objects.js";
-import { type Machines, SIGTERM_CODE } from "./machines.js";
-import { APP, addVolumes, claimOf, editsOf, FIRST_IMAGE, numbers, type Step, templateOf, workloadOf } from "./steps.js";
-import type { User } from "./user.js";
+import type { Kind } from "../checker/history.ts";
+import { ordinalOf } from "../checker/objects.ts";
+import { type Machines, SIGTERM_CODE } from "./machines.ts";
+import { APP, addVolumes, claimOf, editsOf, FIRST_IMAGE, numbers, type Step, templateOf, workloadOf } from "./steps.ts";
+import type { User } from "./user.ts";
 
 /** `take` runs a step, and records the state in which the objects come to rest. */
 type MidwayStory = (user: User, machines: Machines, take: (step: Step) => Promise<void>) => Promise<void>;

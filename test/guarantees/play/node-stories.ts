@@ -1,9 +1,9 @@
-import type { Pod } from "../../../src/kube/api/index.js";
-import { timeText } from "../../../src/kube/client/index.js";
-import { isActive } from "../checker/objects.js";
-import { HOST, RACK, RESERVED } from "./machines.js";
-import { APP, harm, heal, type PodOptions, requesting, type Story, selectorOf, wander, workloadOf } from "./steps.js";
-import type { User } from "./user.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { timeText } from "../../../src/kube/client/index.ts";
+import { isActive } from "../checker/objects.ts";
+import { HOST, RACK, RESERVED } from "./machines.ts";
+import { APP, harm, heal, type PodOptions, requesting, type Story, selectorOf, wander, workloadOf } from "./steps.ts";
+import type { User } from "./user.ts";
 
 const MAINTENANCE = "example.com/maintenance";
 

@@ -1,9 +1,9 @@
-import { type ApiObject, RESOURCES } from "../../../src/kube/api/index.js";
-import { isAlreadyExists, isNotFound } from "../../../src/kube/client/index.js";
-import { unless } from "../../chaos/loops/workload.js";
-import { isDeleting } from "../checker/objects.js";
-import { APP, addVolumes, claimOf, harm, heal, numbers, requesting, type Story, wander, workloadOf } from "./steps.js";
-import type { User } from "./user.js";
+import { type ApiObject, RESOURCES } from "../../../src/kube/api/index.ts";
+import { isAlreadyExists, isNotFound } from "../../../src/kube/client/index.ts";
+import { unless } from "../../chaos/loops/workload.ts";
+import { isDeleting } from "../checker/objects.ts";
+import { APP, addVolumes, claimOf, harm, heal, numbers, requesting, type Story, wander, workloadOf } from "./steps.ts";
+import type { User } from "./user.ts";
 
 /** Kubernetes' collector discovers new versions every 30 s. */
 const DISCOVERY_MS = 32_000;

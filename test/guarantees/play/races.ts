@@ -1,9 +1,9 @@
 // Random stories rarely meet these exceptions. Each race aims at one, to show that Kubernetes needs it.
-import type { Exception } from "../checker/exceptions.js";
-import { ownedBy } from "./object-stories.js";
-import { APP, editsOf, FIRST_IMAGE, heal, numbers, requesting, type Story, templateOf, workloadOf } from "./steps.js";
-import type { User } from "./user.js";
-import { SLOW, type SLOW_WRITES } from "./webhook.js";
+import type { Exception } from "../checker/exceptions.ts";
+import { ownedBy } from "./object-stories.ts";
+import { APP, editsOf, FIRST_IMAGE, heal, numbers, requesting, type Story, templateOf, workloadOf } from "./steps.ts";
+import type { User } from "./user.ts";
+import { SLOW, type SLOW_WRITES } from "./webhook.ts";
 
 const TRIES = 5;
 const delay = (user: User, writes: keyof typeof SLOW_WRITES) =>

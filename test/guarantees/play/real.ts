@@ -1,8 +1,8 @@
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { serveWebhook } from "../../kit/webhook.js";
-import { playHistories, type Recording } from "./play.js";
-import { allowSlowly } from "./webhook.js";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { serveWebhook } from "../../kit/webhook.ts";
+import { playHistories, type Recording } from "./play.ts";
+import { allowSlowly } from "./webhook.ts";
 
 /** Real controllers on a busy machine can be this far behind, including the webhook's delays. */
 const LAG_MS = 30_000;

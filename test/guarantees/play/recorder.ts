@@ -1,8 +1,8 @@
-import { type ApiObject, RESOURCES, type Resource } from "../../../src/kube/api/index.js";
-import { isExpired, type RestClient } from "../../../src/kube/client/index.js";
-import { pause } from "../../../src/lib/host/index.js";
-import { insist } from "../../chaos/loops/workload.js";
-import { type Change, type Kind, revisionOf, scopeOf } from "../checker/history.js";
+import { type ApiObject, RESOURCES, type Resource } from "../../../src/kube/api/index.ts";
+import { isExpired, type RestClient } from "../../../src/kube/client/index.ts";
+import { pause } from "../../../src/lib/host/index.ts";
+import { insist } from "../../chaos/loops/workload.ts";
+import { type Change, type Kind, revisionOf, scopeOf } from "../checker/history.ts";
 
 export const SCOPE_PREFIX = "history-";
 export const BUILT_IN: Readonly<Record<Exclude<Kind, "Thing">, Resource>> = {

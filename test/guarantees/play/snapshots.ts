@@ -1,9 +1,9 @@
-import { type ApiObject, RESOURCES } from "../../../src/kube/api/index.js";
-import { conditionsOf } from "../checker/final-state.js";
-import { isKind } from "../checker/history.js";
-import { imageOf, isDeleting, isReady, isWorkload, type Workload, wantedOf } from "../checker/objects.js";
-import type { Step } from "./steps.js";
-import type { User } from "./user.js";
+import { type ApiObject, RESOURCES } from "../../../src/kube/api/index.ts";
+import { conditionsOf } from "../checker/final-state.ts";
+import { isKind } from "../checker/history.ts";
+import { imageOf, isDeleting, isReady, isWorkload, type Workload, wantedOf } from "../checker/objects.ts";
+import type { Step } from "./steps.ts";
+import type { User } from "./user.ts";
 
 /** A blocked workload has no state to wait for. This pause is longer than a kubelet's delay, a late watch and a slow write together. */
 const QUIET_MS = 15_000;

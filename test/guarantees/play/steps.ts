@@ -1,8 +1,8 @@
 // The manifests and steps that stories share.
-import type { Kind } from "../checker/history.js";
-import { isActive, isReady } from "../checker/objects.js";
-import { type Machines, RESERVED } from "./machines.js";
-import type { Manifest, User } from "./user.js";
+import type { Kind } from "../checker/history.ts";
+import { isActive, isReady } from "../checker/objects.ts";
+import { type Machines, RESERVED } from "./machines.ts";
+import type { Manifest, User } from "./user.ts";
 
 export type Story = (user: User, machines: Machines) => Promise<void>;
 export type Step = () => Promise<unknown>;

@@ -1,4 +1,4 @@
-import { type ApiObject, type Resource, resource } from "../../../src/kube/api/index.js";
+import { type ApiObject, type Resource, resource } from "../../../src/kube/api/index.ts";
 import {
   type DeleteOptions,
   isAlreadyExists,
@@ -6,15 +6,15 @@ import {
   isNotFound,
   type ResourceClient,
   type RestClient,
-} from "../../../src/kube/client/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import { pause } from "../../../src/lib/host/index.js";
-import { insist, unless } from "../../chaos/loops/workload.js";
-import { pick } from "../../sim/weather.js";
-import { unsettled } from "../checker/final-state.js";
-import { isKind, type Kind, type Kinds } from "../checker/history.js";
-import { isDeleting } from "../checker/objects.js";
-import { BUILT_IN, type Recorder } from "./recorder.js";
+} from "../../../src/kube/client/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pause } from "../../../src/lib/host/index.ts";
+import { insist, unless } from "../../chaos/loops/workload.ts";
+import { pick } from "../../sim/weather.ts";
+import { unsettled } from "../checker/final-state.ts";
+import { isKind, type Kind, type Kinds } from "../checker/history.ts";
+import { isDeleting } from "../checker/objects.ts";
+import { BUILT_IN, type Recorder } from "./recorder.ts";
 
 const POLL_MS = 100;
 /** The longest wait of a history is for a lost node, and each new leader begins that minute again. */

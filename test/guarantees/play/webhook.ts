@@ -1,8 +1,8 @@
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { pause } from "../../../src/lib/host/index.js";
-import { pick } from "../../sim/weather.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { pause } from "../../../src/lib/host/index.ts";
+import { pick } from "../../sim/weather.ts";
 
 /** The value of this label on a namespace says which of its writes the webhook delays. */
 export const SLOW = "example.com/slow";

@@ -1,8 +1,8 @@
-import { timeText } from "../../../src/kube/client/index.js";
-import type { Kind } from "../checker/history.js";
-import { ordinalOf } from "../checker/objects.js";
-import { APP, addVolumes, claimOf, editsOf, FIRST_IMAGE, heal, numbers, type Story, templateOf, wander, workloadOf } from "./steps.js";
-import type { User } from "./user.js";
+import { timeText } from "../../../src/kube/client/index.ts";
+import type { Kind } from "../checker/history.ts";
+import { ordinalOf } from "../checker/objects.ts";
+import { APP, addVolumes, claimOf, editsOf, FIRST_IMAGE, heal, numbers, type Story, templateOf, wander, workloadOf } from "./steps.ts";
+import type { User } from "./user.ts";
 
 const MINUTE_MS = 60_000;
 const MIN_READY_SECONDS = [0, 0, 2];

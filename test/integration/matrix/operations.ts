@@ -1,4 +1,4 @@
-import type { TestApi } from "../../kit/api.js";
+import type { TestApi } from "../../kit/api.ts";
 
 /** One path and method of the published documents. */
 export interface Operation {

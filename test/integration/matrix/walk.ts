@@ -1,6 +1,6 @@
-import type { Answer, TestApi } from "../../kit/api.js";
-import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.js";
-import { nameOf, type Operation, placeOf } from "./operations.js";
+import type { Answer, TestApi } from "../../kit/api.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.ts";
+import { nameOf, type Operation, placeOf } from "./operations.ts";
 
 export interface Asked {
   readonly operation: Operation;

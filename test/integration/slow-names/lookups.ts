@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import dns from "node:dns";
-import { lookupAll, replaceNodeLookup } from "../../../src/lib/host/lookup/index.js";
-import { HELPER_LOOKUPS_MAX, HELPERS_MAX } from "../../../src/lib/host/lookup/limits.js";
-import { until } from "../../kit/until.js";
-import type { NameServer } from "./name-server.js";
-import { helperPids } from "./processes.js";
+import { lookupAll, replaceNodeLookup } from "../../../src/lib/host/lookup/index.ts";
+import { HELPER_LOOKUPS_MAX, HELPERS_MAX } from "../../../src/lib/host/lookup/limits.ts";
+import { until } from "../../kit/until.ts";
+import type { NameServer } from "./name-server.ts";
+import { helperPids } from "./processes.ts";
 
 const outcomeOf = (lookup: Promise<unknown>): Promise<unknown> => lookup.catch((error: Error) => ({ ...error, message: error.message }));
 const HEALTHY = [{ address: "127.0.0.7", family: 4 }];

@@ -1,8 +1,8 @@
 // Plays one scenario of slow-names.test.ts, in that test's namespaces and working directory.
-import { lookups } from "./lookups.js";
-import { members } from "./members.js";
-import { NameServer } from "./name-server.js";
-import { webhooks } from "./webhooks.js";
+import { lookups } from "./lookups.ts";
+import { members } from "./members.ts";
+import { NameServer } from "./name-server.ts";
+import { webhooks } from "./webhooks.ts";
 
 const SCENARIOS = { lookups, members, webhooks };
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
-import { PROGRAM } from "../../kit/api.js";
-import { clusterFlag, launchEtcd, stopEtcd } from "../../kit/etcd-member.js";
-import { until } from "../../kit/until.js";
-import type { NameServer } from "./name-server.js";
-import { helperPids } from "./processes.js";
+import { PROGRAM } from "../../kit/api.ts";
+import { clusterFlag, launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { until } from "../../kit/until.ts";
+import type { NameServer } from "./name-server.ts";
+import { helperPids } from "./processes.ts";
 
 const PUT_MS_MAX = 1_000;
 const peerOf = (n: number) => ({ name: `m${n}`, peerUrl: `http://m${n}.test:2380` });

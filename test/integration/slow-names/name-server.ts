@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
-import { HEADER_BYTES, questionType, readName, TYPE } from "../../../src/networking/dns/message/index.js";
+import { HEADER_BYTES, questionType, readName, TYPE } from "../../../src/networking/dns/message/index.ts";
 
 const FAILURE_DELAY_MS = 5_000;
 const NO_SUCH_NAME = 3;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { JsonObject } from "../../../src/kube/meta/index.js";
-import { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { serveWebhook } from "../../kit/webhook.js";
-import type { NameServer } from "./name-server.js";
-import { helperPids, pidsOf } from "./processes.js";
+import type { JsonObject } from "../../../src/kube/meta/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { serveWebhook } from "../../kit/webhook.ts";
+import type { NameServer } from "./name-server.ts";
+import { helperPids, pidsOf } from "./processes.ts";
 
 /** A master's own thread pool runs four lookups at a time. */
 const SILENT_NAMES = Array.from({ length: 8 }, (_, i) => `silent${i}.test`);

@@ -2,16 +2,16 @@
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { updateClusterFile } from "../../../src/cluster/directory/index.js";
-import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { connect, open } from "../../../src/library/entries/kv.js";
-import { startCluster } from "../../../src/testing/cluster/index.js";
-import { Workshop } from "../../kit/command-line.js";
-import { type Caller, call, Launched } from "../../kit/envtest.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { kubeApiserverFlags } from "./api-kit.js";
+import { updateClusterFile } from "../../../src/cluster/directory/index.ts";
+import { DEFAULT_STORE } from "../../../src/cluster/settings/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { connect, open } from "../../../src/library/entries/kv.ts";
+import { startCluster } from "../../../src/testing/cluster/index.ts";
+import { Workshop } from "../../kit/command-line.ts";
+import { type Caller, call, Launched } from "../../kit/envtest.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { kubeApiserverFlags } from "./api-kit.ts";
 
 const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../../dist/trimast.js");
 const apiVersion = "apiserver.config.k8s.io/v1";

@@ -4,16 +4,16 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PROGRAM, TestApi } from "../../kit/api.js";
-import { Workshop } from "../../kit/command-line.js";
-import { Fleet } from "../../kit/fleet.js";
-import { missingForMachines } from "../../kit/machines.js";
-import { missingProgram } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { EFFECT, TAKEN_OUT } from "./settings-apis.js";
-import { prove } from "./table.js";
+import { PROGRAM, TestApi } from "../../kit/api.ts";
+import { Workshop } from "../../kit/command-line.ts";
+import { Fleet } from "../../kit/fleet.ts";
+import { missingForMachines } from "../../kit/machines.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { EFFECT, TAKEN_OUT } from "./settings-apis.ts";
+import { prove } from "./table.ts";
 
 const fileOf = (spec: object): string => JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec });
 const ENCRYPTION = JSON.stringify({

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { listPrograms } from "./programs.js";
+import { listPrograms } from "./programs.ts";
 
 const COMMAND_MS_MAX = 280_000;
 

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CHECKS, type CheckName, runCheck, writePrograms } from "./checks.js";
+import { CHECKS, type CheckName, runCheck, writePrograms } from "./checks.ts";
 
 const LIBRARIES = "vitest vite jest esbuild @grpc/grpc-js @grpc/proto-loader";
 /** These do not depend on the package manager. */

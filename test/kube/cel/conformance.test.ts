@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { tests as suite } from "@bufbuild/cel-spec/testdata/conformance.js";
 import { describe, expect, test } from "vitest";
-import { CelList, CelMap, type CelType, type CelValue, celTypes, compile, environment, evaluate } from "../../../src/kube/cel/index.js";
-import { ArrayList, Duration, EntryMap, equalValues, Timestamp, TypeValue, typeNameOf, Uint } from "../../../src/kube/cel/values.js";
+import { CelList, CelMap, type CelType, type CelValue, celTypes, compile, environment, evaluate } from "../../../src/kube/cel/index.ts";
+import { ArrayList, Duration, EntryMap, equalValues, Timestamp, TypeValue, typeNameOf, Uint } from "../../../src/kube/cel/values.ts";
 
 /** The conformance cases of the language. Source: cel-spec. What Kubernetes does not have is left out, with its reason. */
 const LEFT_OUT: Readonly<Record<string, string>> = {

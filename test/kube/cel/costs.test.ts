@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { type CelValue, compile, evaluate, type SchemaJson } from "../../../src/kube/cel/index.js";
-import type { Json } from "../../../src/kube/meta/index.js";
-import { processorTimer } from "../../kit/processor-time.js";
-import { EMPTY, rules } from "./kit.js";
+import { type CelValue, compile, evaluate, type SchemaJson } from "../../../src/kube/cel/index.ts";
+import type { Json } from "../../../src/kube/meta/index.ts";
+import { processorTimer } from "../../kit/processor-time.ts";
+import { EMPTY, rules } from "./kit.ts";
 
 /** Numbers of the original: CRDs are refused by the estimate, requests by the cost. */
 const schema: SchemaJson = {

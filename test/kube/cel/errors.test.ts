@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { problem, rules, SAMPLE_PROPERTIES } from "./kit.js";
+import { problem, rules, SAMPLE_PROPERTIES } from "./kit.ts";
 
 const START = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 const OPTIONAL_START = START.replace("'!', ", "'!', '?', ");

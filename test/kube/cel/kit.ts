@@ -11,8 +11,8 @@ import {
   type SchemaJson,
   sizesBelow,
   withName,
-} from "../../../src/kube/cel/index.js";
-import type { Json } from "../../../src/kube/meta/index.js";
+} from "../../../src/kube/cel/index.ts";
+import type { Json } from "../../../src/kube/meta/index.ts";
 
 /** An environment with `self` and `oldSelf` of a schema, as rules of custom resources have it. */
 export function rules(schema: SchemaJson): {

@@ -8,8 +8,8 @@ import {
   environment,
   evaluate,
   lazyMap,
-} from "../../../src/kube/cel/index.js";
-import { value } from "./kit.js";
+} from "../../../src/kube/cel/index.ts";
+import { value } from "./kit.ts";
 
 const TRUE: Readonly<Record<string, readonly string[]>> = {
   strings: [

@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { CelList, CelMap, type CelType, type CelValue, compile, evaluate, Optional } from "../../../src/kube/cel/index.js";
-import { FUNCTIONS } from "../../../src/kube/cel/libraries.js";
-import { isOfType } from "../../../src/kube/cel/run/invoke.js";
-import { rules, SAMPLE_PROPERTIES } from "./kit.js";
+import { CelList, CelMap, type CelType, type CelValue, compile, evaluate, Optional } from "../../../src/kube/cel/index.ts";
+import { FUNCTIONS } from "../../../src/kube/cel/libraries.ts";
+import { isOfType } from "../../../src/kube/cel/run/invoke.ts";
+import { rules, SAMPLE_PROPERTIES } from "./kit.ts";
 
 const self = { s: "text", i: 3, l: ["a", "b"], m: { k: 1 } };
 const { environment, run } = rules({ type: "object", properties: SAMPLE_PROPERTIES });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { declTypeOf, escapeName, fromJson, maxCardinality, type SchemaJson, toJson, unescapeName } from "../../../src/kube/cel/index.js";
-import type { Json } from "../../../src/kube/meta/index.js";
-import { rules } from "./kit.js";
+import { declTypeOf, escapeName, fromJson, maxCardinality, type SchemaJson, toJson, unescapeName } from "../../../src/kube/cel/index.ts";
+import type { Json } from "../../../src/kube/meta/index.ts";
+import { rules } from "./kit.ts";
 
 describe("names", () => {
   const names: readonly (readonly [string, string | undefined])[] = [

@@ -1,8 +1,8 @@
 // A missing, empty or misspelt argument never makes a call delete or overwrite more than its caller meant.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/library/entries/client.js";
-import { open } from "../../../src/library/entries/kv.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
+import { RESOURCES } from "../../../src/library/entries/client.ts";
+import { open } from "../../../src/library/entries/kv.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 
 let cluster: TestCluster;
 const secretsIn = (namespace: string) => cluster.client.resource(RESOURCES.secrets, namespace);

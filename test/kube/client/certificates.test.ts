@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fromKubeconfig, type HttpsOptions, httpsTransport, type Transport } from "../../../src/kube/client/index.js";
-import { issue, makeCa } from "../../../src/lib/pki/index.js";
+import { fromKubeconfig, type HttpsOptions, httpsTransport, type Transport } from "../../../src/kube/client/index.ts";
+import { issue, makeCa } from "../../../src/lib/pki/index.ts";
 
 const ca = makeCa({ commonName: "test" });
 const own = issue(ca, { commonName: "server", ips: ["127.0.0.1"] });

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ConnectionMonitor } from "../../../src/kube/client/connection-monitor.js";
-import { CONNECTION_CHECK_MS, SILENT_AFTER_CHECKS } from "../../../src/kube/client/limits.js";
+import { ConnectionMonitor } from "../../../src/kube/client/connection-monitor.ts";
+import { CONNECTION_CHECK_MS, SILENT_AFTER_CHECKS } from "../../../src/kube/client/limits.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -6,10 +6,10 @@ import {
   type Transport,
   type TransportRequest,
   type TransportResponse,
-} from "../../../src/kube/client/index.js";
-import { seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { ManualClock } from "./manual-clock.js";
-import { silent, status } from "./scripted.js";
+} from "../../../src/kube/client/index.ts";
+import { seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { silent, status } from "./scripted.ts";
 
 interface StoredLease {
   metadata: { name: string; namespace: string; uid: string; resourceVersion: string };

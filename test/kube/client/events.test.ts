@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { EventCorrelator } from "../../../src/kube/client/events/correlator.js";
-import type { CoreEvent } from "../../../src/kube/client/events/types.js";
-import { EventWriter } from "../../../src/kube/client/events/writer.js";
+import { EventCorrelator } from "../../../src/kube/client/events/correlator.ts";
+import type { CoreEvent } from "../../../src/kube/client/events/types.ts";
+import { EventWriter } from "../../../src/kube/client/events/writer.ts";
 import {
   EVENT_CALM_MS,
   EVENT_HELD_LOOK_MS,
@@ -9,8 +9,8 @@ import {
   EVENT_QUEUE_MAX,
   EVENT_STOP_MS,
   EVENTS_FEW,
-} from "../../../src/kube/client/limits.js";
-import { ManualClock, settle } from "./manual-clock.js";
+} from "../../../src/kube/client/limits.ts";
+import { ManualClock, settle } from "./manual-clock.ts";
 
 const event = (message: string, more: Partial<CoreEvent> = {}): CoreEvent => ({
   metadata: { name: `x.${message}`, namespace: "default" },

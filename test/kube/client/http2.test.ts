@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
-import { httpsTransport, type Transport, TransportError, type TransportRequest } from "../../../src/kube/client/index.js";
-import { ANSWER_QUEUE_BYTES, SOCKETS_MAX } from "../../../src/kube/client/limits.js";
-import { issue, makeCa } from "../../../src/lib/pki/index.js";
-import { until } from "../../kit/until.js";
+import { httpsTransport, type Transport, TransportError, type TransportRequest } from "../../../src/kube/client/index.ts";
+import { ANSWER_QUEUE_BYTES, SOCKETS_MAX } from "../../../src/kube/client/limits.ts";
+import { issue, makeCa } from "../../../src/lib/pki/index.ts";
+import { until } from "../../kit/until.ts";
 
 const ca = makeCa({ commonName: "test-ca", days: 2 });
 const { certPem: cert, keyPem: key } = issue(ca, { commonName: "server", ips: ["127.0.0.1"] });

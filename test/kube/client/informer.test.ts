@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, Informer, RestClient, TransportError } from "../../../src/kube/client/index.js";
-import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "../../../src/kube/client/limits.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { until } from "../../kit/until.js";
-import { bookmark, configMap, Feed, ScriptedTransport, silent, status } from "./scripted.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, Informer, RestClient, TransportError } from "../../../src/kube/client/index.ts";
+import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "../../../src/kube/client/limits.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { until } from "../../kit/until.ts";
+import { bookmark, configMap, Feed, ScriptedTransport, silent, status } from "./scripted.ts";
 
 const clock = createNodeClock();
 const running: Informer<ApiObject>[] = [];

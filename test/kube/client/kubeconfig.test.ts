@@ -5,11 +5,11 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { ConfiguredServer } from "../../../src/control-plane/apiserver/webhooks/index.js";
-import { fromKubeconfig, httpsTransport } from "../../../src/kube/client/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
-import { serveWebhook, type TestWebhook } from "../../kit/webhook.js";
+import { ConfiguredServer } from "../../../src/control-plane/apiserver/webhooks/index.ts";
+import { fromKubeconfig, httpsTransport } from "../../../src/kube/client/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
+import { serveWebhook, type TestWebhook } from "../../kit/webhook.ts";
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {

@@ -22,9 +22,9 @@ import {
   type RestClient,
   type Sendable,
   StatusError,
-} from "../../../src/library/entries/client.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { folderFor } from "../../kit/folder.js";
+} from "../../../src/library/entries/client.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 const folder = folderFor("trimast-library-");
 function write(name: string, content: string | object): string {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { loopbackTransport, loopbackUser } from "../../../src/kube/client/loopback.js";
+import { loopbackTransport, loopbackUser } from "../../../src/kube/client/loopback.ts";
 
 test("a stream ends on both sides if its request was aborted before the server began it", async () => {
   const request = new AbortController();

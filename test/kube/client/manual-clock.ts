@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../src/lib/host/index.js";
+import type { Clock, Timer } from "../../../src/lib/host/index.ts";
 
 /** A clock that a test moves. */
 export class ManualClock implements Clock {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { createNamed } from "../../../src/control-plane/controllers/shared/create.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
 import {
   deleteByName,
   NotSentError,
@@ -8,14 +8,14 @@ import {
   RestClient,
   retryOnUnknownOutcome,
   TransportError,
-} from "../../../src/kube/client/index.js";
-import { utf8Text } from "../../../src/lib/base/index.js";
-import { releaseNodeName } from "../../../src/master/machine/join/node-names.js";
-import { setCordon } from "../../../src/node/process/drain.js";
-import { requestCertificate } from "../../../src/node/process/identity/certificates.js";
-import { applyRbac } from "../../../src/node/process/identity/token.js";
-import { ManualClock } from "./manual-clock.js";
-import { type Answer, configMap, ScriptedTransport, status } from "./scripted.js";
+} from "../../../src/kube/client/index.ts";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import { releaseNodeName } from "../../../src/master/machine/join/node-names.ts";
+import { setCordon } from "../../../src/node/process/drain.ts";
+import { requestCertificate } from "../../../src/node/process/identity/certificates.ts";
+import { applyRbac } from "../../../src/node/process/identity/token.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { type Answer, configMap, ScriptedTransport, status } from "./scripted.ts";
 
 const refusal = (code: number, reason: string, more = {}): Answer => ({ status: code, body: { ...status(code, reason), ...more } });
 const UNKNOWN = refusal(500, "", { message: "may or may not be stored" });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { findReady } from "../../../src/kube/client/index.js";
+import { findReady } from "../../../src/kube/client/index.ts";
 
 /** Starts a server that responds with these status codes in order, and leaves later requests hanging. */
 async function serve(...codes: number[]): Promise<string> {

@@ -3,7 +3,7 @@ import { createSecureServer as createHttp2, type ServerHttp2Session } from "node
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
 import {
   fromKubeconfig,
   httpsTransport,
@@ -13,12 +13,12 @@ import {
   RestClient,
   serviceAccountUser,
   type Transport,
-} from "../../../src/kube/client/index.js";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { issue, makeCa } from "../../../src/lib/pki/index.js";
-import { ManualClock } from "./manual-clock.js";
-import { configMap, ScriptedTransport, status } from "./scripted.js";
+} from "../../../src/kube/client/index.ts";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { issue, makeCa } from "../../../src/lib/pki/index.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { configMap, ScriptedTransport, status } from "./scripted.ts";
 
 const clock = createNodeClock();
 const clientOf = (transport: Transport): RestClient => new RestClient({ transport, clock, userAgent: "test/1" });

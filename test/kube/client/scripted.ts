@@ -1,7 +1,7 @@
-import type { Transport, TransportRequest, TransportResponse } from "../../../src/kube/client/index.js";
-import { type Bytes, utf8 } from "../../../src/lib/base/index.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { until } from "../../kit/until.js";
+import type { Transport, TransportRequest, TransportResponse } from "../../../src/kube/client/index.ts";
+import { type Bytes, utf8 } from "../../../src/lib/base/index.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { until } from "../../kit/until.ts";
 
 export const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => silent };
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { RestClient, SeriesEventRecorder, type TransportRequest } from "../../../src/kube/client/index.js";
-import { EVENT_QUEUE_MAX, EVENT_WRITES_MAX } from "../../../src/kube/client/limits.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { ManualClock, settle } from "./manual-clock.js";
+import { RestClient, SeriesEventRecorder, type TransportRequest } from "../../../src/kube/client/index.ts";
+import { EVENT_QUEUE_MAX, EVENT_WRITES_MAX } from "../../../src/kube/client/limits.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { ManualClock, settle } from "./manual-clock.ts";
 
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => silent };
 const MINUTE = 60_000;

@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, InformerFactory, type RestClient } from "../../../src/kube/client/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, InformerFactory, type RestClient } from "../../../src/kube/client/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 /** Informers of a standby in the apiserver's process, whose events are not decoded while it rests. */
 

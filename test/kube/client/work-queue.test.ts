@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { runWorkers, WorkQueue } from "../../../src/kube/client/index.js";
-import { ManualClock, settle } from "./manual-clock.js";
+import { runWorkers, WorkQueue } from "../../../src/kube/client/index.ts";
+import { ManualClock, settle } from "./manual-clock.ts";
 
 describe("a work queue", () => {
   test("hands out a key once, however often it was added", async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ExpressionCompiler, RETURNS, selectorProblem } from "../../../src/kube/expressions/index.js";
+import { ExpressionCompiler, RETURNS, selectorProblem } from "../../../src/kube/expressions/index.ts";
 
 const SCOPE = { params: false, authorizer: true, patches: false };
 const detailOf = (text: string, returns: keyof typeof RETURNS = "validation", scope: Partial<typeof SCOPE> = {}): string | undefined => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type CheckedPolicy, declaredKind, declaredSchema, typeWarnings } from "../../../src/kube/expressions/index.js";
-import { kindSchema } from "../../../src/kube/schema/index.js";
+import { type CheckedPolicy, declaredKind, declaredSchema, typeWarnings } from "../../../src/kube/expressions/index.ts";
+import { kindSchema } from "../../../src/kube/schema/index.ts";
 
 const builtin = (kind: string) => {
   const gvk = { group: "apps", version: "v1", kind };

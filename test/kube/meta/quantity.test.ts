@@ -13,7 +13,7 @@ import {
   quantityOf,
   roundQuantityUp,
   subtractQuantities,
-} from "../../../src/kube/meta/index.js";
+} from "../../../src/kube/meta/index.ts";
 
 describe("quantities are printed in the canonical form", () => {
   test.each([

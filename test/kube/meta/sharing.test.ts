@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { sharing } from "../../../src/kube/meta/index.js";
+import { sharing } from "../../../src/kube/meta/index.ts";
 
 const pod = (name: string, phase: string) => ({
   metadata: { name, labels: { app: "web" }, managedFields: [{ manager: "kubelet", fieldsV1: { "f:status": { "f:phase": {} } } }] },

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { canonicalTime, formatDuration, formatTime, parseDuration, parseTime } from "../../../src/kube/meta/index.js";
+import { canonicalTime, formatDuration, formatTime, parseDuration, parseTime } from "../../../src/kube/meta/index.ts";
 
 test.each([
   ["2026-01-01T00:00:00Z", "2026-01-01T00:00:00Z"],

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { tolerates } from "../../../src/kube/meta/index.js";
+import { tolerates } from "../../../src/kube/meta/index.ts";
 
 test.each([
   ["Gt", "900", "950", true],

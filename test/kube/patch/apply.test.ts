@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { ApplyConflicts, ApplyProblem, apply } from "../../../src/kube/patch/index.js";
-import { applyBy, CONFIG_MAP, decoded, ownersOf, SERVICE, update, writeBy } from "./kinds.js";
+import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.ts";
+import { ApplyConflicts, ApplyProblem, apply } from "../../../src/kube/patch/index.ts";
+import { applyBy, CONFIG_MAP, decoded, ownersOf, SERVICE, update, writeBy } from "./kinds.ts";
 
 /** Never empty: an empty map is a value of its own that no object keeps. */
 const data = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.constantFrom("1", "2"), { minKeys: 1, maxKeys: 3 });

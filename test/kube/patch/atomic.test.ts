@@ -1,9 +1,9 @@
 // What Kubernetes 1.36 answers after a definition made lists and maps atomic, or took that back.
 import { expect, test } from "vitest";
-import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { ApplyConflicts } from "../../../src/kube/patch/index.js";
-import type { FieldSchema, KindSchema, ObjectSchema, Schema } from "../../../src/kube/schema/index.js";
-import { applyBy, ownersOf, update } from "./kinds.js";
+import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.ts";
+import { ApplyConflicts } from "../../../src/kube/patch/index.ts";
+import type { FieldSchema, KindSchema, ObjectSchema, Schema } from "../../../src/kube/schema/index.ts";
+import { applyBy, ownersOf, update } from "./kinds.ts";
 
 const TEXT: Schema = { kind: "scalar", type: "string" };
 const field = (name: string, schema: Schema): [string, FieldSchema] => [

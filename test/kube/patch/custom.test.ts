@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { JsonObject } from "../../../src/kube/meta/index.js";
-import type { FieldSchema, KindSchema, ObjectSchema, Schema } from "../../../src/kube/schema/index.js";
-import { applyBy, ownersOf } from "./kinds.js";
+import type { JsonObject } from "../../../src/kube/meta/index.ts";
+import type { FieldSchema, KindSchema, ObjectSchema, Schema } from "../../../src/kube/schema/index.ts";
+import { applyBy, ownersOf } from "./kinds.ts";
 
 const STRING: Schema = { kind: "scalar", type: "string" };
 const field = (name: string, schema: Schema): [string, FieldSchema] => [

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { pathText } from "../../../src/kube/patch/elements.js";
+import { pathText } from "../../../src/kube/patch/elements.ts";
 import {
   difference,
   type Fields,
@@ -11,8 +11,8 @@ import {
   pathsOf,
   union,
   withoutAll,
-} from "../../../src/kube/patch/fields.js";
-import { idOf, type Owned, readOwners, writeOwners } from "../../../src/kube/patch/managers.js";
+} from "../../../src/kube/patch/fields.ts";
+import { idOf, type Owned, readOwners, writeOwners } from "../../../src/kube/patch/managers.ts";
 
 const element = fc.constantFrom(
   "f:a",

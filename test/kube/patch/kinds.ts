@@ -1,6 +1,6 @@
-import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { apply, ownersAfterUpdate, type Write } from "../../../src/kube/patch/index.js";
-import { applyDefaults, type KindSchema, kindSchema, toNormalForm } from "../../../src/kube/schema/index.js";
+import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.ts";
+import { apply, ownersAfterUpdate, type Write } from "../../../src/kube/patch/index.ts";
+import { applyDefaults, type KindSchema, kindSchema, toNormalForm } from "../../../src/kube/schema/index.ts";
 
 export function kind(apiVersion: string, name: string): KindSchema {
   const [group, version] = apiVersion.includes("/") ? apiVersion.split("/") : ["", apiVersion];

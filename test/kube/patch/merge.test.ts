@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
 import {
   applyJsonPatch,
   applyMergePatch,
@@ -8,8 +8,8 @@ import {
   jsonPatchProblems,
   PatchError,
   repeatedFields,
-} from "../../../src/kube/patch/index.js";
-import { parseJsonText } from "../../../src/kube/schema/index.js";
+} from "../../../src/kube/patch/index.ts";
+import { parseJsonText } from "../../../src/kube/schema/index.ts";
 
 const json = fc.letrec<{ value: Json; object: JsonObject }>((tie) => ({
   value: fc.oneof(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
-import { applyJsonPatch, withConfiguration } from "../../../src/kube/patch/index.js";
-import { kindSchema, NESTING_MAX, parseJsonText } from "../../../src/kube/schema/index.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
+import { applyJsonPatch, withConfiguration } from "../../../src/kube/patch/index.ts";
+import { kindSchema, NESTING_MAX, parseJsonText } from "../../../src/kube/schema/index.ts";
 
 function nested(depth: number): JsonObject {
   let value: JsonObject = {};

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { OUTLINES_MAX } from "../../../src/kube/patch/limits.js";
-import { Outlines } from "../../../src/kube/patch/outlines.js";
-import { decoded, ownersOf, POD, update } from "./kinds.js";
+import type { JsonObject, KubeObject } from "../../../src/kube/meta/index.ts";
+import { OUTLINES_MAX } from "../../../src/kube/patch/limits.ts";
+import { Outlines } from "../../../src/kube/patch/outlines.ts";
+import { decoded, ownersOf, POD, update } from "./kinds.ts";
 
 const object = (): JsonObject => ({ name: "a", empty: "", count: 1, list: [{ name: "c" }], inner: { a: "1", gone: undefined as never } });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { JsonObject, KubeObject, ManagedFieldsEntry } from "../../../src/kube/meta/index.js";
-import { fromScaleOwners, toScaleOwners, withFormerTimes } from "../../../src/kube/patch/index.js";
-import { applyBy, CONFIG_MAP, DEPLOYMENT, decoded, kind, ownersOf, POD, update } from "./kinds.js";
+import type { JsonObject, KubeObject, ManagedFieldsEntry } from "../../../src/kube/meta/index.ts";
+import { fromScaleOwners, toScaleOwners, withFormerTimes } from "../../../src/kube/patch/index.ts";
+import { applyBy, CONFIG_MAP, DEPLOYMENT, decoded, kind, ownersOf, POD, update } from "./kinds.ts";
 
 const SCALE = kind("autoscaling/v1", "Scale");
 const configMap = (data: JsonObject, metadata: JsonObject = {}): KubeObject =>

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
-import { applyStrategicPatch, PatchError, strategicMismatch } from "../../../src/kube/patch/index.js";
-import { DEPLOYMENT, decoded, kind, POD, SERVICE } from "./kinds.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
+import { applyStrategicPatch, PatchError, strategicMismatch } from "../../../src/kube/patch/index.ts";
+import { DEPLOYMENT, decoded, kind, POD, SERVICE } from "./kinds.ts";
 
 const patched = (schema: typeof POD, document: JsonObject, patch: JsonObject): Json => applyStrategicPatch(document, patch, schema).value;
 const pod = (spec: JsonObject): JsonObject => ({ spec });

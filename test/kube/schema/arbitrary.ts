@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
-import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
-import { setKey } from "../../../src/kube/meta/index.js";
-import { BuiltinField } from "../../../src/kube/schema/build.js";
-import type { FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarType, Schema } from "../../../src/kube/schema/index.js";
+import type { Json, JsonObject } from "../../../src/kube/meta/index.ts";
+import { setKey } from "../../../src/kube/meta/index.ts";
+import { BuiltinField } from "../../../src/kube/schema/build.ts";
+import type { FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarType, Schema } from "../../../src/kube/schema/index.ts";
 
 /** Bodies that somebody could send: right types, everything else as it comes (zeros, nulls, empty lists, odd spellings). */
 

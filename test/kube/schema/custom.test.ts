@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CustomKind, decodeJson, structuralOf } from "../../../src/kube/schema/index.js";
-import { encodeJson } from "../../../src/lib/base/index.js";
+import { CustomKind, decodeJson, structuralOf } from "../../../src/kube/schema/index.ts";
+import { encodeJson } from "../../../src/lib/base/index.ts";
 
 const WIDGET = new CustomKind(
   { group: "example.com", version: "v1", kind: "Widget" },

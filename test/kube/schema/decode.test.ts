@@ -18,9 +18,9 @@ import {
   schemaOf,
   unionsOf,
   walk,
-} from "../../../src/kube/schema/index.js";
-import { parseYaml } from "../../../src/kube/schema/yaml.js";
-import { encodeJson } from "../../../src/lib/base/index.js";
+} from "../../../src/kube/schema/index.ts";
+import { parseYaml } from "../../../src/kube/schema/yaml.ts";
+import { encodeJson } from "../../../src/lib/base/index.ts";
 
 function kind(apiVersion: string, name: string): KindSchema {
   const [version = "", group = ""] = apiVersion.split("/").reverse();

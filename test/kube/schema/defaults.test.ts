@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Json, JsonObject, KubeObject } from "../../../src/kube/meta/index.js";
-import { applyDefaults, kindSchema, mirrorAliases, toNormalForm } from "../../../src/kube/schema/index.js";
+import type { Json, JsonObject, KubeObject } from "../../../src/kube/meta/index.ts";
+import { applyDefaults, kindSchema, mirrorAliases, toNormalForm } from "../../../src/kube/schema/index.ts";
 
 function defaulted(apiVersion: string, name: string, body: Json, now?: string): KubeObject {
   const [version = "", group = ""] = apiVersion.split("/").reverse();

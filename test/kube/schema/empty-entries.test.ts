@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { BuiltinSchema } from "../../../src/kube/schema/build.js";
-import { schemaOf } from "../../../src/kube/schema/index.js";
-import { readMessageBytes } from "../../../src/kube/schema/protobuf-read.js";
+import { BuiltinSchema } from "../../../src/kube/schema/build.ts";
+import { schemaOf } from "../../../src/kube/schema/index.ts";
+import { readMessageBytes } from "../../../src/kube/schema/protobuf-read.ts";
 
 test("an entry of a secret without a value is empty, as a value that was sent empty", () => {
   const schema = schemaOf("io.k8s.api.core.v1.Secret");

@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { encodeJson, parseApiVersion } from "../../../src/kube/meta/index.js";
+import { encodeJson, parseApiVersion } from "../../../src/kube/meta/index.ts";
 import {
   decodeJson,
   decodeProtobuf,
@@ -10,8 +10,8 @@ import {
   type KindSchema,
   kindSchema,
   parseJsonBody,
-} from "../../../src/kube/schema/index.js";
-import { type Golden, goldenObjects } from "./data.js";
+} from "../../../src/kube/schema/index.ts";
+import { type Golden, goldenObjects } from "./data.ts";
 
 const GOLDEN = goldenObjects();
 function kindOf(golden: Golden): KindSchema {

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { copyJson, encodeJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.js";
+import { copyJson, encodeJson, equalJson, type Json, type KubeObject } from "../../../src/kube/meta/index.ts";
 import {
   allKinds,
   applyDefaults,
@@ -15,9 +15,9 @@ import {
   kindSchema,
   readBody,
   toNormalForm,
-} from "../../../src/kube/schema/index.js";
-import { bodyOf } from "./arbitrary.js";
-import { goldenObjects } from "./data.js";
+} from "../../../src/kube/schema/index.ts";
+import { bodyOf } from "./arbitrary.ts";
+import { goldenObjects } from "./data.ts";
 
 const IGNORE = { fieldValidation: "ignore" } as const;
 const KINDS = allKinds().flatMap((gvk) => kindSchema(gvk) ?? []);

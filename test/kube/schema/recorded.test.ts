@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { encodeJson, isObject, type Json, type JsonObject, parseApiVersion } from "../../../src/kube/meta/index.js";
-import { applyDefaults, DecodeError, type KindSchema, kindSchema, readBody } from "../../../src/kube/schema/index.js";
-import { CORPUS } from "./data.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseApiVersion } from "../../../src/kube/meta/index.ts";
+import { applyDefaults, DecodeError, type KindSchema, kindSchema, readBody } from "../../../src/kube/schema/index.ts";
+import { CORPUS } from "./data.ts";
 
 interface Recorded {
   readonly id: string;

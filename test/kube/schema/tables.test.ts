@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { allKinds, allTypes, kindSchema, type Schema, schemaOf } from "../../../src/kube/schema/index.js";
-import { needing } from "../../kit/needs.js";
-import { DATA, MISSING_DATA } from "./data.js";
+import { allKinds, allTypes, kindSchema, type Schema, schemaOf } from "../../../src/kube/schema/index.ts";
+import { needing } from "../../kit/needs.ts";
+import { DATA, MISSING_DATA } from "./data.ts";
 
 const SCRIPT = resolve(import.meta.dirname, "../../../scripts/generate-kube-tables.mjs");
 const generate = (...args: readonly string[]) => spawnSync(process.execPath, [SCRIPT, ...args], { encoding: "utf8" });

@@ -1,6 +1,6 @@
 // The expected values of request bodies are those of sigs.k8s.io/yaml 1.6.0, with which Kubernetes reads YAML.
 import { expect, test } from "vitest";
-import { parseLegacyYaml, parseManifestYaml, parseStrictYaml, parseYaml } from "../../../src/kube/schema/index.js";
+import { parseLegacyYaml, parseManifestYaml, parseStrictYaml, parseYaml } from "../../../src/kube/schema/index.ts";
 
 test.each<readonly [string, unknown]>([
   ["a: |\n  abc", { a: "abc" }],

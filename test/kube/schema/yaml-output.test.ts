@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { Json } from "../../../src/kube/meta/index.js";
-import { encodeYaml } from "../../../src/kube/schema/index.js";
+import type { Json } from "../../../src/kube/meta/index.ts";
+import { encodeYaml } from "../../../src/kube/schema/index.ts";
 
 const leaf = fc
   .constantFrom<Json>(1, null, "a", "two\nlines", " indented\n\nblock\n\n", [], {}, [[1, 2]], { x: [{ y: 1 }] })

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { crc32c, crc32cOfLatin1 } from "../../../src/lib/base/index.js";
-import { property } from "../../kit/property.js";
+import { crc32c, crc32cOfLatin1 } from "../../../src/lib/base/index.ts";
+import { property } from "../../kit/property.ts";
 
 test("CRC-32C of the standard's check string", () => {
   expect(crc32c(Buffer.from("123456789"))).toBe(0xe306_9283);

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { bigintIfAltered, encodeJson, indentJson, parseJson } from "../../../src/lib/base/index.js";
+import { bigintIfAltered, encodeJson, indentJson, parseJson } from "../../../src/lib/base/index.ts";
 
 test("a bigint changes nothing about how the rest of a value is encoded", async () => {
   const values = fc.anything({ withDate: true, withBoxedValues: true, withMap: true, withSparseArray: true, withNullPrototype: true });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { keptBytes, keptRoom } from "../../../src/lib/base/index.js";
+import { keptBytes, keptRoom } from "../../../src/lib/base/index.ts";
 
 describe("bytes that stay", () => {
   test("lie beside each other, and not over each other", () => {

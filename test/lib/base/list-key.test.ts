@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listKey } from "../../../src/lib/base/index.js";
+import { listKey } from "../../../src/lib/base/index.ts";
 
 test("lists of texts have the same key only when they are the same, whatever the texts hold", () => {
   const marks = ["", "\n", "\0", "/", "|", ",", " ", '"', '","', "\\", '\\"', "\ud800", "\\ud800", "[", "1:"];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CounterVec, familiesText, HistogramVec } from "../../../src/lib/base/index.js";
+import { CounterVec, familiesText, HistogramVec } from "../../../src/lib/base/index.ts";
 
 test("values are counted by their labels, which are built once", () => {
   const requests = new CounterVec(10);

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { NumberMap } from "../../../src/lib/base/index.js";
-import { property } from "../../kit/property.js";
+import { NumberMap } from "../../../src/lib/base/index.ts";
+import { property } from "../../kit/property.ts";
 
 // Few and close keys collide; multiples of large powers of two all hash alike without the mixing; 2^31 and beyond are sequence numbers.
 const key = fc.oneof(

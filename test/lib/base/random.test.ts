@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
 
 function firstDraws(names: string[]): bigint[] {
   const random = seededRandom(1);

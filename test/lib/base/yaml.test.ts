@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
-import { parseStrictYaml } from "../../../src/kube/schema/index.js";
-import { readYaml, YAML_NESTING_MAX } from "../../../src/lib/base/yaml/index.js";
+import { parseClusterConfig } from "../../../src/cluster/settings/parse.ts";
+import { parseStrictYaml } from "../../../src/kube/schema/index.ts";
+import { readYaml, YAML_NESTING_MAX } from "../../../src/lib/base/yaml/index.ts";
 
 const SHAPES = {
   "flow lists": (depth: number) => `${"[".repeat(depth)}x${"]".repeat(depth)}`,

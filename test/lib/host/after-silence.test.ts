@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { IdleWriteDelay } from "../../../src/lib/host/index.js";
+import { IdleWriteDelay } from "../../../src/lib/host/index.ts";
 
 /** Makes one write in each turn of the event loop that `writesAt` names, and returns how many turns each one waited. */
 function waits(turnMs: number, writesAt: readonly number[]): readonly number[] {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildBatchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.js";
+import { buildBatchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.ts";
 
 // These tables check the lookup and quoting rules on any OS. `npm run windows` runs real batch files.
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { Cgroups, divideGroupOf } from "../../../src/lib/host/cgroups/index.js";
+import { Cgroups, divideGroupOf } from "../../../src/lib/host/cgroups/index.ts";
 
 const roots: string[] = [];
 afterEach(() => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { DelayedTask } from "../../../src/lib/host/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { DelayedTask } from "../../../src/lib/host/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 /** Far longer than the test takes: only `advance` gets there. */
 const MS = 1_000_000;

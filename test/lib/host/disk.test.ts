@@ -5,12 +5,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { createNodeDisk } from "../../../src/lib/host/node/index.js";
-import { lockDirectory } from "../../../src/lib/host/node/lock.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
-import { diskConformance } from "../../conformance/disk.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { createNodeDisk } from "../../../src/lib/host/node/index.ts";
+import { lockDirectory } from "../../../src/lib/host/node/lock.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
+import { diskConformance } from "../../conformance/disk.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
 
 const roots: string[] = [];
 function freshRoot(): string {

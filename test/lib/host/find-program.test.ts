@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { findProgram, runProgram } from "../../../src/lib/host/programs/index.js";
+import { findProgram, runProgram } from "../../../src/lib/host/programs/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-path-"));
 afterEach(() => {

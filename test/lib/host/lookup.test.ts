@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import { Resolver } from "../../../src/lib/host/lookup/resolver.js";
-import { missingProgram } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
+import { Resolver } from "../../../src/lib/host/lookup/resolver.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
 
 const listHelpers = () =>
   execFileSync("ps", ["-A", "-o", "pid=,ppid=,comm="], { encoding: "utf8" })

@@ -3,9 +3,9 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { delimiter } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { machineTrust } from "../../../src/lib/host/trust/index.js";
-import { type ClientTls, HttpClient } from "../../../src/lib/http/index.js";
-import { TestCa } from "../../kit/certificates.js";
+import { machineTrust } from "../../../src/lib/host/trust/index.ts";
+import { type ClientTls, HttpClient } from "../../../src/lib/http/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
 
 const [company, other] = [new TestCa("company"), new TestCa("other")];
 const { certPem: cert, keyPem: key } = company.issue("server");

@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
 import { expect, test, vi } from "vitest";
-import { usableMemoryBytes } from "../../../src/lib/host/process/index.js";
+import { usableMemoryBytes } from "../../../src/lib/host/process/index.ts";
 
 const MIB = 1024 * 1024;
 
@@ -15,5 +15,5 @@ test.for([
 ] as const)("in a container of %i MiB, connections may hold %i MiB", async ([container, connections]) => {
   vi.spyOn(process, "constrainedMemory").mockReturnValue(container * MIB);
   vi.resetModules();
-  expect((await import("../../../src/lib/wire/socket/limits.js")).CONNECTIONS_BYTES_MAX).toBe(connections * MIB);
+  expect((await import("../../../src/lib/wire/socket/limits.ts")).CONNECTIONS_BYTES_MAX).toBe(connections * MIB);
 });

@@ -1,8 +1,8 @@
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { runProgram, signalChild, startChild } from "../../../src/lib/host/programs/index.js";
-import { SocketSource } from "../../../src/networking/network/socket-source.js";
-import { superviseContainer } from "../../../src/node/containers/conmon.js";
-import { holdNamespaces } from "../../../src/node/containers/held/index.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { runProgram, signalChild, startChild } from "../../../src/lib/host/programs/index.ts";
+import { SocketSource } from "../../../src/networking/network/socket-source.ts";
+import { superviseContainer } from "../../../src/node/containers/conmon.ts";
+import { holdNamespaces } from "../../../src/node/containers/held/index.ts";
 
 /** `STEP DIRECTORY`: does what needs a program, and prints why it can't. */
 const [, , step, directory = ""] = process.argv;

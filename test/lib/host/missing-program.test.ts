@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { missingLinux, missingUnless } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
+import { missingLinux, missingUnless } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
 
 /** Of all that the steps use. */
 const PROGRAMS = ["unshare", "nsenter", "ip", "perl", "sh"] as const;

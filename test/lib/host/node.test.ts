@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createNodeClock, createNodeLog, createNodeRandom, type NodeLogOptions } from "../../../src/lib/host/node/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom, type NodeLogOptions } from "../../../src/lib/host/node/index.ts";
 
 function lines(options: NodeLogOptions) {
   const written: string[] = [];

@@ -2,11 +2,11 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createLocalUserFilter, readAllowedUsers, testOwnConnection } from "../../../src/lib/host/node/index.js";
-import { createProgramOwners } from "../../../src/lib/host/node/socket-owner.js";
-import { listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "../../../src/lib/host/node/socket-programs.js";
-import { selectWindowsTree } from "../../../src/lib/host/process/index.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createLocalUserFilter, readAllowedUsers, testOwnConnection } from "../../../src/lib/host/node/index.ts";
+import { createProgramOwners } from "../../../src/lib/host/node/socket-owner.ts";
+import { listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "../../../src/lib/host/node/socket-programs.ts";
+import { selectWindowsTree } from "../../../src/lib/host/process/index.ts";
 
 const keyOf = (address: string, remotePort: number): string =>
   toConnection({ remoteAddress: address, remotePort, localAddress: address, localPort: 2379 } as Socket).key;

@@ -1,12 +1,12 @@
 import type { X509Certificate } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { refuseStranger } from "../../../src/lib/host/node/tls/verify.js";
+import { refuseStranger } from "../../../src/lib/host/node/tls/verify.ts";
 
 // A real lookup would leave the machine.
 vi.mock("node:dns/promises", () => ({
   reverse: (address: string) => (address === "127.0.0.2" ? new Promise(() => {}) : Promise.resolve([])),
 }));
-vi.mock("../../../src/lib/host/lookup/index.js", () => ({
+vi.mock("../../../src/lib/host/lookup/index.ts", () => ({
   lookupAll: async (name: string) => {
     if (name === "silent.test") await new Promise(() => {});
     if (name === "m2.test") return [{ address: "127.0.0.2", family: 4 }];

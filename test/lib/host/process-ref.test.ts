@@ -9,8 +9,8 @@ import {
   reviveRef,
   signal,
   stateOf,
-} from "../../../src/lib/host/process/index.js";
-import { until } from "../../kit/until.js";
+} from "../../../src/lib/host/process/index.ts";
+import { until } from "../../kit/until.ts";
 
 const children: ChildProcess[] = [];
 afterEach(() => {

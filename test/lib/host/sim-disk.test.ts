@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { Disk } from "../../../src/lib/host/index.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
+import { type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Disk } from "../../../src/lib/host/index.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
 
 const SECTOR = 512;
 const page = (char: string, sectors = 1) => Buffer.alloc(sectors * SECTOR, char);

@@ -1,6 +1,6 @@
 // Needs Linux: only Linux has cgroups.
 import { expect, test } from "vitest";
-import { type GroupLimits, Slices } from "../../../src/lib/host/cgroups/index.js";
+import { type GroupLimits, Slices } from "../../../src/lib/host/cgroups/index.ts";
 
 /** What systemd is asked for, over groups that are there. */
 function slicesOver({ groups, running = [] }: { readonly groups: readonly string[]; readonly running?: readonly string[] }) {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { TABLE_READ_BYTES } from "../../../src/lib/host/node/limits.js";
-import { type AddressPairs, findClients, readSocketTable } from "../../../src/lib/host/node/socket-table.js";
+import { TABLE_READ_BYTES } from "../../../src/lib/host/node/limits.ts";
+import { type AddressPairs, findClients, readSocketTable } from "../../../src/lib/host/node/socket-table.ts";
 
 const SERVER = "0100007F:094B";
 const MAPPED = "0000000000000000FFFF0000";

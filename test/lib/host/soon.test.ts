@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { inTurn, whenAvailable } from "../../../src/lib/host/index.js";
+import { inTurn, whenAvailable } from "../../../src/lib/host/index.ts";
 
 describe("what may be at hand", () => {
   test("is gone on with at once, and else when it comes", async () => {

@@ -1,8 +1,8 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { isSpecialFile } from "../../../src/lib/host/folders/index.js";
-import { folderFor } from "../../kit/folder.js";
+import { isSpecialFile } from "../../../src/lib/host/folders/index.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 test.skipIf(process.platform === "win32")("devices and links to descriptors are special, and links to files are not", () => {
   const folder = folderFor("trimast-special-");

@@ -13,12 +13,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { Archive, archiveName, packArchive } from "../../../src/lib/host/start/archive.js";
-import { type CodeCache, openCodeCache } from "../../../src/lib/host/start/code-cache.js";
-import { Parts } from "../../../src/lib/host/start/load.js";
-import { missingRoot } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
+import { Archive, archiveName, packArchive } from "../../../src/lib/host/start/archive.ts";
+import { type CodeCache, openCodeCache } from "../../../src/lib/host/start/code-cache.ts";
+import { Parts } from "../../../src/lib/host/start/load.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
 
 const PARTS = {
   "main.js": `const { count } = require("./count.js"); const { join } = require("node:path"); exports.value = join("a", String(count()));`,

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { readClusterConfig } from "../../../src/cluster/settings/index.js";
-import { textOf } from "../../../src/lib/base/index.js";
-import { readText } from "../../../src/lib/host/text/index.js";
-import { readSettingsText, settingsPath } from "../../../src/master/machine/settings.js";
+import { readClusterConfig } from "../../../src/cluster/settings/index.ts";
+import { textOf } from "../../../src/lib/base/index.ts";
+import { readText } from "../../../src/lib/host/text/index.ts";
+import { readSettingsText, settingsPath } from "../../../src/master/machine/settings.ts";
 
 const TEXT = "name: Zoë\nplace: 東京 🚉\n";
 const utf16 = (text: string, isBig: boolean): Buffer => {

@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { requireExecution, requireFileOwners, UnfitDisk } from "../../../src/lib/host/folders/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
+import { requireExecution, requireFileOwners, UnfitDisk } from "../../../src/lib/host/folders/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
 
 const isRoot = process.getuid?.() === 0;
 let directory: string;

@@ -2,15 +2,15 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { Link, Net } from "../../../src/lib/host/index.js";
-import { type PeerSecurity, wireNet } from "../../../src/lib/host/node/index.js";
-import { HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_CONNECTIONS_MAX } from "../../../src/lib/host/node/limits.js";
-import { Credentials, connectSecurely, secureAcceptor } from "../../../src/lib/host/node/tls/index.js";
-import { TestCa } from "../../kit/certificates.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { END_HEADERS, frame, HELLO, message, requestHead, TYPE } from "../wire/frames.js";
-import { realUntil } from "../wire/raw.js";
+import type { Link, Net } from "../../../src/lib/host/index.ts";
+import { type PeerSecurity, wireNet } from "../../../src/lib/host/node/index.ts";
+import { HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_CONNECTIONS_MAX } from "../../../src/lib/host/node/limits.ts";
+import { Credentials, connectSecurely, secureAcceptor } from "../../../src/lib/host/node/tls/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { END_HEADERS, frame, HELLO, message, requestHead, TYPE } from "../wire/frames.ts";
+import { realUntil } from "../wire/raw.ts";
 
 /** The peer port: strangers, and TLS. */
 

@@ -1,7 +1,7 @@
 // Needs Unix: Windows has no number for EDQUOT.
 import { constants } from "node:os";
 import { expect, test } from "vitest";
-import { classifyWriteFailure } from "../../../src/lib/host/folders/index.js";
+import { classifyWriteFailure } from "../../../src/lib/host/folders/index.ts";
 
 test.each([
   { code: "ENOSPC", errno: -constants.errno.ENOSPC, is: "noRoom" },

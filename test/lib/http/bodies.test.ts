@@ -2,10 +2,10 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Readable, Writable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { IncomingRequest } from "../../../src/lib/http/types.js";
-import { until } from "../../kit/until.js";
-import { ask, type Client, client, PROTOCOLS, whole } from "./clients.js";
-import { echo, Field, Later, LIMITS, Streamed, textResponse } from "./field.js";
+import type { IncomingRequest } from "../../../src/lib/http/types.ts";
+import { until } from "../../kit/until.ts";
+import { ask, type Client, client, PROTOCOLS, whole } from "./clients.ts";
+import { echo, Field, Later, LIMITS, Streamed, textResponse } from "./field.ts";
 
 /** What becomes of a body: asked for at once, late or never, too large, or passed on. */
 

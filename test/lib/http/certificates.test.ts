@@ -2,10 +2,10 @@
 import { X509Certificate } from "node:crypto";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { authorityIds, publicKeyHash, renewCa } from "../../../src/lib/pki/index.js";
-import { TestCa } from "../../kit/certificates.js";
-import { ask, client, PROTOCOLS } from "./clients.js";
-import { Field, textResponse } from "./field.js";
+import { authorityIds, publicKeyHash, renewCa } from "../../../src/lib/pki/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { ask, client, PROTOCOLS } from "./clients.ts";
+import { Field, textResponse } from "./field.ts";
 
 /** What a client's certificate says, and whether it is trusted. */
 

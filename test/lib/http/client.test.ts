@@ -3,11 +3,11 @@ import http, { type IncomingMessage } from "node:http";
 import net, { type AddressInfo, type Socket } from "node:net";
 import { Duplex, PassThrough } from "node:stream";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { dialTcp, HttpClient, type Target } from "../../../src/lib/http/index.js";
-import { TestCa } from "../../kit/certificates.js";
-import { until } from "../../kit/until.js";
-import { whole } from "./clients.js";
-import { Field, Streamed, textResponse } from "./field.js";
+import { dialTcp, HttpClient, type Target } from "../../../src/lib/http/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { until } from "../../kit/until.ts";
+import { whole } from "./clients.ts";
+import { Field, Streamed, textResponse } from "./field.ts";
 
 let field: Field;
 let target: Target;

@@ -1,10 +1,10 @@
 import tls, { type ConnectionOptions } from "node:tls";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { type ListenAt, type Listener, listen } from "../../../src/lib/http/index.js";
-import type { BodyErrors, ByteSink, HttpResponse, IncomingRequest, ListenerLimits } from "../../../src/lib/http/types.js";
-import { TestCa } from "../../kit/certificates.js";
-import { Raw } from "../wire/raw.js";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { type ListenAt, type Listener, listen } from "../../../src/lib/http/index.ts";
+import type { BodyErrors, ByteSink, HttpResponse, IncomingRequest, ListenerLimits } from "../../../src/lib/http/types.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { Raw } from "../wire/raw.ts";
 
 type Answer = (request: IncomingRequest) => HttpResponse | Promise<HttpResponse>;
 

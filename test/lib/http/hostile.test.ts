@@ -1,19 +1,19 @@
 // Tier change: it is too slow for the quick tier.
 import { connect } from "node:net";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import type { IncomingRequest } from "../../../src/lib/http/types.js";
-import { ERROR, HpackDecoder, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { processorTimer } from "../../kit/processor-time.js";
-import { until } from "../../kit/until.js";
-import { BOMB, FLOODS, id, many, NO_WINDOW, open } from "../wire/floods.js";
-import { END_HEADERS, END_STREAM, frame, HELLO, requestHead, settings, TYPE, uint32 } from "../wire/frames.js";
-import { liveMb, Raw } from "../wire/raw.js";
-import { ask, type Client, client } from "./clients.js";
-import { BodyError, Field, Later, Streamed, textResponse } from "./field.js";
+import type { IncomingRequest } from "../../../src/lib/http/types.ts";
+import { ERROR, HpackDecoder, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { processorTimer } from "../../kit/processor-time.ts";
+import { until } from "../../kit/until.ts";
+import { BOMB, FLOODS, id, many, NO_WINDOW, open } from "../wire/floods.ts";
+import { END_HEADERS, END_STREAM, frame, HELLO, requestHead, settings, TYPE, uint32 } from "../wire/frames.ts";
+import { liveMb, Raw } from "../wire/raw.ts";
+import { ask, type Client, client } from "./clients.ts";
+import { BodyError, Field, Later, Streamed, textResponse } from "./field.ts";
 
 /** A connection may keep an eighth of what it may elsewhere: as much again need not be sent to go beyond it. */
 const HELD_BYTES_MAX = vi.hoisted(() => 16 * 1024 * 1024);
-vi.mock("../../../src/lib/wire/http2/limits.js", async (original) => ({ ...(await original<object>()), HELD_BYTES_MAX }));
+vi.mock("../../../src/lib/wire/http2/limits.ts", async (original) => ({ ...(await original<object>()), HELD_BYTES_MAX }));
 
 /** Each attack on the port, while somebody else is served over both protocols. */
 

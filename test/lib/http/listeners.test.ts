@@ -6,13 +6,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { listen } from "../../../src/lib/http/index.js";
-import { TestCa } from "../../kit/certificates.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
-import { until } from "../../kit/until.js";
-import { HELLO } from "../wire/frames.js";
-import { ask, type Client, client, PROTOCOLS } from "./clients.js";
-import { Field } from "./field.js";
+import { listen } from "../../../src/lib/http/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
+import { until } from "../../kit/until.ts";
+import { HELLO } from "../wire/frames.ts";
+import { ask, type Client, client, PROTOCOLS } from "./clients.ts";
+import { Field } from "./field.ts";
 
 /** More than one socket, one that was inherited, and the end of all of them. */
 

@@ -4,13 +4,13 @@ import { connect } from "node:net";
 import tls from "node:tls";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { listenPlain } from "../../../src/lib/http/index.js";
-import type { HttpResponse } from "../../../src/lib/http/types.js";
-import { getMemoryBudget } from "../../../src/lib/wire/socket/index.js";
-import { until } from "../../kit/until.js";
-import { Raw } from "../wire/raw.js";
-import { ask, client, PROTOCOLS, type Protocol } from "./clients.js";
-import { ERRORS, Field, LIMITS, Streamed, textResponse } from "./field.js";
+import { listenPlain } from "../../../src/lib/http/index.ts";
+import type { HttpResponse } from "../../../src/lib/http/types.ts";
+import { getMemoryBudget } from "../../../src/lib/wire/socket/index.ts";
+import { until } from "../../kit/until.ts";
+import { Raw } from "../wire/raw.ts";
+import { ask, client, PROTOCOLS, type Protocol } from "./clients.ts";
+import { ERRORS, Field, LIMITS, Streamed, textResponse } from "./field.ts";
 
 const MB = 1024 * 1024;
 async function open(connectionsBytesMax = LIMITS.connectionsBytesMax): Promise<Field> {

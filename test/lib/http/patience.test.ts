@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { until } from "../../kit/until.js";
-import { ACK, END_HEADERS, END_STREAM, frame, HELLO, requestHead, TYPE } from "../wire/frames.js";
-import { Raw } from "../wire/raw.js";
-import { ask, client } from "./clients.js";
-import { Field, Streamed } from "./field.js";
+import { until } from "../../kit/until.ts";
+import { ACK, END_HEADERS, END_STREAM, frame, HELLO, requestHead, TYPE } from "../wire/frames.ts";
+import { Raw } from "../wire/raw.ts";
+import { ask, client } from "./clients.ts";
+import { Field, Streamed } from "./field.ts";
 
 /** Who says nothing, or too little, or has vanished, is cut in time. That is short only where somebody is to be cut by it, and the keepalive's
  *  clock is the test's. */
@@ -19,7 +19,7 @@ const limits = vi.hoisted(() => async (original: () => Promise<object>) => {
   const patient = { ...(await original()) };
   return Object.defineProperty(patient, "HANDSHAKE_TIMEOUT_MS", { enumerable: true, get: () => patience.ms });
 });
-vi.mock("../../../src/lib/wire/socket/limits.js", limits);
+vi.mock("../../../src/lib/wire/socket/limits.ts", limits);
 
 let field: Field;
 const raws: Raw[] = [];

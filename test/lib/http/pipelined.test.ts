@@ -1,10 +1,10 @@
 import { connect as connectTls } from "node:tls";
 import { expect, test } from "vitest";
-import { TestCa } from "../../kit/certificates.js";
-import { until } from "../../kit/until.js";
-import { Field as EtcdField, type FieldTls } from "../wire/field.js";
-import { Raw } from "../wire/raw.js";
-import { Field } from "./field.js";
+import { TestCa } from "../../kit/certificates.ts";
+import { until } from "../../kit/until.ts";
+import { Field as EtcdField, type FieldTls } from "../wire/field.ts";
+import { Raw } from "../wire/raw.ts";
+import { Field } from "./field.ts";
 
 /** Requests over HTTP/1.1 that arrive while the answer before them is still on its way out: node:http pauses its parser then. */
 

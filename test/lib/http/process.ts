@@ -1,6 +1,6 @@
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { listen } from "../../../src/lib/http/index.js";
-import { ERRORS, LIMITS, textResponse } from "./field.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { listen } from "../../../src/lib/http/index.ts";
+import { ERRORS, LIMITS, textResponse } from "./field.ts";
 
 /** Exit code: something kept the process although all was closed. */
 const KEPT = 9;

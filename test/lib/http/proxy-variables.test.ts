@@ -3,8 +3,8 @@ import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { buildNoProxyVariables, proxyFor } from "../../../src/lib/host/proxy/index.js";
-import { dialWithProxyFromEnv, HttpClient } from "../../../src/lib/http/index.js";
+import { buildNoProxyVariables, proxyFor } from "../../../src/lib/host/proxy/index.ts";
+import { dialWithProxyFromEnv, HttpClient } from "../../../src/lib/http/index.ts";
 
 const PROXY = { HTTPS_PROXY: "http://proxy:3128", http_proxy: "other:80" };
 describe("which proxy leads to a server", () => {

@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { HttpResponse, IncomingRequest } from "../../../src/lib/http/types.js";
-import { ask, type Client, client, PROTOCOLS, type Sent } from "./clients.js";
-import { Field, Later, LIMITS } from "./field.js";
+import type { HttpResponse, IncomingRequest } from "../../../src/lib/http/types.ts";
+import { ask, type Client, client, PROTOCOLS, type Sent } from "./clients.ts";
+import { Field, Later, LIMITS } from "./field.ts";
 
 /** What a request becomes, and what becomes of an answer: the same over both protocols, with node's own clients. */
 

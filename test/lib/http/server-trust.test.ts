@@ -2,12 +2,12 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import { HttpClient } from "../../../src/lib/http/index.js";
-import { newKeyPair } from "../../../src/lib/pki/authority.js";
-import { subjectOf, writeCertificate } from "../../../src/lib/pki/certificate.js";
-import { alternativeNames, basicConstraints, writeAlternativeNames } from "../../../src/lib/pki/extensions.js";
-import { type Issued, makeCa } from "../../../src/lib/pki/index.js";
-import { whole } from "./clients.js";
+import { HttpClient } from "../../../src/lib/http/index.ts";
+import { newKeyPair } from "../../../src/lib/pki/authority.ts";
+import { subjectOf, writeCertificate } from "../../../src/lib/pki/certificate.ts";
+import { alternativeNames, basicConstraints, writeAlternativeNames } from "../../../src/lib/pki/extensions.ts";
+import { type Issued, makeCa } from "../../../src/lib/pki/index.ts";
+import { whole } from "./clients.ts";
 
 const DAY_MS = 86_400_000;
 const servers: Server[] = [];

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { streamed } from "../../../src/lib/http/index.js";
-import { until } from "../../kit/until.js";
+import { streamed } from "../../../src/lib/http/index.ts";
+import { until } from "../../kit/until.ts";
 
 test("a client that does not read stops who answers; when it reads again, that goes on; when it leaves, that is left", async () => {
   const from = new PassThrough({ highWaterMark: 1_000 });

@@ -1,13 +1,13 @@
 // Tier change: it is too slow for the quick tier.
 import type { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { ByteSink } from "../../../src/lib/http/types.js";
-import { until } from "../../kit/until.js";
-import { id, many } from "../wire/floods.js";
-import { END_HEADERS, END_STREAM, frame, HELLO, requestHead, settings, TYPE, uint32 } from "../wire/frames.js";
-import type { Raw } from "../wire/raw.js";
-import { ask, type Client, client, PROTOCOLS, whole } from "./clients.js";
-import { Field, Later, Streamed } from "./field.js";
+import type { ByteSink } from "../../../src/lib/http/types.ts";
+import { until } from "../../kit/until.ts";
+import { id, many } from "../wire/floods.ts";
+import { END_HEADERS, END_STREAM, frame, HELLO, requestHead, settings, TYPE, uint32 } from "../wire/frames.ts";
+import type { Raw } from "../wire/raw.ts";
+import { ask, type Client, client, PROTOCOLS, whole } from "./clients.ts";
+import { Field, Later, Streamed } from "./field.ts";
 
 /** Answers that go on: what their writers hear of clients that read, do not read, and leave. */
 

@@ -1,11 +1,11 @@
 import type { Duplex } from "node:stream";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Headers, HttpResponse } from "../../../src/lib/http/types.js";
-import { until } from "../../kit/until.js";
-import { type Upgraded, upgrade } from "../../kit/upgrades.js";
-import { ask, client } from "./clients.js";
-import { Field, Later, Streamed, textResponse } from "./field.js";
+import type { Headers, HttpResponse } from "../../../src/lib/http/types.ts";
+import { until } from "../../kit/until.ts";
+import { type Upgraded, upgrade } from "../../kit/upgrades.ts";
+import { ask, client } from "./clients.ts";
+import { Field, Later, Streamed, textResponse } from "./field.ts";
 
 /** Connections that go on with another protocol, which only those of HTTP/1.1 can. */
 

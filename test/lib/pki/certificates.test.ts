@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { revokedSerials } from "../../../src/lib/pki/codec/index.js";
-import { issue, makeCa, selfSigned } from "../../../src/lib/pki/index.js";
-import { missingProgram } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { property } from "../../kit/property.js";
+import { revokedSerials } from "../../../src/lib/pki/codec/index.ts";
+import { issue, makeCa, selfSigned } from "../../../src/lib/pki/index.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { property } from "../../kit/property.ts";
 
 let directory: string;
 beforeAll(() => {

@@ -1,8 +1,8 @@
 import { createPrivateKey, createPublicKey, X509Certificate } from "node:crypto";
-import { subjectOf, writeCertificate, writeName } from "../../../src/lib/pki/certificate.js";
-import { boolean, integer, octets, oid, sequence } from "../../../src/lib/pki/codec/index.js";
-import { basicConstraints, usageExtensions } from "../../../src/lib/pki/extensions.js";
-import { type Issued, keyPemOf, newKeyPair } from "../../../src/lib/pki/index.js";
+import { subjectOf, writeCertificate, writeName } from "../../../src/lib/pki/certificate.ts";
+import { boolean, integer, octets, oid, sequence } from "../../../src/lib/pki/codec/index.ts";
+import { basicConstraints, usageExtensions } from "../../../src/lib/pki/extensions.ts";
+import { type Issued, keyPemOf, newKeyPair } from "../../../src/lib/pki/index.ts";
 
 export const DAY_MS = 86_400_000;
 const CA = [basicConstraints("any"), ...usageExtensions(["cert sign"])];

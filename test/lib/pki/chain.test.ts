@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
-import { verifyChains } from "../../../src/lib/pki/chain.js";
-import type { Issued } from "../../../src/lib/pki/index.js";
-import { SIGNATURE_CHECKS_MAX } from "../../../src/lib/pki/limits.js";
-import { CHAIN_CASES, make, user } from "./chain-cases.js";
+import { verifyChains } from "../../../src/lib/pki/chain.ts";
+import type { Issued } from "../../../src/lib/pki/index.ts";
+import { SIGNATURE_CHECKS_MAX } from "../../../src/lib/pki/limits.ts";
+import { CHAIN_CASES, make, user } from "./chain-cases.ts";
 
 const read = (all: readonly Issued[]) => all.map(({ certPem }) => new X509Certificate(certPem));
 function anchors(sent: readonly Issued[], bundle: readonly Issued[]): string[] {

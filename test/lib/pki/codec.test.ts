@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { objectIdText } from "../../../src/lib/pki/codec/der-read.js";
+import { objectIdText } from "../../../src/lib/pki/codec/der-read.ts";
 import {
   certificatePems,
   DerError,
@@ -15,7 +15,7 @@ import {
   sequence,
   signedJwt,
   writePem,
-} from "../../../src/lib/pki/codec/index.js";
+} from "../../../src/lib/pki/codec/index.ts";
 
 describe("DER", () => {
   test("what is written is read, whatever its length", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { detachedSignature } from "../../../src/lib/pki/index.js";
+import { detachedSignature } from "../../../src/lib/pki/index.ts";
 
 test("a detached signature is the one that kubeadm computes", () => {
   // Made with openssl dgst -sha256 -hmac secret, over the header and the content in base64url.

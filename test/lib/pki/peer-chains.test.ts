@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { expect, test } from "vitest";
-import { type Issued, PeerChains } from "../../../src/lib/pki/index.js";
-import { make, user } from "./chain-cases.js";
+import { type Issued, PeerChains } from "../../../src/lib/pki/index.ts";
+import { make, user } from "./chain-cases.ts";
 
 const parse = ({ certPem }: Issued) => new X509Certificate(certPem);
 /** A socket whose peer sent these certificates in an order in which Node.js links none of them to the first. */

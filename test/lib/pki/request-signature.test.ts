@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { parseRequest } from "../../../src/lib/pki/codec/index.js";
-import { signatureFault } from "../../../src/lib/pki/index.js";
-import { missingProgram } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
+import { parseRequest } from "../../../src/lib/pki/codec/index.ts";
+import { signatureFault } from "../../../src/lib/pki/index.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
 
 const pss = (hash: string, salt: string): string[] => [`-${hash}`, "-sigopt", "rsa_padding_mode:pss", "-sigopt", `rsa_pss_saltlen:${salt}`];
 function signed(key: readonly string[], how: readonly string[]): string {

@@ -13,12 +13,12 @@ import {
   sequence,
   set,
   writePem,
-} from "../../../src/lib/pki/codec/index.js";
-import { makeCa, makeRequest, readRequest, signatureFault, signRequest } from "../../../src/lib/pki/index.js";
-import { JANES_REQUEST, KUBELETS_REQUEST } from "../../kit/certificates.js";
-import { missingProgram } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { attribute, CN, O, rawRequest, subjectOfNode, withLongLength, withoutLength } from "../../kit/raw-request.js";
+} from "../../../src/lib/pki/codec/index.ts";
+import { makeCa, makeRequest, readRequest, signatureFault, signRequest } from "../../../src/lib/pki/index.ts";
+import { JANES_REQUEST, KUBELETS_REQUEST } from "../../kit/certificates.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { attribute, CN, O, rawRequest, subjectOfNode, withLongLength, withoutLength } from "../../kit/raw-request.ts";
 
 const DAY_MS = 86_400_000;
 const NODE = { commonName: "system:node:n1", organizations: ["system:nodes"] };

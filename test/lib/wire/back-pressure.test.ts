@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.js";
-import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.js";
-import { END_HEADERS, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.js";
+import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { ConnectionMemoryBudget, ResponseQueue, ThreadTotals } from "../../../src/lib/wire/socket/index.ts";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, STALLED_MS_MAX } from "../../../src/lib/wire/socket/limits.ts";
+import { END_HEADERS, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.ts";
 
 const MB = 1024 * 1024;
 afterEach(() => void vi.useRealTimers());

@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ExpiryBudget } from "../../../src/lib/wire/grpc/expiries.js";
-import { COST, FloodGuard } from "../../../src/lib/wire/http2/flood.js";
-import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
+import { ExpiryBudget } from "../../../src/lib/wire/grpc/expiries.ts";
+import { COST, FloodGuard } from "../../../src/lib/wire/http2/flood.ts";
+import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
 import {
   ACK,
   END_HEADERS,
@@ -19,7 +19,7 @@ import {
   settings,
   TYPE,
   uint32,
-} from "./frames.js";
+} from "./frames.ts";
 
 const NOTHING = Buffer.alloc(0);
 const head = (id: number, flags = END_HEADERS): Buffer => frame(TYPE.headers, flags, id, requestHead("/a/b"));

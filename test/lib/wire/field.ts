@@ -1,9 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
-import type { Log, TlsFiles } from "../../../src/lib/host/index.js";
-import { type CredentialOptions, Credentials, secureAcceptor } from "../../../src/lib/host/node/tls/index.js";
-import { revokedSerials } from "../../../src/lib/pki/codec/index.js";
-import { UNHEARD, WholeBody } from "../../../src/lib/wire/http/index.js";
-import type { CallContext } from "../../../src/store/etcd/api/index.js";
+import type { Log, TlsFiles } from "../../../src/lib/host/index.ts";
+import { type CredentialOptions, Credentials, secureAcceptor } from "../../../src/lib/host/node/tls/index.ts";
+import { revokedSerials } from "../../../src/lib/pki/codec/index.ts";
+import { UNHEARD, WholeBody } from "../../../src/lib/wire/http/index.ts";
+import type { CallContext } from "../../../src/store/etcd/api/index.ts";
 import {
   type ClientPort,
   type GrpcServer,
@@ -14,8 +14,8 @@ import {
   type Secure,
   type WireServerOptions,
   wireServer,
-} from "../../../src/store/etcd/rpc/index.js";
-import { Raw } from "./raw.js";
+} from "../../../src/store/etcd/rpc/index.ts";
+import { Raw } from "./raw.ts";
 
 /** A small table of methods behind a real port, with what tests want to see of the server's side. */
 export class Field {

@@ -1,5 +1,5 @@
-import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { END_HEADERS, frame, HELLO, requestHead, settings, TYPE, uint32 } from "./frames.js";
+import { HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { END_HEADERS, frame, HELLO, requestHead, settings, TYPE, uint32 } from "./frames.ts";
 
 /** What attackers say, at whatever port speaks HTTP/2. */
 

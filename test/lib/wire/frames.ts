@@ -1,4 +1,4 @@
-import { encodeHeaders, type HeaderList, Http2Connection, type Http2Stream, PREFACE } from "../../../src/lib/wire/http2/index.js";
+import { encodeHeaders, type HeaderList, Http2Connection, type Http2Stream, PREFACE } from "../../../src/lib/wire/http2/index.ts";
 
 /** Frames by hand, for what no well-behaved client says. */
 export const TYPE = {

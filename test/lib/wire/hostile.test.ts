@@ -2,14 +2,14 @@
 import { gzipSync } from "node:zlib";
 import type * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { decodeMessage } from "../../../src/lib/wire/grpc/index.js";
-import { ERROR, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { logExceededLimits } from "../../../src/lib/wire/socket/index.js";
-import { until } from "../../kit/until.js";
-import { call, Field, soon } from "./field.js";
-import { BOMB, FLOODS, id, many, NO_WINDOW, open } from "./floods.js";
-import { END_HEADERS, END_STREAM, frame, HELLO, message, request, requestHead, settings, TYPE, uint32 } from "./frames.js";
-import { liveMb, type Raw, realUntil } from "./raw.js";
+import { decodeMessage } from "../../../src/lib/wire/grpc/index.ts";
+import { ERROR, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { logExceededLimits } from "../../../src/lib/wire/socket/index.ts";
+import { until } from "../../kit/until.ts";
+import { call, Field, soon } from "./field.ts";
+import { BOMB, FLOODS, id, many, NO_WINDOW, open } from "./floods.ts";
+import { END_HEADERS, END_STREAM, frame, HELLO, message, request, requestHead, settings, TYPE, uint32 } from "./frames.ts";
+import { liveMb, type Raw, realUntil } from "./raw.ts";
 
 /** Each attack on a real port, while somebody else is served. */
 

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { HUFFMAN_LENGTHS } from "../../../src/lib/wire/http2/hpack-tables.js";
-import { huffmanDecode } from "../../../src/lib/wire/http2/huffman.js";
-import { encodeHeaders, HpackDecoder, HpackEncoder, repeatedBlock } from "../../../src/lib/wire/http2/index.js";
+import { HUFFMAN_LENGTHS } from "../../../src/lib/wire/http2/hpack-tables.ts";
+import { huffmanDecode } from "../../../src/lib/wire/http2/huffman.ts";
+import { encodeHeaders, HpackDecoder, HpackEncoder, repeatedBlock } from "../../../src/lib/wire/http2/index.ts";
 
 const hex = (text: string): Buffer => Buffer.from(text.replace(/\s/g, ""), "hex");
 const REQUEST_1 = [

@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type HttpExchange, type HttpHandler, HttpServerSession } from "../../../src/lib/wire/http/index.js";
-import { ERROR, encodeHeaders, type HeaderList, HpackDecoder, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { END_HEADERS, END_STREAM, type Frame, frame, framesOf, HELLO, PADDED, settings, TYPE, uint32 } from "./frames.js";
+import { type HttpExchange, type HttpHandler, HttpServerSession } from "../../../src/lib/wire/http/index.ts";
+import { ERROR, encodeHeaders, type HeaderList, HpackDecoder, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { END_HEADERS, END_STREAM, type Frame, frame, framesOf, HELLO, PADDED, settings, TYPE, uint32 } from "./frames.ts";
 
 /** Requests that are no gRPC, without a socket. */
 

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.js";
-import { id, many, open } from "./floods.js";
-import { ACK, END_HEADERS, END_STREAM, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.js";
+import { ERROR, encodeHeaders, HTTP2_LIMITS } from "../../../src/lib/wire/http2/index.ts";
+import { id, many, open } from "./floods.ts";
+import { ACK, END_HEADERS, END_STREAM, frame, Recorder, request, requestHead, settings, TYPE, uint32 } from "./frames.ts";
 
 // Each client below is correct, and repeats its habit more often than any budget allows, while the clock stands still.
 

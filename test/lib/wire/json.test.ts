@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import * as etcd from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { JSON_ENUMS, JSON_MESSAGES } from "../../../src/lib/wire/gen/json.js";
-import { isRepeated, JsonError, JsonNumber, type JsonValue, jsonValues, lineAndColumn } from "../../../src/lib/wire/json.js";
-import { Reader, type Writer } from "../../../src/lib/wire/protobuf.js";
-import { messageFromJson, messageToJson } from "../../../src/lib/wire/protojson.js";
+import * as etcd from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { JSON_ENUMS, JSON_MESSAGES } from "../../../src/lib/wire/gen/json.ts";
+import { isRepeated, JsonError, JsonNumber, type JsonValue, jsonValues, lineAndColumn } from "../../../src/lib/wire/json.ts";
+import { Reader, type Writer } from "../../../src/lib/wire/protobuf.ts";
+import { messageFromJson, messageToJson } from "../../../src/lib/wire/protojson.ts";
 
 /** A text of one value. */
 function parseJson(text: string): JsonValue {

@@ -2,10 +2,10 @@ import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { borrowExactly } from "../../../src/lib/base/index.js";
-import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
-import { type Http2Socket, Http2Sockets } from "../../../src/lib/wire/socket/index.js";
-import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, requestHead, TYPE, uint32 } from "./frames.js";
+import { borrowExactly } from "../../../src/lib/base/index.ts";
+import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.ts";
+import { type Http2Socket, Http2Sockets } from "../../../src/lib/wire/socket/index.ts";
+import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, requestHead, TYPE, uint32 } from "./frames.ts";
 
 const FRAME_BYTES = 16_384;
 const BODY = Buffer.from(Array.from({ length: 150_000 }, (_, at) => at % 251));

@@ -3,8 +3,8 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeMessage, encodeMessage, MessageReader, timeoutMs } from "../../../src/lib/wire/grpc/index.js";
-import { message } from "./frames.js";
+import { decodeMessage, encodeMessage, MessageReader, timeoutMs } from "../../../src/lib/wire/grpc/index.ts";
+import { message } from "./frames.ts";
 
 const hexes = (got: ReturnType<MessageReader["push"]>): readonly string[] => {
   if ("tooLarge" in got) throw new Error("too large");

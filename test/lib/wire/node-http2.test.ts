@@ -2,12 +2,12 @@
 import * as http2 from "node:http2";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
-import { UNHEARD, WholeBody } from "../../../src/lib/wire/http/index.js";
-import { encodeHeaders, type HeaderList } from "../../../src/lib/wire/http2/index.js";
-import { until } from "../../kit/until.js";
-import { call, Field, soon } from "./field.js";
-import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, request, requestHead, TYPE } from "./frames.js";
+import { GrpcServerSession } from "../../../src/lib/wire/grpc/index.ts";
+import { UNHEARD, WholeBody } from "../../../src/lib/wire/http/index.ts";
+import { encodeHeaders, type HeaderList } from "../../../src/lib/wire/http2/index.ts";
+import { until } from "../../kit/until.ts";
+import { call, Field, soon } from "./field.ts";
+import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, request, requestHead, TYPE } from "./frames.ts";
 
 /** Node's own HTTP/2 (nghttp2) against ours: another reading of the same RFCs. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { holdFreeBuffers, SURPLUS_BYTES_MAX } from "../../../src/lib/base/buffer-pool.js";
-import { borrowBuffer, releaseBuffer } from "../../../src/lib/base/index.js";
-import { writeOutput } from "../../../src/lib/wire/http2/index.js";
-import { END_HEADERS, END_STREAM, frame, Recorder, requestHead, TYPE } from "./frames.js";
+import { holdFreeBuffers, SURPLUS_BYTES_MAX } from "../../../src/lib/base/buffer-pool.ts";
+import { borrowBuffer, releaseBuffer } from "../../../src/lib/base/index.ts";
+import { writeOutput } from "../../../src/lib/wire/http2/index.ts";
+import { END_HEADERS, END_STREAM, frame, Recorder, requestHead, TYPE } from "./frames.ts";
 
 describe("an output buffer", () => {
   /** Whether the next buffers of its size include it. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { judgePage, type PagePolicy, type PageRequest } from "../../../src/lib/wire/http/index.js";
+import { judgePage, type PagePolicy, type PageRequest } from "../../../src/lib/wire/http/index.ts";
 
 const STRICT: PagePolicy = { hosts: ["etcd.example.com"], origins: [], loopbackPages: false };
 const LOOPBACK: PagePolicy = { ...STRICT, loopbackPages: true };

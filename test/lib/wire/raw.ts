@@ -1,9 +1,9 @@
 import { connect, type Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { HpackDecoder } from "../../../src/lib/wire/http2/index.js";
-import { until } from "../../kit/until.js";
-import { type Frame, framesOf, TYPE } from "./frames.js";
+import { HpackDecoder } from "../../../src/lib/wire/http2/index.ts";
+import { until } from "../../kit/until.ts";
+import { type Frame, framesOf, TYPE } from "./frames.ts";
 
 /** A socket that says whatever it is told. */
 export class Raw {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { decodeMessage, GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
-import { UNHEARD } from "../../../src/lib/wire/http/index.js";
-import { encodeHeaders, type HeaderList, HpackDecoder } from "../../../src/lib/wire/http2/index.js";
-import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, TYPE } from "./frames.js";
+import { decodeMessage, GrpcServerSession } from "../../../src/lib/wire/grpc/index.ts";
+import { UNHEARD } from "../../../src/lib/wire/http/index.ts";
+import { encodeHeaders, type HeaderList, HpackDecoder } from "../../../src/lib/wire/http2/index.ts";
+import { END_HEADERS, END_STREAM, frame, framesOf, HELLO, message, TYPE } from "./frames.ts";
 
 interface Request {
   /** These replace the headers of a correct call. */

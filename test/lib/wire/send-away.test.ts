@@ -1,9 +1,9 @@
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { ERROR, encodeHeaders } from "../../../src/lib/wire/http2/index.js";
-import { GOAWAY_ACK_TIMEOUT_MS } from "../../../src/lib/wire/socket/limits.js";
-import { Field } from "./field.js";
-import { ACK, type Frame, frame, HELLO, Recorder, request, TYPE, uint32 } from "./frames.js";
-import { realUntil } from "./raw.js";
+import { ERROR, encodeHeaders } from "../../../src/lib/wire/http2/index.ts";
+import { GOAWAY_ACK_TIMEOUT_MS } from "../../../src/lib/wire/socket/limits.ts";
+import { Field } from "./field.ts";
+import { ACK, type Frame, frame, HELLO, Recorder, request, TYPE, uint32 } from "./frames.ts";
+import { realUntil } from "./raw.ts";
 
 const ANY_STREAM = 2 ** 31 - 1;
 const call = (streamId: number): Buffer => request(streamId, "/t.T/Echo", Buffer.from("x"));

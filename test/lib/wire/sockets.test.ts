@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { expect, test } from "vitest";
-import { Http2Sockets, type SessionEvents } from "../../../src/lib/wire/socket/index.js";
+import { Http2Sockets, type SessionEvents } from "../../../src/lib/wire/socket/index.ts";
 
 /** A connection that says what it is told to, and a socket that remembers each write. */
 class Speaker {

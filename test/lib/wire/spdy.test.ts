@@ -1,12 +1,12 @@
 import { createDeflate, inflateSync, constants as zlib } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import { DICTIONARY, DICTIONARY_ID } from "../../../src/lib/wire/spdy/dictionary.js";
-import { FrameReader } from "../../../src/lib/wire/spdy/frames.js";
-import { HeaderReader, HeaderWriter, type StreamHeaders } from "../../../src/lib/wire/spdy/headers.js";
-import { type SpdyEvent, SpdySession } from "../../../src/lib/wire/spdy/index.js";
-import { Inflater } from "../../../src/lib/wire/spdy/inflate.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import { DICTIONARY, DICTIONARY_ID } from "../../../src/lib/wire/spdy/dictionary.ts";
+import { FrameReader } from "../../../src/lib/wire/spdy/frames.ts";
+import { HeaderReader, HeaderWriter, type StreamHeaders } from "../../../src/lib/wire/spdy/headers.ts";
+import { type SpdyEvent, SpdySession } from "../../../src/lib/wire/spdy/index.ts";
+import { Inflater } from "../../../src/lib/wire/spdy/inflate.ts";
 
 /** Blocks as other programs compress them: one stream with the dictionary, flushed after each. */
 function compressed(blocks: readonly Uint8Array[], level: number): Promise<readonly Buffer[]> {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Reader, readCounter, readUint64, Writer } from "../../../src/lib/wire/protobuf.js";
-import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../src/lib/wire/varint.js";
+import { Reader, readCounter, readUint64, Writer } from "../../../src/lib/wire/protobuf.ts";
+import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../src/lib/wire/varint.ts";
 
 const safe = fc.oneof(
   fc.maxSafeNat(),

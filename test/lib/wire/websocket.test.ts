@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { equalBytes, utf8, utf8Text } from "../../../src/lib/base/index.js";
+import { equalBytes, utf8, utf8Text } from "../../../src/lib/base/index.ts";
 import {
   binaryMessage,
   closeFrame,
@@ -9,7 +9,7 @@ import {
   textMessage,
   type WebSocketEvent,
   WebSocketReader,
-} from "../../../src/lib/wire/websocket/index.js";
+} from "../../../src/lib/wire/websocket/index.ts";
 
 const KEY = new Uint8Array([1, 2, 3, 4]);
 const server = () => new WebSocketReader({ from: "client" });

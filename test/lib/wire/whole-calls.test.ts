@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type GrpcCall, GrpcServerSession } from "../../../src/lib/wire/grpc/index.js";
-import { END_HEADERS, END_STREAM, frame, HELLO, message, requestHead, settings, TYPE, uint32 } from "./frames.js";
+import { type GrpcCall, GrpcServerSession } from "../../../src/lib/wire/grpc/index.ts";
+import { END_HEADERS, END_STREAM, frame, HELLO, message, requestHead, settings, TYPE, uint32 } from "./frames.ts";
 
 /** What a session says to a client that says `pieces`: an echo, by calls that come whole where `whole`, and by begun ones otherwise. */
 function said(pieces: readonly Uint8Array[], whole: boolean): { readonly out: Buffer; readonly seen: number } {

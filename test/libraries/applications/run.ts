@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { ChaosJson } from "../../../src/cli/chaos/json.js";
-import { APPLICATIONS, type RealApplication } from "./table.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.ts";
+import { APPLICATIONS, type RealApplication } from "./table.ts";
 
 interface ApplicationsOptions {
   /** By default all applications are played. */

@@ -1,7 +1,7 @@
 // Three correct clients of the Kubernetes API. Each `bug` changes one decision of a client.
 import { setTimeout as sleep } from "node:timers/promises";
-import { ApiCalls, type ApiObject, configMapsPath, revisionOf, WatchExpired } from "../api-calls.js";
-import { type Context, LEASE_SECONDS, RETRY_MS, WORK_EVERY_MS } from "./context.js";
+import { ApiCalls, type ApiObject, configMapsPath, revisionOf, WatchExpired } from "../api-calls.ts";
+import { type Context, LEASE_SECONDS, RETRY_MS, WORK_EVERY_MS } from "./context.ts";
 
 /** The watched namespace changes every second, so a watch that is silent for this long is dead. */
 const SILENCE_MS_MAX = 10_000;

@@ -1,4 +1,4 @@
-import type { Watcher } from "../clients/node/watcher.js";
+import type { Watcher } from "../clients/node/watcher.ts";
 
 export const WORK_EVERY_MS = 800;
 export const RETRY_MS = 300;

@@ -2,14 +2,14 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { lastSeen } from "../../kit/until.js";
-import { startClientProcess } from "../client-process.js";
-import { printResult, readCluster, resumeFaults } from "../held-run.js";
-import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.js";
-import { ApiWriter, storeWriter, type Writer } from "../writers.js";
-import type { Context, Harm } from "./context.js";
-import { turnOnUsers } from "./setups.js";
-import { findRow, type Participant, scopeOf } from "./table.js";
+import { lastSeen } from "../../kit/until.ts";
+import { startClientProcess } from "../client-process.ts";
+import { printResult, readCluster, resumeFaults } from "../held-run.ts";
+import { compareWithHistory, parseReceipt, type Receipt, type Side } from "../record.ts";
+import { ApiWriter, storeWriter, type Writer } from "../writers.ts";
+import type { Context, Harm } from "./context.ts";
+import { turnOnUsers } from "./setups.ts";
+import { findRow, type Participant, scopeOf } from "./table.ts";
 
 const FEED_EVERY_MS = 600;
 /** A longer interval between two of the driver's own writes is an outage, which does not count against a client. */

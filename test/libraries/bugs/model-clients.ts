@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.js";
+import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.ts";
 
 interface ModelLock {
   readonly signal: AbortSignal;

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import type { ChaosJson } from "../../../src/cli/chaos/json.js";
-import { runDriver } from "../calibrate.js";
-import type { Plan, Truth } from "./driver.js";
-import { prepareSetup, type Setup } from "./setups.js";
-import { type Participant, scopeOf } from "./table.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.ts";
+import { runDriver } from "../calibrate.ts";
+import type { Plan, Truth } from "./driver.ts";
+import { prepareSetup, type Setup } from "./setups.ts";
+import { type Participant, scopeOf } from "./table.ts";
 
 const ALL_MET = "chaos: each fault has met every client";
 const STOPPED_EARLY = "fault injection stopped early";

@@ -1,7 +1,7 @@
-import { playUntilAllMet } from "./play.js";
-import { SETUPS, type Setup } from "./setups.js";
-import { findRow, ROWS, type Row } from "./table.js";
-import { formatResults, isNamed, listFalseFailures, listProblems } from "./verdicts.js";
+import { playUntilAllMet } from "./play.ts";
+import { SETUPS, type Setup } from "./setups.ts";
+import { findRow, ROWS, type Row } from "./table.ts";
+import { formatResults, isNamed, listFalseFailures, listProblems } from "./verdicts.ts";
 
 /** Each seed must name 17 of 20 bugs. */
 const NAMED_PERCENT_MIN = 85;

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { AuthService } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { callUnary, connect } from "../store-calls.js";
+import { AuthService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { callUnary, connect } from "../store-calls.ts";
 
 export const SETUPS = ["plain", "tls", "users"] as const;
 export type Setup = (typeof SETUPS)[number];

@@ -8,12 +8,12 @@ import {
   createNodeRandom,
   InformerFactory,
   RESOURCES,
-} from "../../../src/library/entries/client.js";
-import { connect, type Hold } from "../../../src/library/entries/kv.js";
-import { startClientProcess } from "../client-process.js";
-import { readTlsFiles } from "../store-calls.js";
-import { LIVE_OBJECTS } from "../writers.js";
-import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.js";
+} from "../../../src/library/entries/client.ts";
+import { connect, type Hold } from "../../../src/library/entries/kv.ts";
+import { startClientProcess } from "../client-process.ts";
+import { readTlsFiles } from "../store-calls.ts";
+import { LIVE_OBJECTS } from "../writers.ts";
+import { type Context, RETRY_MS, WORK_EVERY_MS } from "./context.ts";
 
 export function connectKv(endpoints: readonly string[]) {
   const { STORE_USER: name, STORE_PASSWORD: password = "" } = process.env;

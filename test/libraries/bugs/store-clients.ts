@@ -1,7 +1,7 @@
 // Four correct gRPC clients. Each `bug` changes one decision of a client.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChannelOptions, type Client, type ClientReadableStream, Metadata } from "@grpc/grpc-js";
-import { EventEventType } from "../../../src/lib/wire/gen/etcd-kv.js";
+import { EventEventType } from "../../../src/lib/wire/gen/etcd-kv.ts";
 import {
   CompareCompareTarget,
   KVService,
@@ -11,9 +11,9 @@ import {
   type TxnRequestInit,
   type WatchResponse,
   WatchService,
-} from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { callUnary, connect, openStream, prefixRange } from "../store-calls.js";
-import { type Context, LEASE_SECONDS, RETRY_MS, WORK_EVERY_MS } from "./context.js";
+} from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { callUnary, connect, openStream, prefixRange } from "../store-calls.ts";
+import { type Context, LEASE_SECONDS, RETRY_MS, WORK_EVERY_MS } from "./context.ts";
 
 export const DEADLINE_MS = 3_000;
 export const PINGS = { "grpc.keepalive_time_ms": 6_000, "grpc.keepalive_timeout_ms": DEADLINE_MS };

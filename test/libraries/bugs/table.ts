@@ -1,10 +1,10 @@
-import { CORRECT_PROGRAMS } from "../correct/table.js";
-import type { Side } from "../record.js";
-import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.js";
-import type { Context, Harm } from "./context.js";
-import { lockWithModel, watchWithModel } from "./model-clients.js";
-import * as shipped from "./shipped-clients.js";
-import { enqueueJobs, pollKey, watchKeys, writeUnderLock } from "./store-clients.js";
+import { CORRECT_PROGRAMS } from "../correct/table.ts";
+import type { Side } from "../record.ts";
+import { createJobs, watchConfigMaps, writeAsLeader } from "./api-clients.ts";
+import type { Context, Harm } from "./context.ts";
+import { lockWithModel, watchWithModel } from "./model-clients.ts";
+import * as shipped from "./shipped-clients.ts";
+import { enqueueJobs, pollKey, watchKeys, writeUnderLock } from "./store-clients.ts";
 
 /** A client in a run with long faults. */
 export interface Participant {

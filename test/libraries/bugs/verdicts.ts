@@ -1,7 +1,7 @@
-import { table } from "../../../src/cli/style.js";
-import { formatShortDuration } from "../../../src/faults/table/index.js";
-import type { Result } from "./play.js";
-import type { Row } from "./table.js";
+import { table } from "../../../src/cli/style.ts";
+import { formatShortDuration } from "../../../src/faults/table/index.ts";
+import type { Result } from "./play.ts";
+import type { Row } from "./table.ts";
 
 /** This is more than the longest backoff of client-go, and less than a long fault lasts for a client of the API. */
 const STALL_MS_MAX = 80_000;

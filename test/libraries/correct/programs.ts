@@ -1,11 +1,11 @@
 // Correct programs in Node.js, which run in the driver's process.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@grpc/grpc-js";
-import { KVService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { type Context, RETRY_MS, WORK_EVERY_MS } from "../bugs/context.js";
-import { connectKv } from "../bugs/shipped-clients.js";
-import { DEADLINE_MS, Masters, PINGS, readResponses, requireLeader } from "../bugs/store-clients.js";
-import { callUnary, connect, openStream, prefixRange } from "../store-calls.js";
+import { KVService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { type Context, RETRY_MS, WORK_EVERY_MS } from "../bugs/context.ts";
+import { connectKv } from "../bugs/shipped-clients.ts";
+import { DEADLINE_MS, Masters, PINGS, readResponses, requireLeader } from "../bugs/store-clients.ts";
+import { callUnary, connect, openStream, prefixRange } from "../store-calls.ts";
 
 const CHECKPOINT_EVENTS = 5;
 

@@ -1,9 +1,9 @@
 // Lists correct programs of many shapes. Only they can show whether a verdict of `run --chaos` is a false alarm.
 import { resolve } from "node:path";
-import type { Row } from "../bugs/table.js";
-import { installClient } from "../install.js";
-import { GO } from "../subjects.js";
-import { consumeWithCheckpoints, fallBackToPolling, putWithKv, writeInTurns } from "./programs.js";
+import type { Row } from "../bugs/table.ts";
+import { installClient } from "../install.ts";
+import { GO } from "../subjects.ts";
+import { consumeWithCheckpoints, fallBackToPolling, putWithKv, writeInTurns } from "./programs.ts";
 
 const SOURCES = "test/libraries/correct";
 

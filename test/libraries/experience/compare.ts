@@ -1,4 +1,4 @@
-import type { ChaosJson } from "../../../src/cli/chaos/json.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.ts";
 
 /** This is a line of a client's own log. A library does not always know whether a failed attempt had been sent. */
 export interface Attempt {

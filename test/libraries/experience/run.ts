@@ -1,11 +1,11 @@
 // Four clients log their own attempts under every fault of `run --chaos`, and the report must agree with those logs.
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { ChaosJson } from "../../../src/cli/chaos/json.js";
-import { Workshop } from "../../kit/command-line.js";
-import { installClient } from "../install.js";
-import { GO, PYTHON } from "../subjects.js";
-import { type Attempt, compareFault } from "./compare.js";
+import type { ChaosJson } from "../../../src/cli/chaos/json.ts";
+import { Workshop } from "../../kit/command-line.ts";
+import { installClient } from "../install.ts";
+import { GO, PYTHON } from "../subjects.ts";
+import { type Attempt, compareFault } from "./compare.ts";
 
 const SOURCES = "test/libraries/experience";
 const RUN_MS_MAX = 3_600_000;

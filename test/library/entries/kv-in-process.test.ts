@@ -5,9 +5,9 @@ import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { connect, open } from "../../../src/library/entries/kv.js";
-import { bundleOf } from "../../kit/bundle.js";
-import { folderFor } from "../../kit/folder.js";
+import { connect, open } from "../../../src/library/entries/kv.ts";
+import { bundleOf } from "../../kit/bundle.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 const ROUNDS = 300;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseOpenOptions } from "../../../src/library/entries/kv-options.js";
+import { parseOpenOptions } from "../../../src/library/entries/kv-options.ts";
 
 const tls = { certFile: import.meta.filename, keyFile: import.meta.filename, trustedCaFile: import.meta.filename };
 const parse = (options: object) => parseOpenOptions({ dataDir: "unused", ...options });

@@ -1,14 +1,14 @@
 // Tier change: it writes many times the quota.
 import { expect, onTestFinished, test } from "vitest";
-import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
-import { NO_BYTES, utf8 } from "../../../src/lib/base/index.js";
-import { open } from "../../../src/library/entries/kv.js";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { folderFor } from "../../kit/folder.js";
-import { longCases } from "../../kit/long.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
+import { DEFAULT_STORE } from "../../../src/cluster/settings/index.ts";
+import { NO_BYTES, utf8 } from "../../../src/lib/base/index.ts";
+import { open } from "../../../src/library/entries/kv.ts";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { prefixEnd, putRequest, type RequestOp, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { folderFor } from "../../kit/folder.ts";
+import { longCases } from "../../kit/long.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
 
 const QUOTA_BYTES = 4_000_000;
 const VALUE = new Uint8Array(10_000);

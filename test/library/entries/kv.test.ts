@@ -12,9 +12,9 @@ import {
   prefixEnd,
   putRequest,
   type WatchResponse,
-} from "../../../src/library/entries/kv.js";
-import { rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { until } from "../../kit/until.js";
+} from "../../../src/library/entries/kv.ts";
+import { rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { until } from "../../kit/until.ts";
 
 const text = (s: string): Uint8Array => Buffer.from(s);
 const put = (key: string, value: string) =>

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { connect } from "../../../src/library/entries/kv.js";
+import { connect } from "../../../src/library/entries/kv.ts";
 
 test.each([
   ["HTTPS_PROXY", "NO_PROXY"],

@@ -9,8 +9,8 @@ import {
   LockLost,
   RevisionConflict,
   type Watch,
-} from "../../../src/library/entries/kv.js";
-import { until } from "../../kit/until.js";
+} from "../../../src/library/entries/kv.ts";
+import { until } from "../../kit/until.ts";
 
 export const aborted = async (signal: AbortSignal): Promise<unknown> => (signal.aborted || (await once(signal, "abort"))) && signal.reason;
 export const queued = (kv: Kv, name: string, count: number) =>

@@ -1,14 +1,14 @@
 // Tier change: it is too slow for the quick tier.
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import * as library from "../../../src/library/entries/kv.js";
-import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { asUnsent, EtcdError, GRPC, RemoteError, UnproposedTimeout } from "../../../src/store/etcd/api/index.js";
-import { folderFor } from "../../kit/folder.js";
-import { freePorts } from "../../kit/ports.js";
-import { until } from "../../kit/until.js";
-import { aborted, DECISIONS, queued, take } from "./decisions.js";
-import { FaultyLink, fastClock } from "./faulty.js";
+import * as library from "../../../src/library/entries/kv.ts";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
+import { asUnsent, EtcdError, GRPC, RemoteError, UnproposedTimeout } from "../../../src/store/etcd/api/index.ts";
+import { folderFor } from "../../kit/folder.ts";
+import { freePorts } from "../../kit/ports.ts";
+import { until } from "../../kit/until.ts";
+import { aborted, DECISIONS, queued, take } from "./decisions.ts";
+import { FaultyLink, fastClock } from "./faulty.ts";
 
 const { connect, LeaseLost, LockLost, OutcomeUnknown, open, StoreClosed, StoreUnavailable } = library;
 const folder = folderFor("trimast-handle-");

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { findRoute } from "../../../src/master/access/index.js";
-import { serveRoutes } from "../../../src/master/routes/index.js";
+import { findRoute } from "../../../src/master/access/index.ts";
+import { serveRoutes } from "../../../src/master/routes/index.ts";
 
 const sourcesIn = (folder: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })

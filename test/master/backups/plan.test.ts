@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BackupReason, checkDiskSpace, planNextBackup, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.js";
+import { type BackupReason, checkDiskSpace, planNextBackup, type SizedBackup, selectExpired } from "../../../src/master/backups/plan.ts";
 
 const [HOUR, MB] = [3_600_000, 1024 * 1024];
 const at = (hour: number, reason: BackupReason = "scheduled", more: Partial<SizedBackup> = {}): SizedBackup => ({

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { defaultClusterSpec } from "../../../src/cluster/settings/index.js";
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { parseCidr } from "../../../src/lib/base/ip/index.js";
-import { checkVipOnMachine, type MachineInfo, type NetworkInterface } from "../../../src/master/held-front/check.js";
+import { defaultClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { parseCidr } from "../../../src/lib/base/ip/index.ts";
+import { checkVipOnMachine, type MachineInfo, type NetworkInterface } from "../../../src/master/held-front/check.ts";
 import {
   addressLifetimeSeconds,
   INITIAL_LEASE_STATE,
@@ -11,7 +11,7 @@ import {
   planStep,
   type Step,
   updateLeaseState,
-} from "../../../src/master/held-front/plan.js";
+} from "../../../src/master/held-front/plan.ts";
 
 const TIMES = leaseTimings(1_000);
 const of = (holder: string, modRevision = 1, leaseMs = TIMES.leaseMs) => ({ lease: { holder, modRevision, leaseMs } });

@@ -1,19 +1,19 @@
 // Tier change: it is too slow for the quick tier.
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test, vi } from "vitest";
-import { memberId } from "../../../src/lib/base/index.js";
-import { chooseDefaultAddress, findReplacementAddress } from "../../../src/master/machine/address.js";
-import { decideJoin } from "../../../src/master/machine/join/admission.js";
-import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.js";
-import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.js";
+import { memberId } from "../../../src/lib/base/index.ts";
+import { chooseDefaultAddress, findReplacementAddress } from "../../../src/master/machine/address.ts";
+import { decideJoin } from "../../../src/master/machine/join/admission.ts";
+import { parseJoinRequest, validateMachineName } from "../../../src/master/machine/join/protocol.ts";
+import { checkRecoveryIsSafe } from "../../../src/master/machine/recovery.ts";
 import {
   findOwnRoleChange,
   isPromotionOrDemotionPossible,
   nextRoleChange,
   type ObservedMember,
-} from "../../../src/master/machine/votes.js";
-import { renderUnit } from "../../../src/operations/service/systemd.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
+} from "../../../src/master/machine/votes.ts";
+import { renderUnit } from "../../../src/operations/service/systemd.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
 
 describe("votes", () => {
   /**

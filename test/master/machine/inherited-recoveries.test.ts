@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { inheritRecoveries } from "../../../src/master/machine/index.js";
+import { inheritRecoveries } from "../../../src/master/machine/index.ts";
 
 test("a second recovery inherits ancestors and addresses, but not its own address or an earlier verdict", () => {
   const at = (name: string) => ({ name, peerUrl: `https://${name}:2380` });

@@ -4,15 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { familiesText } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { followFiles, readFiles } from "../../../src/master/process/api/api-files.js";
-import { TestCa } from "../../kit/certificates.js";
-import { TestIssuer } from "../../kit/issuer.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { sumOf } from "../../kit/samples.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { familiesText } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { followFiles, readFiles } from "../../../src/master/process/api/api-files.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { TestIssuer } from "../../kit/issuer.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { sumOf } from "../../kit/samples.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {

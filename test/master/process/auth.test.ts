@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { utf8Text } from "../../../src/lib/base/index.js";
-import { createAuth } from "../../../src/master/process/auth/index.js";
-import { createJwt } from "../../../src/master/process/auth/jwt.js";
-import { COST, createPasswords } from "../../../src/master/process/auth/passwords.js";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import { createAuth } from "../../../src/master/process/auth/index.ts";
+import { createJwt } from "../../../src/master/process/auth/jwt.ts";
+import { COST, createPasswords } from "../../../src/master/process/auth/passwords.ts";
 
 describe("passwords", () => {
   const passwords = createPasswords(COST.min);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { estimateClockDrift } from "../../../src/master/process/peer-prober.js";
+import { estimateClockDrift } from "../../../src/master/process/peer-prober.ts";
 
 test.each([
   { name: "agree again", wallMs: 99_999, roundTripMs: 2, beforeMs: 5_000, aheadMs: undefined },

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { findHealthProblems, HEALTH_VARIABLE } from "../../../src/cluster/control/index.js";
-import { serveContainerHealth } from "../../../src/master/process/container-health.js";
-import type { Served } from "../../../src/master/process/http.js";
+import { findHealthProblems, HEALTH_VARIABLE } from "../../../src/cluster/control/index.ts";
+import { serveContainerHealth } from "../../../src/master/process/container-health.ts";
+import type { Served } from "../../../src/master/process/http.ts";
 
 test("a master with an API reports its store's health only once the API has started", async () => {
   vi.stubEnv(HEALTH_VARIABLE, "1");

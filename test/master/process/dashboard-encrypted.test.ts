@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { NO_LEASE, utf8 } from "../../../src/lib/base/index.js";
-import { historyFrom } from "../../../src/master/dashboard/history.js";
-import { keyHistory } from "../../../src/master/dashboard/keys.js";
-import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
+import { NO_LEASE, utf8 } from "../../../src/lib/base/index.ts";
+import { historyFrom } from "../../../src/master/dashboard/history.ts";
+import { keyHistory } from "../../../src/master/dashboard/keys.ts";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
 
 let member: MemoryMember;
 beforeEach(async () => {

@@ -1,7 +1,7 @@
-import { readUpSettings } from "../../../src/cli/up/flags.js";
-import { withoutApi } from "../../../src/cluster/processes/index.js";
-import { runMaster } from "../../../src/master/process/index.js";
-import { planUp } from "../../../src/operations/up/plan.js";
+import { readUpSettings } from "../../../src/cli/up/flags.ts";
+import { withoutApi } from "../../../src/cluster/processes/index.ts";
+import { runMaster } from "../../../src/master/process/index.ts";
+import { planUp } from "../../../src/operations/up/plan.ts";
 
 /** A program that has a master for a moment. Nothing ends it but its own end. */
 const [clusterDir = ""] = process.argv.slice(2);

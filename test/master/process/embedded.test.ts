@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readUpSettings } from "../../../src/cli/up/flags.js";
-import { prepareCertificates } from "../../../src/cluster/pki/machine-pki.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { MasterFaults } from "../../../src/master/faults/index.js";
-import { startMaster } from "../../../src/master/process/index.js";
-import { planUp } from "../../../src/operations/up/plan.js";
+import { readUpSettings } from "../../../src/cli/up/flags.ts";
+import { prepareCertificates } from "../../../src/cluster/pki/machine-pki.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { MasterFaults } from "../../../src/master/faults/index.ts";
+import { startMaster } from "../../../src/master/process/index.ts";
+import { planUp } from "../../../src/operations/up/plan.ts";
 
 /** Long after the master has stopped: what hangs would do so for an hour. */
 const END_MS_MAX = 60_000;

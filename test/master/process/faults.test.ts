@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Disk, DiskFile } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { MasterFaults, offsetClock } from "../../../src/master/faults/index.js";
+import type { Disk, DiskFile } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { MasterFaults, offsetClock } from "../../../src/master/faults/index.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { type Selection, sumOf } from "../../kit/samples.js";
-import { until } from "../../kit/until.js";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { type Selection, sumOf } from "../../kit/samples.ts";
+import { until } from "../../kit/until.ts";
 
 /** What the common dashboards and alerts for Kubernetes ask for moves when a workload does. */
 

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type TLSSocket } from "node:tls";
 import { expect, test, vi } from "vitest";
-import { ensurePki, readPki } from "../../../src/cluster/pki/index.js";
-import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { listen } from "../../../src/lib/http/index.js";
-import { ActiveKeys, reloadCertificatesPeriodically } from "../../../src/master/process/api/active-keys.js";
-import { until } from "../../kit/until.js";
-import { ERRORS, LIMITS, textResponse } from "../../lib/http/field.js";
+import { ensurePki, readPki } from "../../../src/cluster/pki/index.ts";
+import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { listen } from "../../../src/lib/http/index.ts";
+import { ActiveKeys, reloadCertificatesPeriodically } from "../../../src/master/process/api/active-keys.ts";
+import { until } from "../../kit/until.ts";
+import { ERRORS, LIMITS, textResponse } from "../../lib/http/field.ts";
 
 const DAY_MS = 86_400_000;
 const WANTS = { server: "https://127.0.0.1:6443", ips: [] };

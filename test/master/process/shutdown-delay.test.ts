@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { defaultClusterSpec, type MasterSpec } from "../../../src/cluster/settings/index.js";
-import { findShutdownDelayMs } from "../../../src/master/process/shutdown-delay.js";
+import { defaultClusterSpec, type MasterSpec } from "../../../src/cluster/settings/index.ts";
+import { findShutdownDelayMs } from "../../../src/master/process/shutdown-delay.ts";
 
 const BALANCER = "https://192.0.2.10:6443";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { getOwnEndpoint } from "../../../src/master/process/api/api.js";
+import { getOwnEndpoint } from "../../../src/master/process/api/api.ts";
 import {
   DISK_GRACE_MS,
   FAST_MASTER_WAIT_MS,
@@ -9,10 +9,10 @@ import {
   type OtherMastersState,
   PROBE_INTERVAL_MS,
   StepAside,
-} from "../../../src/master/process/api/step-aside.js";
-import type { Sickness } from "../../../src/store/etcd/member/index.js";
-import { ManualClock } from "../../kube/client/manual-clock.js";
-import { silent } from "../../kube/client/scripted.js";
+} from "../../../src/master/process/api/step-aside.ts";
+import type { Sickness } from "../../../src/store/etcd/member/index.ts";
+import { ManualClock } from "../../kube/client/manual-clock.ts";
+import { silent } from "../../kube/client/scripted.ts";
 
 function master(others: OtherMastersState) {
   const clock = new ManualClock();

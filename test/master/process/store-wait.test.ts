@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { type StoreWait, untilStoreAnswers } from "../../../src/master/process/api/store-wait.js";
-import { EtcdError, RemoteError } from "../../../src/store/etcd/api/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import { type StoreWait, untilStoreAnswers } from "../../../src/master/process/api/store-wait.ts";
+import { EtcdError, RemoteError } from "../../../src/store/etcd/api/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 const REFUSED = "No connection established. Last error: Error: connect ECONNREFUSED 127.0.0.1:2379. Resolution note: ";
 

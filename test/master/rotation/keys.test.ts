@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ensurePki, installSharedKeys, KeyRing, sharedKeys } from "../../../src/cluster/pki/index.js";
-import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.js";
-import { RotationStore } from "../../../src/master/rotation/record.js";
-import { syncRenewedCas } from "../../../src/master/rotation/renewed-cas.js";
-import { Recipient, seal } from "../../../src/master/rotation/sealed.js";
-import { startCluster } from "../../../src/testing/cluster/index.js";
+import { ensurePki, installSharedKeys, KeyRing, sharedKeys } from "../../../src/cluster/pki/index.ts";
+import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.ts";
+import { RotationStore } from "../../../src/master/rotation/record.ts";
+import { syncRenewedCas } from "../../../src/master/rotation/renewed-cas.ts";
+import { Recipient, seal } from "../../../src/master/rotation/sealed.ts";
+import { startCluster } from "../../../src/testing/cluster/index.ts";
 
 const WANTS = { server: "https://127.0.0.1:6443", ips: [] };
 const DAY_MS = 86_400_000;

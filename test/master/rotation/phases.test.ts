@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decideNextAction, type NextAction, type RotationProgress } from "../../../src/master/rotation/index.js";
+import { decideNextAction, type NextAction, type RotationProgress } from "../../../src/master/rotation/index.ts";
 
 const LATE = [{ name: "late" }];
 const DONE = { pendingObjects: [], pendingNodes: [] };

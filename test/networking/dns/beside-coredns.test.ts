@@ -3,11 +3,11 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HEADER_BYTES, read16, readName, readRecords, TYPE, writeQuery } from "../../../src/networking/dns/message/index.js";
-import { missingProgram } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForNodeCluster, NodeCluster, pod, WEB } from "../../kit/node-cluster.js";
-import { until } from "../../kit/until.js";
+import { HEADER_BYTES, read16, readName, readRecords, TYPE, writeQuery } from "../../../src/networking/dns/message/index.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForNodeCluster, NodeCluster, pod, WEB } from "../../kit/node-cluster.ts";
+import { until } from "../../kit/until.ts";
 
 const missing = missingForNodeCluster() ?? missingProgram("coredns");
 const PORT = 5_353;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { EndpointSlice, Service } from "../../../src/kube/api/index.js";
-import { formatIp } from "../../../src/lib/base/ip/index.js";
-import { type Answer, CODE, type ResourceRecord, TYPE } from "../../../src/networking/dns/message/index.js";
-import { answerFromZone, type ZoneData } from "../../../src/networking/dns/zone/index.js";
+import type { EndpointSlice, Service } from "../../../src/kube/api/index.ts";
+import { formatIp } from "../../../src/lib/base/ip/index.ts";
+import { type Answer, CODE, type ResourceRecord, TYPE } from "../../../src/networking/dns/message/index.ts";
+import { answerFromZone, type ZoneData } from "../../../src/networking/dns/zone/index.ts";
 
 const service = (name: string, spec: object): Service => ({ metadata: { namespace: "ns", name }, spec }) as unknown as Service;
 const slice = (of: string, endpoints: readonly object[], ports: readonly object[], addressType = "IPv4"): EndpointSlice =>

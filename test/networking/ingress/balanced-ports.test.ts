@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Service } from "../../../src/kube/api/index.js";
-import { balancerAt } from "../../../src/networking/ingress/balanced-ports.js";
+import type { Service } from "../../../src/kube/api/index.ts";
+import { balancerAt } from "../../../src/networking/ingress/balanced-ports.ts";
 
 const [HERE, ELSEWHERE] = ["192.0.2.1", "192.0.2.9"];
 const service = (ip: string | undefined, spec: object = {}): Service =>

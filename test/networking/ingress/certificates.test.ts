@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { InformerFactory } from "../../../src/kube/client/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { Certificates } from "../../../src/networking/ingress/certificates.js";
+import type { InformerFactory } from "../../../src/kube/client/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { Certificates } from "../../../src/networking/ingress/certificates.ts";
 
 test("a secret says what is wrong with it", async () => {
   const { certPem, keyPem } = selfSigned({ commonName: "a", usages: ["server"] });

@@ -5,8 +5,8 @@ import {
   placeGateways,
   planGateways,
   routeStatus,
-} from "../../../src/networking/ingress/gateway/index.js";
-import { decide, portsOf, readTarget, type Target } from "../../../src/networking/ingress/routes/index.js";
+} from "../../../src/networking/ingress/gateway/index.ts";
+import { decide, portsOf, readTarget, type Target } from "../../../src/networking/ingress/routes/index.ts";
 
 const NOW = "2026-01-02T00:00:00Z";
 let number = 0;

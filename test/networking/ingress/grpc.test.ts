@@ -10,12 +10,12 @@ import {
   type ServiceError,
 } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { protocolOf } from "../../../src/networking/ingress/front/index.js";
-import { HttpFront } from "../../../src/networking/ingress/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { opened } from "./opened.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { protocolOf } from "../../../src/networking/ingress/front/index.ts";
+import { HttpFront } from "../../../src/networking/ingress/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { opened } from "./opened.ts";
 
 const address = "127.0.0.1";
 const whole = (bytes: Buffer): Buffer => bytes;

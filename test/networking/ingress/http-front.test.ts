@@ -5,11 +5,11 @@ import { type AddressInfo, connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { connect as connectSecurely, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { HttpFront } from "../../../src/networking/ingress/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { opened, type Served } from "./opened.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { HttpFront } from "../../../src/networking/ingress/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { opened, type Served } from "./opened.ts";
 
 const address = "127.0.0.1";
 const PLAIN = { address, isSecure: false, isHttp2: false };

@@ -6,8 +6,8 @@ import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { BodyReader, readFields, readRequestHead, readResponseHead } from "../../../src/networking/ingress/http1/index.js";
+import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { BodyReader, readFields, readRequestHead, readResponseHead } from "../../../src/networking/ingress/http1/index.ts";
 
 const CASES = Number(process.env["TRIMAST_FUZZ_CASES"] ?? 3_000);
 const FIELDS = [

@@ -3,11 +3,11 @@ import http, { type IncomingMessage } from "node:http";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { BodyReader, type Framing, readRequestHead, readResponseHead, writeFields } from "../../../src/networking/ingress/http1/index.js";
-import { HttpFront } from "../../../src/networking/ingress/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { opened } from "./opened.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { BodyReader, type Framing, readRequestHead, readResponseHead, writeFields } from "../../../src/networking/ingress/http1/index.ts";
+import { HttpFront } from "../../../src/networking/ingress/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { opened } from "./opened.ts";
 
 const address = "127.0.0.1";
 const bytes = (from: string): Buffer => Buffer.from(from, "latin1");

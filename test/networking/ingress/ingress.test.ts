@@ -2,14 +2,14 @@ import { once } from "node:events";
 import { Agent, get } from "node:http";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import type { InformerFactory } from "../../../src/kube/client/index.js";
-import { RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { Entrances } from "../../../src/networking/ingress/entrances.js";
-import { ensureIngressClass, HttpFront, IngressController } from "../../../src/networking/ingress/index.js";
-import { type Listener, machineNetwork } from "../../../src/networking/network/index.js";
-import { ManualClock, settle } from "../../kube/client/manual-clock.js";
-import { ScriptedTransport, silent, status } from "../../kube/client/scripted.js";
+import type { InformerFactory } from "../../../src/kube/client/index.ts";
+import { RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { Entrances } from "../../../src/networking/ingress/entrances.ts";
+import { ensureIngressClass, HttpFront, IngressController } from "../../../src/networking/ingress/index.ts";
+import { type Listener, machineNetwork } from "../../../src/networking/network/index.ts";
+import { ManualClock, settle } from "../../kube/client/manual-clock.ts";
+import { ScriptedTransport, silent, status } from "../../kube/client/scripted.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

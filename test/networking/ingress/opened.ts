@@ -1,6 +1,6 @@
-import type { Backend, Directions, Received } from "../../../src/networking/ingress/front/index.js";
-import type { HttpFront } from "../../../src/networking/ingress/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
+import type { Backend, Directions, Received } from "../../../src/networking/ingress/front/index.ts";
+import type { HttpFront } from "../../../src/networking/ingress/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
 
 type Entrance = Parameters<HttpFront["open"]>[0];
 export interface Served extends Pick<Entrance, "certificate"> {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Ingress } from "../../../src/kube/api/index.js";
-import { type Problem, Problems } from "../../../src/networking/ingress/problems.js";
+import type { Ingress } from "../../../src/kube/api/index.ts";
+import { type Problem, Problems } from "../../../src/networking/ingress/problems.ts";
 
 test("a problem is told once, and again when it comes back", () => {
   const told: string[] = [];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Ingress } from "../../../src/kube/api/index.js";
-import { findRoute, type Port, portsOf, type Route, secretFor, sourceOf } from "../../../src/networking/ingress/routes/index.js";
+import type { Ingress } from "../../../src/kube/api/index.ts";
+import { findRoute, type Port, portsOf, type Route, secretFor, sourceOf } from "../../../src/networking/ingress/routes/index.ts";
 
 const to = (name: string) => ({ service: { name, port: { number: 80 } } });
 const ingress = (name: string, spec: object, created = "2026-01-01T00:00:00Z"): Ingress =>

@@ -6,13 +6,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { HELLO_BYTES_MAX, readServerName } from "../../../src/networking/ingress/front/server-name.js";
-import { HttpFront } from "../../../src/networking/ingress/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { missingProgram } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { opened } from "./opened.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { HELLO_BYTES_MAX, readServerName } from "../../../src/networking/ingress/front/server-name.ts";
+import { HttpFront } from "../../../src/networking/ingress/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { opened } from "./opened.ts";
 
 /** The first bytes of a real client. */
 async function helloTo(servername: string | undefined): Promise<Buffer> {

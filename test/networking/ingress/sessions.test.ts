@@ -3,11 +3,11 @@ import http2, { type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { BACKEND_SESSIONS_MAX, BACKEND_SETTINGS_ACK_MS, BACKEND_SILENCE_MS } from "../../../src/networking/ingress/front/limits.js";
-import { sendOver2 } from "../../../src/networking/ingress/front/send-over2.js";
-import { Sessions } from "../../../src/networking/ingress/front/sessions.js";
-import { until } from "../../kit/until.js";
-import { ManualClock } from "../../kube/client/manual-clock.js";
+import { BACKEND_SESSIONS_MAX, BACKEND_SETTINGS_ACK_MS, BACKEND_SILENCE_MS } from "../../../src/networking/ingress/front/limits.ts";
+import { sendOver2 } from "../../../src/networking/ingress/front/send-over2.ts";
+import { Sessions } from "../../../src/networking/ingress/front/sessions.ts";
+import { until } from "../../kit/until.ts";
+import { ManualClock } from "../../kube/client/manual-clock.ts";
 
 const BACKEND = { address: "127.0.0.1", port: 1, isSecure: false, isHttp2: true };
 const REQUEST = { method: "GET", authority: "backend", path: "/", headers: {}, hasBody: false };

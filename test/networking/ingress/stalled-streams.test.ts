@@ -5,12 +5,12 @@ import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { HttpFront } from "../../../src/networking/ingress/front/index.js";
-import { BACKEND_SESSIONS_MAX, STREAMS_MAX, WINDOW_BYTES } from "../../../src/networking/ingress/front/limits.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { until } from "../../kit/until.js";
-import { opened } from "./opened.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { HttpFront } from "../../../src/networking/ingress/front/index.ts";
+import { BACKEND_SESSIONS_MAX, STREAMS_MAX, WINDOW_BYTES } from "../../../src/networking/ingress/front/limits.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { until } from "../../kit/until.ts";
+import { opened } from "./opened.ts";
 
 /** The test's own ends must not be the ones that stop reading. */
 const ROOMY = { maxSessionMemory: 100_000 };

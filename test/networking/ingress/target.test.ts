@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { readTarget } from "../../../src/networking/ingress/routes/index.js";
+import { readTarget } from "../../../src/networking/ingress/routes/index.ts";
 
 const read = (hosts: readonly string[], url: string): string => {
   const result = readTarget(hosts, url);

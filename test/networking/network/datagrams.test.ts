@@ -1,8 +1,8 @@
 import type { Socket } from "node:dgram";
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
-import { relayDatagrams } from "../../../src/networking/network/datagrams.js";
-import { settle } from "../../kube/client/manual-clock.js";
+import { relayDatagrams } from "../../../src/networking/network/datagrams.ts";
+import { settle } from "../../kube/client/manual-clock.ts";
 
 const CLIENTS_MAX = 1_024;
 class FakeSocket extends EventEmitter {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Listener, machineNetwork, openDoor, throughDoor } from "../../../src/networking/network/index.js";
+import { type Listener, machineNetwork, openDoor, throughDoor } from "../../../src/networking/network/index.ts";
 
 const LOOPBACK = "127.0.0.1";
 const directory = mkdtempSync(join(tmpdir(), "trimast-door-"));

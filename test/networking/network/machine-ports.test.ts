@@ -4,8 +4,8 @@ import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { machineNetwork, openMachinePort } from "../../../src/networking/network/index.js";
-import { freePorts } from "../../kit/ports.js";
+import { machineNetwork, openMachinePort } from "../../../src/networking/network/index.ts";
+import { freePorts } from "../../kit/ports.ts";
 
 const network = machineNetwork();
 const hasSecond = Object.values(networkInterfaces()).some((links) => links?.some(({ address }) => address === "::1"));

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { heldNetwork, machineNetwork, type NodeNetwork, relayTo } from "../../../src/networking/network/index.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForContainers } from "../../node/containers/machine.js";
+import { heldNetwork, machineNetwork, type NodeNetwork, relayTo } from "../../../src/networking/network/index.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForContainers } from "../../node/containers/machine.ts";
 
 const missing = missingForContainers();
 const LOOPBACK = "127.0.0.1";

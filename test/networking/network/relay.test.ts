@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
-import { joinSockets } from "../../../src/lib/host/node/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { until } from "../../kit/until.js";
+import { joinSockets } from "../../../src/lib/host/node/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { until } from "../../kit/until.ts";
 
 const LOOPBACK = "127.0.0.1";
 const network = machineNetwork();

@@ -1,9 +1,9 @@
 import type { Socket } from "node:dgram";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { SocketSource } from "../../../src/networking/network/socket-source.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForContainers } from "../../node/containers/machine.js";
+import { SocketSource } from "../../../src/networking/network/socket-source.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForContainers } from "../../node/containers/machine.ts";
 
 const ANY = { address: "127.0.0.1", port: 0 };
 

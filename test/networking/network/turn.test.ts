@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { takeTurn } from "../../../src/networking/network/index.js";
+import { takeTurn } from "../../../src/networking/network/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-turn-"));
 const program = join(directory, "holder.mjs");
 beforeAll(async () => {
-  const contents = `import { takeTurn } from "../../../src/networking/network/turn.js";
+  const contents = `import { takeTurn } from "../../../src/networking/network/turn.ts";
     process.send((await takeTurn(process.argv[2])).isFirst);
     process.on("message", () => {});`;
   const from = { contents, resolveDir: import.meta.dirname };

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { connectionProblem, machineNetwork } from "../../../src/networking/network/index.js";
-import { ConnectionTable } from "../../../src/networking/proxy/index.js";
-import { until } from "../../kit/until.js";
-import { ManualClock } from "../../kube/client/manual-clock.js";
+import { connectionProblem, machineNetwork } from "../../../src/networking/network/index.ts";
+import { ConnectionTable } from "../../../src/networking/proxy/index.ts";
+import { until } from "../../kit/until.ts";
+import { ManualClock } from "../../kube/client/manual-clock.ts";
 
 test("a table is full when the kernel has little room left in it", () => {
   expect(connectionProblem({ count: 94_000, max: 100_000 })).toBeUndefined();

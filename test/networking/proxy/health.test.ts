@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from "vitest";
-import type { Node } from "../../../src/kube/api/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { HealthServer } from "../../../src/networking/proxy/health-server.js";
-import { isEligible, ProxyHealth } from "../../../src/networking/proxy/proxy-health.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
-import { silent } from "../../kube/client/scripted.js";
+import type { Node } from "../../../src/kube/api/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { HealthServer } from "../../../src/networking/proxy/health-server.ts";
+import { isEligible, ProxyHealth } from "../../../src/networking/proxy/proxy-health.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
+import { silent } from "../../kube/client/scripted.ts";
 
 const open: HealthServer[] = [];
 afterEach(() => {

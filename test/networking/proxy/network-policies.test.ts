@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { InformerFactory } from "../../../src/kube/client/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { NetworkPolicies } from "../../../src/networking/proxy/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { InformerFactory } from "../../../src/kube/client/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { NetworkPolicies } from "../../../src/networking/proxy/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 const clock = createNodeClock();
 const common = { clock, random: createNodeRandom(), log: createNodeLog({ level: "error" }) };

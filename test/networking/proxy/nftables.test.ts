@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
 import {
   NO_CONTENT,
   policyContent,
@@ -12,12 +12,12 @@ import {
   tableChanges,
   tableContent,
   tableFrame,
-} from "../../../src/networking/proxy/nftables/index.js";
-import type { Gate, Guard } from "../../../src/networking/proxy/policies/index.js";
-import type { Family, ServiceRule, Target } from "../../../src/networking/proxy/rules/index.js";
-import { folderFor } from "../../kit/folder.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForContainers } from "../../node/containers/machine.js";
+} from "../../../src/networking/proxy/nftables/index.ts";
+import type { Gate, Guard } from "../../../src/networking/proxy/policies/index.ts";
+import type { Family, ServiceRule, Target } from "../../../src/networking/proxy/rules/index.ts";
+import { folderFor } from "../../kit/folder.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForContainers } from "../../node/containers/machine.ts";
 
 const missing = missingForContainers();
 const SEED = 7;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { AGAIN_MS, OpenPorts } from "../../../src/networking/proxy/open-ports.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { silent } from "../../kube/client/scripted.js";
+import { AGAIN_MS, OpenPorts } from "../../../src/networking/proxy/open-ports.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { silent } from "../../kube/client/scripted.ts";
 
 test("ports stay closed when services are applied after the proxy stopped", () => {
   const opened: number[] = [];

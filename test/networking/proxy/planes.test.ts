@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeLog } from "../../../src/lib/host/node/index.js";
-import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.js";
-import { type DataPlane, NftablesPlane, type ServiceRule, UserspacePlane } from "../../../src/networking/proxy/index.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForContainers } from "../../node/containers/machine.js";
+import { createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.ts";
+import { type DataPlane, NftablesPlane, type ServiceRule, UserspacePlane } from "../../../src/networking/proxy/index.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForContainers } from "../../node/containers/machine.ts";
 
 const missing = missingForContainers();
 const log = createNodeLog({ level: "error" });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Namespace, NetworkPolicy, Node, Pod } from "../../../src/kube/api/index.js";
-import { type PolicyRules, policyRules, type Way } from "../../../src/networking/proxy/policies/index.js";
+import type { Namespace, NetworkPolicy, Node, Pod } from "../../../src/kube/api/index.ts";
+import { type PolicyRules, policyRules, type Way } from "../../../src/networking/proxy/policies/index.ts";
 
 const namespaces = ["shop", "ops"].map((name) => ({ metadata: { name, labels: { name } } }) as unknown as Namespace);
 interface Sample {

@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { heldNetwork, ManagedNftTable, type NodeNetwork } from "../../../src/networking/network/index.js";
-import { NftablesPlane } from "../../../src/networking/proxy/index.js";
-import { ProxyHealth } from "../../../src/networking/proxy/proxy-health.js";
-import type { ServiceRule } from "../../../src/networking/proxy/rules/index.js";
-import { missingProgram, missingRoot } from "../../kit/missing.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { lacks } from "../../kit/needs.js";
+import { heldNetwork, ManagedNftTable, type NodeNetwork } from "../../../src/networking/network/index.ts";
+import { NftablesPlane } from "../../../src/networking/proxy/index.ts";
+import { ProxyHealth } from "../../../src/networking/proxy/proxy-health.ts";
+import type { ServiceRule } from "../../../src/networking/proxy/rules/index.ts";
+import { missingProgram, missingRoot } from "../../kit/missing.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { lacks } from "../../kit/needs.ts";
 
 function rule(n: number): ServiceRule {
   const target = { kind: "to" as const, backends: [2, 3].map((pod) => ({ address: `10.244.0.${pod}`, port: n })) };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Endpoint, EndpointSlice, Service } from "../../../src/kube/api/index.js";
+import type { Endpoint, EndpointSlice, Service } from "../../../src/kube/api/index.ts";
 import {
   healthOf,
   RuleBook,
@@ -8,7 +8,7 @@ import {
   type Target,
   withExpected,
   withoutSpared,
-} from "../../../src/networking/proxy/rules/index.js";
+} from "../../../src/networking/proxy/rules/index.ts";
 
 const here = { name: "n1", zone: "z1", hollow: new Set(["h1"]), machine: new Set(["n1", "n1-2"]) };
 type Spec = Partial<Service["spec"]>;

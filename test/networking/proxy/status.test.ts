@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { counter } from "../../../src/lib/base/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { StatusServer } from "../../../src/networking/proxy/status-server.js";
-import { silent } from "../../kube/client/scripted.js";
+import { counter } from "../../../src/lib/base/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { StatusServer } from "../../../src/networking/proxy/status-server.ts";
+import { silent } from "../../kube/client/scripted.ts";
 
 async function serve(port = 0) {
   const families = () => [counter("kubeproxy_sync_proxy_rules_service_changes_total", "Changes", 3)];

@@ -1,4 +1,4 @@
-import type { ServiceRule, Target } from "../../../src/networking/proxy/rules/index.js";
+import type { ServiceRule, Target } from "../../../src/networking/proxy/rules/index.ts";
 
 /** A new connection, by where it comes from. */
 export interface Packet {

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { nextAddress, parseRange, parseSecondRange, secondAddress } from "../../../src/node/containers/addresses.js";
-import { routedAddresses } from "../../../src/node/containers/routed-addresses.js";
-import { property } from "../../kit/property.js";
+import { nextAddress, parseRange, parseSecondRange, secondAddress } from "../../../src/node/containers/addresses.ts";
+import { routedAddresses } from "../../../src/node/containers/routed-addresses.ts";
+import { property } from "../../kit/property.ts";
 
 test.each([
   ["10.244.3.0/24", "10.244.3.1"],

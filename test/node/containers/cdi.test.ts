@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { editsFor, withEdits } from "../../../src/node/containers/cdi/index.js";
-import type { OciConfig } from "../../../src/node/containers/oci/index.js";
+import { editsFor, withEdits } from "../../../src/node/containers/cdi/index.ts";
+import type { OciConfig } from "../../../src/node/containers/oci/index.ts";
 
 let root: string;
 let folders: readonly string[];

@@ -4,8 +4,8 @@ import { mkdir } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { UsageReader } from "../../../src/node/containers/usage.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { UsageReader } from "../../../src/node/containers/usage.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 const MEBIBYTE = 1_048_576;
 

@@ -2,10 +2,10 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { expect, test } from "vitest";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { holdPorts } from "../../../src/node/containers/held-ports.js";
-import type { PortMapping } from "../../../src/node/cri/api/index.js";
-import { freePorts } from "../../kit/ports.js";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { holdPorts } from "../../../src/node/containers/held-ports.ts";
+import type { PortMapping } from "../../../src/node/cri/api/index.ts";
+import { freePorts } from "../../kit/ports.ts";
 
 interface Program {
   readonly port: number;

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ContainerConfig, Namespaces, SecurityContext } from "../../../src/node/cri/api/index.js";
-import { lacks } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
-import { ociArchive } from "../images/image.js";
-import { busyboxImage, missingForContainers, TestMachine } from "./machine.js";
-import { CONTAINER, POD } from "./samples.js";
+import type { ContainerConfig, Namespaces, SecurityContext } from "../../../src/node/cri/api/index.ts";
+import { lacks } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
+import { ociArchive } from "../images/image.ts";
+import { busyboxImage, missingForContainers, TestMachine } from "./machine.ts";
+import { CONTAINER, POD } from "./samples.ts";
 
 const missing = missingForContainers();
 const ids = [{ containerId: 0, hostId: 1_900_000_000, length: 65_536 }];

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { checkProfiles } from "../../../src/node/containers/apparmor.js";
-import { checkPrograms, checkUserLimits } from "../../../src/node/containers/machine-checks.js";
-import { checkNfs } from "../../../src/node/containers/nfs-check.js";
-import { checkRoutes } from "../../../src/node/containers/route-checks.js";
-import { refuseLabel } from "../../../src/node/containers/surroundings.js";
+import { checkProfiles } from "../../../src/node/containers/apparmor.ts";
+import { checkPrograms, checkUserLimits } from "../../../src/node/containers/machine-checks.ts";
+import { checkNfs } from "../../../src/node/containers/nfs-check.ts";
+import { checkRoutes } from "../../../src/node/containers/route-checks.ts";
+import { refuseLabel } from "../../../src/node/containers/surroundings.ts";
 
 describe("what a machine lacks for containers", () => {
   const without = (...missing: readonly string[]) =>

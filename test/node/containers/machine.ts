@@ -2,14 +2,14 @@ import { execFileSync } from "node:child_process";
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { ContainerRuntime } from "../../../src/node/containers/index.js";
-import type { CriApi } from "../../../src/node/cri/api/index.js";
-import { RemoteCri } from "../../../src/node/cri/client/index.js";
-import { type CriServer, serveCri } from "../../../src/node/cri/server/index.js";
-import { missingRoot, notInstalled } from "../../kit/missing.js";
-import { makeImage, ociArchive, type TestImage } from "../images/image.js";
-import type { Entry } from "../images/tar.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { ContainerRuntime } from "../../../src/node/containers/index.ts";
+import type { CriApi } from "../../../src/node/cri/api/index.ts";
+import { RemoteCri } from "../../../src/node/cri/client/index.ts";
+import { type CriServer, serveCri } from "../../../src/node/cri/server/index.ts";
+import { missingRoot, notInstalled } from "../../kit/missing.ts";
+import { makeImage, ociArchive, type TestImage } from "../images/image.ts";
+import type { Entry } from "../images/tar.ts";
 
 const DIRECTORIES = ["/usr/bin", "/usr/sbin", "/bin", "/sbin"];
 const find = (name: string): string | undefined =>

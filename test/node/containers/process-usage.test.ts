@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { ProcessTable } from "../../../src/node/containers/process-usage.js";
-import { until } from "../../kit/until.js";
+import { ProcessTable } from "../../../src/node/containers/process-usage.ts";
+import { until } from "../../kit/until.ts";
 
 const proc = mkdtempSync(join(tmpdir(), "trimast-proc-"));
 afterAll(() => rmSync(proc, { recursive: true, force: true }));

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { openStoppedImages, removeNodes } from "../../../src/node/containers/index.js";
-import { claimNodeDirectory } from "../../../src/node/process/node-folder.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
+import { openStoppedImages, removeNodes } from "../../../src/node/containers/index.ts";
+import { claimNodeDirectory } from "../../../src/node/process/node-folder.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
 
 describe.skipIf(lacks(missingRoot()))("the directories of nodes", () => {
   let root: string;

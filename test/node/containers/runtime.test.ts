@@ -16,12 +16,12 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ContainerRuntime } from "../../../src/node/containers/index.js";
-import type { ContainerConfig, ContainerStatus, PodSandboxConfig, ProcessStreams } from "../../../src/node/cri/api/index.js";
-import { lacks } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
-import { missingForContainers, TestMachine } from "./machine.js";
-import { CONTAINER, POD } from "./samples.js";
+import type { ContainerRuntime } from "../../../src/node/containers/index.ts";
+import type { ContainerConfig, ContainerStatus, PodSandboxConfig, ProcessStreams } from "../../../src/node/cri/api/index.ts";
+import { lacks } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
+import { missingForContainers, TestMachine } from "./machine.ts";
+import { CONTAINER, POD } from "./samples.ts";
 
 /** Writes what an address answers. */
 const FETCH = "fetch(process.argv[1]).then((answer) => answer.text()).then((text) => process.stdout.write(text))";

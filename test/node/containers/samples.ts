@@ -1,5 +1,5 @@
-import type { ContainerConfig, PodSandboxConfig } from "../../../src/node/cri/api/index.js";
-import type { ImageConfig } from "../../../src/node/images/format/index.js";
+import type { ContainerConfig, PodSandboxConfig } from "../../../src/node/cri/api/index.ts";
+import type { ImageConfig } from "../../../src/node/images/format/index.ts";
 
 /** What kubelets ask for, with nothing special. */
 export const POD: PodSandboxConfig = {

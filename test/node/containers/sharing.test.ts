@@ -1,6 +1,6 @@
 // Needs Linux: it is about the propagation of mounts.
 import { expect, test } from "vitest";
-import { checkSharing, mountOf, refuseUnshared } from "../../../src/node/containers/sharing.js";
+import { checkSharing, mountOf, refuseUnshared } from "../../../src/node/containers/sharing.ts";
 
 /** As /proc/self/mountinfo has them where systemd made everything shared, except for one folder. */
 const MOUNTS = `28 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw

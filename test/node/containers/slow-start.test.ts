@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { chooseProgram } from "../../../src/node/containers/programs.js";
-import { lacks } from "../../kit/needs.js";
-import { missingForContainers, TestMachine } from "./machine.js";
-import { CONTAINER, POD } from "./samples.js";
+import { chooseProgram } from "../../../src/node/containers/programs.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingForContainers, TestMachine } from "./machine.ts";
+import { CONTAINER, POD } from "./samples.ts";
 
 test.skipIf(lacks(missingForContainers()))("the timeout of a command does not count the time that runc needs to start it", async () => {
   const folder = mkdtempSync(join(tmpdir(), "trimast-slow-runc-"));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { signalNumber, stopSignalOf } from "../../../src/node/containers/stop-signal.js";
+import { signalNumber, stopSignalOf } from "../../../src/node/containers/stop-signal.ts";
 
 test.each([
   ["TERM", 15],

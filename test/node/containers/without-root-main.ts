@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { holdNamespaces, releaseNamespaces } from "../../../src/node/containers/held/index.js";
-import { ContainerRuntime } from "../../../src/node/containers/index.js";
-import { writeAtomically } from "../../../src/node/kubelet/volumes/atomic-writer.js";
-import { openToAll } from "../../../src/node/kubelet/volumes/empty-dir.js";
-import { until } from "../../kit/until.js";
-import { CONTAINER, POD } from "./samples.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { holdNamespaces, releaseNamespaces } from "../../../src/node/containers/held/index.ts";
+import { ContainerRuntime } from "../../../src/node/containers/index.ts";
+import { writeAtomically } from "../../../src/node/kubelet/volumes/atomic-writer.ts";
+import { openToAll } from "../../../src/node/kubelet/volumes/empty-dir.ts";
+import { until } from "../../kit/until.ts";
+import { CONTAINER, POD } from "./samples.ts";
 
 /** One process of an ordinary user: `STEP DIRECTORY`. Its last line is what it found out, as JSON. */
 const [, , step, directory = ""] = process.argv;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { HeldNamespaces } from "../../../src/node/containers/held/index.js";
-import { lacks } from "../../kit/needs.js";
-import { missingPrograms, testImage } from "./machine.js";
+import type { HeldNamespaces } from "../../../src/node/containers/held/index.ts";
+import { lacks } from "../../kit/needs.ts";
+import { missingPrograms, testImage } from "./machine.ts";
 
 const isRoot = process.getuid?.() === 0;
 /** One with a range of ids, if there is one: then images can have several users. */

@@ -1,10 +1,10 @@
 import { PassThrough } from "node:stream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ContainerConfig, CriError, type PodSandboxConfig } from "../../../src/node/cri/api/index.js";
-import { RemoteCri } from "../../../src/node/cri/client/index.js";
-import { type Containerd, containerdLacks, IMAGE, startContainerd } from "../../kit/containerd.js";
-import { lacks } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
+import { type ContainerConfig, CriError, type PodSandboxConfig } from "../../../src/node/cri/api/index.ts";
+import { RemoteCri } from "../../../src/node/cri/client/index.ts";
+import { type Containerd, containerdLacks, IMAGE, startContainerd } from "../../kit/containerd.ts";
+import { lacks } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
 
 const missing = containerdLacks();
 // In the machine's network: a test needs no addresses, and leaves none behind.

@@ -8,14 +8,14 @@ import {
   ContainerStatsResponse,
   ListContainerStatsRequest,
   ListContainerStatsResponse,
-} from "../../../src/lib/wire/gen/cri-runtime.js";
-import { Reader } from "../../../src/lib/wire/index.js";
-import { type ContainerConfig, type CriApi, CriError, type PodSandboxConfig } from "../../../src/node/cri/api/index.js";
-import { RemoteCri } from "../../../src/node/cri/client/index.js";
-import { credentialsOf } from "../../../src/node/cri/server/configs.js";
-import { type CriServer, serveCri } from "../../../src/node/cri/server/index.js";
-import { criMethods } from "../../../src/node/cri/server/methods.js";
-import { CONTAINER, POD } from "../containers/samples.js";
+} from "../../../src/lib/wire/gen/cri-runtime.ts";
+import { Reader } from "../../../src/lib/wire/index.ts";
+import { type ContainerConfig, type CriApi, CriError, type PodSandboxConfig } from "../../../src/node/cri/api/index.ts";
+import { RemoteCri } from "../../../src/node/cri/client/index.ts";
+import { credentialsOf } from "../../../src/node/cri/server/configs.ts";
+import { type CriServer, serveCri } from "../../../src/node/cri/server/index.ts";
+import { criMethods } from "../../../src/node/cri/server/methods.ts";
+import { CONTAINER, POD } from "../containers/samples.ts";
 
 /** Remembers what it was called with, and answers with what the test sets. */
 class FakeRuntime {

@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { NodeService } from "../../../src/lib/wire/gen/csi-csi.js";
-import { RegistrationService } from "../../../src/lib/wire/gen/csi-registration.js";
-import { type ServedSocket, serveSocket } from "../../kit/socket-service.js";
+import { NodeService } from "../../../src/lib/wire/gen/csi-csi.ts";
+import { RegistrationService } from "../../../src/lib/wire/gen/csi-registration.ts";
+import { type ServedSocket, serveSocket } from "../../kit/socket-service.ts";
 
 /** A driver that makes folders, remembers what it was asked, and refuses what the test tells it to. */
 export class TestDriver {

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { Driver, VOLUME_DRIVERS } from "../../../src/node/csi/driver.js";
-import { PluginRegistry } from "../../../src/node/plugins/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
-import { TestDriver } from "./driver.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { Driver, VOLUME_DRIVERS } from "../../../src/node/csi/driver.ts";
+import { PluginRegistry } from "../../../src/node/plugins/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
+import { TestDriver } from "./driver.ts";
 
 let root: string;
 const driver = new TestDriver();

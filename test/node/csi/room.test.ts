@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { Driver } from "../../../src/node/csi/driver.js";
-import { DriverRoom } from "../../../src/node/csi/room.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { openSecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
-import { TestDriver } from "./driver.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { Driver } from "../../../src/node/csi/driver.ts";
+import { DriverRoom } from "../../../src/node/csi/room.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
+import { TestDriver } from "./driver.ts";
 
 test("a driver is asked for its limit of volumes again as often as its nodeAllocatableUpdatePeriodSeconds says", async () => {
   const root = mkdtempSync(join(tmpdir(), "csi-"));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { PersistentVolume, Volume } from "../../../src/kube/api/index.js";
-import { volumeInPod, volumeOfDriver } from "../../../src/kube/csi/translation/index.js";
+import type { PersistentVolume, Volume } from "../../../src/kube/api/index.ts";
+import { volumeInPod, volumeOfDriver } from "../../../src/kube/csi/translation/index.ts";
 
 const volume = (source: object, more: { readonly labels?: object; readonly annotations?: object; readonly spec?: object } = {}) =>
   ({

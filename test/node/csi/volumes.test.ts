@@ -5,13 +5,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type CSINode, type Node, type PersistentVolume, type Pod, RESOURCES, type VolumeAttachment } from "../../../src/kube/api/index.js";
-import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
-import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { DriverVolumes, inlineVolume, volumeOfClaim } from "../../../src/node/csi/index.js";
-import { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { TestDriver } from "./driver.js";
+import { type CSINode, type Node, type PersistentVolume, type Pod, RESOURCES, type VolumeAttachment } from "../../../src/kube/api/index.ts";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.ts";
+import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { DriverVolumes, inlineVolume, volumeOfClaim } from "../../../src/node/csi/index.ts";
+import { TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { TestDriver } from "./driver.ts";
 
 const NODE = "n1";
 const root = mkdtempSync(join(tmpdir(), "csi-"));

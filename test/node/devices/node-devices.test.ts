@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { NodeDevices } from "../../../src/node/devices/index.js";
-import { stored } from "../../kit/stored.js";
-import { until } from "../../kit/until.js";
-import { TestPlugin } from "./plugin.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.ts";
+import { NodeDevices } from "../../../src/node/devices/index.ts";
+import { stored } from "../../kit/stored.ts";
+import { until } from "../../kit/until.ts";
+import { TestPlugin } from "./plugin.ts";
 
 const RESOURCE = "test.example/thing";
 let root: string;

@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import * as grpc from "@grpc/grpc-js";
-import { SocketCalls } from "../../../src/lib/wire/calls/index.js";
-import { RegistrationService, DevicePluginService as SERVICE } from "../../../src/lib/wire/gen/devices-plugin.js";
-import { Reader, type Writer } from "../../../src/lib/wire/index.js";
+import { SocketCalls } from "../../../src/lib/wire/calls/index.ts";
+import { RegistrationService, DevicePluginService as SERVICE } from "../../../src/lib/wire/gen/devices-plugin.ts";
+import { Reader, type Writer } from "../../../src/lib/wire/index.ts";
 
 interface Method {
   readonly path: string;

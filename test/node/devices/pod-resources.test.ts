@@ -3,13 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { SocketCalls } from "../../../src/lib/wire/calls/index.js";
-import { PodResourcesListerService as LISTER } from "../../../src/lib/wire/gen/devices-pod-resources.js";
-import { PodResourcesServer } from "../../../src/node/devices/index.js";
-import type { GivenDevice } from "../../../src/node/devices/node-devices.js";
-import { stored } from "../../kit/stored.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { SocketCalls } from "../../../src/lib/wire/calls/index.ts";
+import { PodResourcesListerService as LISTER } from "../../../src/lib/wire/gen/devices-pod-resources.ts";
+import { PodResourcesServer } from "../../../src/node/devices/index.ts";
+import type { GivenDevice } from "../../../src/node/devices/node-devices.ts";
+import { stored } from "../../kit/stored.ts";
 
 const GPU = "test.example/gpu";
 const device = (id: string, nodes: readonly number[] = []): GivenDevice => ({ resource: GPU, id, nodes });

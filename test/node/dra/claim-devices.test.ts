@@ -3,17 +3,17 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { type Pod, RESOURCES, type ResourceClaim } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { RegistrationService } from "../../../src/lib/wire/gen/csi-registration.js";
-import { DRAPluginService } from "../../../src/lib/wire/gen/dra-dra.js";
-import { ClaimDevices } from "../../../src/node/dra/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { serveSocket } from "../../kit/socket-service.js";
-import { stored } from "../../kit/stored.js";
-import { until } from "../../kit/until.js";
+import { type Pod, RESOURCES, type ResourceClaim } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { RegistrationService } from "../../../src/lib/wire/gen/csi-registration.ts";
+import { DRAPluginService } from "../../../src/lib/wire/gen/dra-dra.ts";
+import { ClaimDevices } from "../../../src/node/dra/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { serveSocket } from "../../kit/socket-service.ts";
+import { stored } from "../../kit/stored.ts";
+import { until } from "../../kit/until.ts";
 
 const DRIVER = "gpu.test";
 interface Asked {

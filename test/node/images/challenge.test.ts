@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseChallenge } from "../../../src/node/images/registry/challenge.js";
+import { parseChallenge } from "../../../src/node/images/registry/challenge.ts";
 
 const BEARER = { kind: "bearer", realm: "https://a/token", service: "s", scope: "repository:x:pull,push" };
 const TEXT = 'Bearer realm="https://a/token",service="s",scope="repository:x:pull,push"';

@@ -2,11 +2,11 @@ import { mkdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, describe, expect, test } from "vitest";
-import { BlobStore, ImageStore } from "../../../src/node/images/index.js";
-import { Uploads } from "../../../src/node/registry/uploads.js";
-import { lacks } from "../../kit/needs.js";
-import { mountSmallDisk, NO_SMALL_DISK } from "../../kit/small-disk.js";
-import { makeImage, ociArchive } from "./image.js";
+import { BlobStore, ImageStore } from "../../../src/node/images/index.ts";
+import { Uploads } from "../../../src/node/registry/uploads.ts";
+import { lacks } from "../../kit/needs.ts";
+import { mountSmallDisk, NO_SMALL_DISK } from "../../kit/small-disk.ts";
+import { makeImage, ociArchive } from "./image.ts";
 
 const MEGABYTE = 1024 ** 2;
 const RESERVE = 1024 * MEGABYTE;

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
-import type { Digest } from "../../../src/node/images/format/index.js";
-import { type Entry, sha256, tar } from "./tar.js";
+import type { Digest } from "../../../src/node/images/format/index.ts";
+import { type Entry, sha256, tar } from "./tar.ts";
 
 /** An image in memory: what a registry serves, and what archives hold. */
 export interface TestImage {

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ImageStore, unmountAll } from "../../../src/node/images/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { makeImage, ociArchive } from "./image.js";
-import { startRegistry } from "./registry.js";
-import { sha256, tar } from "./tar.js";
-import { storedZstd } from "./zstd.js";
+import { ImageStore, unmountAll } from "../../../src/node/images/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { makeImage, ociArchive } from "./image.ts";
+import { startRegistry } from "./registry.ts";
+import { sha256, tar } from "./tar.ts";
+import { storedZstd } from "./zstd.ts";
 
 describe.skipIf(lacks(missingRoot()))("archives of images", () => {
   let base: string;

@@ -17,11 +17,11 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import { applyLayer } from "../../../src/node/images/apply-layer.js";
-import { uncompressed } from "../../../src/node/images/uncompressed.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { type Entry, record, tar } from "./tar.js";
+import { applyLayer } from "../../../src/node/images/apply-layer.ts";
+import { uncompressed } from "../../../src/node/images/uncompressed.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { type Entry, record, tar } from "./tar.ts";
 
 // What becomes of each kind of entry, and of each attribute, that the OCI image specification names in layer.md, and that tar programs write.
 

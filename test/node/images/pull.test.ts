@@ -4,12 +4,12 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ImageStore } from "../../../src/node/images/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { descriptor, json, makeImage } from "./image.js";
-import { startRegistry, type TestRegistry } from "./registry.js";
-import { sha256 } from "./tar.js";
+import { ImageStore } from "../../../src/node/images/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { descriptor, json, makeImage } from "./image.ts";
+import { startRegistry, type TestRegistry } from "./registry.ts";
+import { sha256 } from "./tar.ts";
 
 const PLATFORM = { os: "linux", architecture: "amd64", variant: "" };
 

@@ -9,14 +9,14 @@ import { pipeline } from "node:stream";
 import { text } from "node:stream/consumers";
 import { createServer } from "node:tls";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
-import { parseReference } from "../../../src/node/images/format/index.js";
-import { BlobStore, type RegistryCredentials, type RegistryError } from "../../../src/node/images/index.js";
-import { pullImage } from "../../../src/node/images/registry/pull.js";
-import { pushImage } from "../../../src/node/images/registry/push.js";
-import { TestCa } from "../../kit/certificates.js";
-import { makeImage } from "./image.js";
-import { type Served, startRegistry, type TestRegistry } from "./registry.js";
-import { sha256 } from "./tar.js";
+import { parseReference } from "../../../src/node/images/format/index.ts";
+import { BlobStore, type RegistryCredentials, type RegistryError } from "../../../src/node/images/index.ts";
+import { pullImage } from "../../../src/node/images/registry/pull.ts";
+import { pushImage } from "../../../src/node/images/registry/push.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { makeImage } from "./image.ts";
+import { type Served, startRegistry, type TestRegistry } from "./registry.ts";
+import { sha256 } from "./tar.ts";
 
 // Backoff delays are recorded, and return immediately.
 const waits = vi.hoisted((): number[] => []);

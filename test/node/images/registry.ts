@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { sha256 } from "./tar.js";
+import { sha256 } from "./tar.ts";
 
 /** A registry that serves what is in `blobs`, and misbehaves as it is told. */
 export interface TestRegistry {

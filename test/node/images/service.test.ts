@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ImageStore } from "../../../src/node/images/index.js";
+import { ImageStore } from "../../../src/node/images/index.ts";
 import {
   type ImageService,
   isSocketListening,
@@ -11,12 +11,12 @@ import {
   nodeImages,
   remoteImages,
   serveImages,
-} from "../../../src/node/images/service/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { makeImage, ociArchive } from "./image.js";
-import { startRegistry } from "./registry.js";
-import { sha256 } from "./tar.js";
+} from "../../../src/node/images/service/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { makeImage, ociArchive } from "./image.ts";
+import { startRegistry } from "./registry.ts";
+import { sha256 } from "./tar.ts";
 
 describe.skipIf(lacks(missingRoot()))("a node's images through its socket", () => {
   let base: string;

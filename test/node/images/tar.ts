@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Digest, fileName } from "../../../src/node/images/format/index.js";
+import { type Digest, fileName } from "../../../src/node/images/format/index.ts";
 
 /** An entry as a test writes it: names and links are not checked, so that archives can be hostile. */
 export interface Entry {

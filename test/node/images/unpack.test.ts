@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { nameText } from "../../../src/node/images/format/index.js";
-import { ImageStore } from "../../../src/node/images/index.js";
-import { missingProgram, missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
-import { mountSmallDisk, type SmallDisk } from "../../kit/small-disk.js";
-import { makeImage, ociArchive } from "./image.js";
-import type { Entry } from "./tar.js";
+import { nameText } from "../../../src/node/images/format/index.ts";
+import { ImageStore } from "../../../src/node/images/index.ts";
+import { missingProgram, missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
+import { mountSmallDisk, type SmallDisk } from "../../kit/small-disk.ts";
+import { makeImage, ociArchive } from "./image.ts";
+import type { Entry } from "./tar.ts";
 
 /** Owners of files need root. */
 

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, test } from "vitest";
-import { ZstdFrames } from "../../../src/node/images/format/index.js";
-import { uncompressed } from "../../../src/node/images/uncompressed.js";
-import { storedZstd } from "./zstd.js";
+import { ZstdFrames } from "../../../src/node/images/format/index.ts";
+import { uncompressed } from "../../../src/node/images/uncompressed.ts";
+import { storedZstd } from "./zstd.ts";
 
 /** What zstd -19 makes of five lines. */
 const COMPRESSED = Buffer.from("KLUv/QRoTQEA+EEgbGF5ZXIsIGFuZCB3aGF0IGlzIGJlbG93IGl0LgoCAINUUYxeQQJDiDPw", "base64");

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { TarReader } from "../../../src/node/images/format/index.js";
-import { ImageStore } from "../../../src/node/images/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { mountSmallDisk, type SmallDisk } from "../../kit/small-disk.js";
-import { makeImage, ociArchive } from "./image.js";
-import { type Entry, sha256, tar } from "./tar.js";
+import { TarReader } from "../../../src/node/images/format/index.ts";
+import { ImageStore } from "../../../src/node/images/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { mountSmallDisk, type SmallDisk } from "../../kit/small-disk.ts";
+import { makeImage, ociArchive } from "./image.ts";
+import { type Entry, sha256, tar } from "./tar.ts";
 
 const record = (key: string, value: string): string => {
   const rest = ` ${key}=${value}\n`;

@@ -2,13 +2,13 @@
 import { get } from "node:https";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { KeptAnswers } from "../../../src/node/kubelet/access/answers.js";
-import { ApiReviewAuthorizer, type NodeRuntime, type NodeServer, serveNode } from "../../../src/node/kubelet/index.js";
-import { TestCa } from "../../kit/certificates.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { type Tls, webSocket } from "../../kit/upgrades.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { KeptAnswers } from "../../../src/node/kubelet/access/answers.ts";
+import { ApiReviewAuthorizer, type NodeRuntime, type NodeServer, serveNode } from "../../../src/node/kubelet/index.ts";
+import { TestCa } from "../../kit/certificates.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { type Tls, webSocket } from "../../kit/upgrades.ts";
 
 /** A node's endpoint that asks a real apiserver who may do what. */
 

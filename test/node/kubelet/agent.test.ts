@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { NodeAgent, readMachine } from "../../../src/node/kubelet/agent/index.js";
-import { MemoryCri } from "../../kit/memory-cri.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { NodeAgent, readMachine } from "../../../src/node/kubelet/agent/index.ts";
+import { MemoryCri } from "../../kit/memory-cri.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 test("a node whose conditions change while it renews its lease still renews it once a period", async () => {
   const clock = new MovableClock();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Node, Pod } from "../../../src/kube/api/index.js";
-import { allocationIn, refusePod, reviewResize, withAllocation } from "../../../src/node/kubelet/allocation/index.js";
-import { ownResources, shownResources } from "../../../src/node/kubelet/config/index.js";
+import type { Node, Pod } from "../../../src/kube/api/index.ts";
+import { allocationIn, refusePod, reviewResize, withAllocation } from "../../../src/node/kubelet/allocation/index.ts";
+import { ownResources, shownResources } from "../../../src/node/kubelet/config/index.ts";
 
 const node = {
   metadata: { name: "n", labels: { disk: "fast" } },

@@ -1,9 +1,9 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
-import { familiesText } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { ClaimDisks } from "../../../src/node/kubelet/telemetry/index.js";
-import { sumOf } from "../../kit/samples.js";
+import { familiesText } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { ClaimDisks } from "../../../src/node/kubelet/telemetry/index.ts";
+import { sumOf } from "../../kit/samples.ts";
 
 test("a claim's file system is shown once, as long as a pod uses it", async () => {
   const disks = new ClaimDisks(createNodeClock());

@@ -4,17 +4,17 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { claimsFolder, nodesFolder } from "../../../src/node/kubelet/claims/folder/index.js";
-import { PROVISIONER, STANDARD_CLASS, volumeFor, volumeNameOf } from "../../../src/node/kubelet/claims/objects.js";
-import { nodeDiskBackend, type Provisioner, startProvisioner, volumeFolder } from "../../../src/node/kubelet/index.js";
-import { startCluster } from "../../../src/testing/cluster/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { claimsFolder, nodesFolder } from "../../../src/node/kubelet/claims/folder/index.ts";
+import { PROVISIONER, STANDARD_CLASS, volumeFor, volumeNameOf } from "../../../src/node/kubelet/claims/objects.ts";
+import { nodeDiskBackend, type Provisioner, startProvisioner, volumeFolder } from "../../../src/node/kubelet/index.ts";
+import { startCluster } from "../../../src/testing/cluster/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 const MIB = 1024 * 1024;
 const dataDir = mkdtempSync(join(tmpdir(), "growth-"));

@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/claims/folder/index.js";
+import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/claims/folder/index.ts";
 import {
   hollowVolumeBackend,
   nodeDiskBackend,
@@ -16,9 +16,9 @@ import {
   startProvisioner,
   type VolumeBackend,
   volumeFolder,
-} from "../../../src/node/kubelet/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+} from "../../../src/node/kubelet/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 const dataDir = mkdtempSync(join(tmpdir(), "claims-"));
 const root = claimsFolder(nodesFolder(dataDir), "n1");

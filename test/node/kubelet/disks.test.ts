@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, readFileSync, statfsSync, statSync, symlinkSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { NodeMetrics } from "../../../src/node/kubelet/telemetry/index.js";
-import { PodVolumes, removePodFolder } from "../../../src/node/kubelet/volumes/index.js";
-import { missingProgram, missingRoot } from "../../kit/missing.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { lacks } from "../../kit/needs.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { NodeMetrics } from "../../../src/node/kubelet/telemetry/index.ts";
+import { PodVolumes, removePodFolder } from "../../../src/node/kubelet/volumes/index.ts";
+import { missingProgram, missingRoot } from "../../kit/missing.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { lacks } from "../../kit/needs.ts";
 
 const MIB = 1024 * 1024;
 const missingLoops = () => (existsSync("/dev/loop-control") ? undefined : "needs loop devices");

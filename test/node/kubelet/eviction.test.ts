@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { ImageCollector, NodeGuard } from "../../../src/node/kubelet/eviction/index.js";
-import { pressuresOf, refuseUnder, victimOf, victimText } from "../../../src/node/kubelet/eviction/pressure.js";
-import { storageFault } from "../../../src/node/kubelet/eviction/storage.js";
-import type { MachineState, PodLoad } from "../../../src/node/kubelet/usage/index.js";
-import { MemoryCri } from "../../kit/memory-cri.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { ImageCollector, NodeGuard } from "../../../src/node/kubelet/eviction/index.ts";
+import { pressuresOf, refuseUnder, victimOf, victimText } from "../../../src/node/kubelet/eviction/pressure.ts";
+import { storageFault } from "../../../src/node/kubelet/eviction/storage.ts";
+import type { MachineState, PodLoad } from "../../../src/node/kubelet/usage/index.ts";
+import { MemoryCri } from "../../kit/memory-cri.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 const MEBIBYTE = 1_048_576;
 const disk = { capacityBytes: 1_000, availableBytes: 500, inodes: 100, inodesFree: 50 };

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Node, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { type Node, type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 /** Pods that no scheduler placed: a hollow node refuses what a kubelet refuses. */
 

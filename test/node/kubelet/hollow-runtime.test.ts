@@ -1,9 +1,9 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import type { ProcessStreams } from "../../../src/node/cri/api/index.js";
-import { hollowRuntime } from "../../../src/node/kubelet/hollow/runtime.js";
-import type { LogOptions } from "../../../src/node/kubelet/server/runtime.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import type { ProcessStreams } from "../../../src/node/cri/api/index.ts";
+import { hollowRuntime } from "../../../src/node/kubelet/hollow/runtime.ts";
+import type { LogOptions } from "../../../src/node/kubelet/server/runtime.ts";
 
 const pod = (state: object): Pod =>
   ({

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { lastWords } from "../../../src/node/kubelet/pods/last-words.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { lastWords } from "../../../src/node/kubelet/pods/last-words.ts";
 
 test("a failed container without last words has the end of its log, where its terminationMessagePolicy is FallbackToLogsOnError", async () => {
   const folder = mkdtempSync(join(tmpdir(), "trimast-words-"));

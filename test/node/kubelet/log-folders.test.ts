@@ -15,8 +15,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { type LogChoices, LogFolders, type LoggedRun, removeLogFolders } from "../../../src/node/kubelet/log-folders/index.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { type LogChoices, LogFolders, type LoggedRun, removeLogFolders } from "../../../src/node/kubelet/log-folders/index.ts";
 
 let base: string;
 beforeEach(() => {

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { serveLogQuery } from "../../../src/node/kubelet/server/log-query.js";
+import { serveLogQuery } from "../../../src/node/kubelet/server/log-query.ts";
 
 const base = mkdtempSync(join(tmpdir(), "log-query-"));
 const { PATH } = process.env;

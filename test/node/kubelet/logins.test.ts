@@ -4,9 +4,9 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { NodeLogins } from "../../../src/node/kubelet/logins/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { NodeLogins } from "../../../src/node/kubelet/logins/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 let base: string;
 const { PATH } = process.env;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, describe, expect, test } from "vitest";
-import { type LogSelection, readLog } from "../../../src/node/kubelet/logs/index.js";
-import { FOLLOW_MS } from "../../../src/node/kubelet/logs/limits.js";
-import { until } from "../../kit/until.js";
+import { type LogSelection, readLog } from "../../../src/node/kubelet/logs/index.ts";
+import { FOLLOW_MS } from "../../../src/node/kubelet/logs/limits.ts";
+import { until } from "../../kit/until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "logs-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,13 +1,13 @@
 import { get } from "node:https";
 import type { ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { temporaryFrontProxy } from "../../../src/cluster/pki/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { temporaryFrontProxy } from "../../../src/cluster/pki/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 /** Whom the server of metrics.k8s.io believes, and what it lets them read. */
 

@@ -1,15 +1,15 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { temporaryFrontProxy } from "../../../src/cluster/pki/index.js";
-import { RESOURCES, type Service } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { selfSigned } from "../../../src/lib/pki/index.js";
-import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { temporaryFrontProxy } from "../../../src/cluster/pki/index.ts";
+import { RESOURCES, type Service } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { selfSigned } from "../../../src/lib/pki/index.ts";
+import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 /** Nodes answer for metrics.k8s.io, and leave its APIService to whoever installs a server. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { buildMetricsResponse, isUsageRequest } from "../../../src/node/kubelet/metrics/documents.js";
-import { usageOf, usageTexts } from "../../../src/node/kubelet/metrics/usage.js";
-import { stored } from "../../kit/stored.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { buildMetricsResponse, isUsageRequest } from "../../../src/node/kubelet/metrics/documents.ts";
+import { usageOf, usageTexts } from "../../../src/node/kubelet/metrics/usage.ts";
+import { stored } from "../../kit/stored.ts";
 
 interface Given {
   readonly node?: string;

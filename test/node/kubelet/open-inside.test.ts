@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { openInside, pathOfOpened, readInside } from "../../../src/node/kubelet/volumes/open-inside.js";
+import { openInside, pathOfOpened, readInside } from "../../../src/node/kubelet/volumes/open-inside.ts";
 
 const machine = mkdtempSync(join(tmpdir(), "inside-"));
 const root = join(machine, "volume");

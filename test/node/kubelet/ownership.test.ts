@@ -2,10 +2,10 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, statSync, symlink
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { giveToGroup } from "../../../src/node/kubelet/volumes/ownership.js";
-import { missingRoot } from "../../kit/missing.js";
-import { lacks } from "../../kit/needs.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { giveToGroup } from "../../../src/node/kubelet/volumes/ownership.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { lacks } from "../../kit/needs.ts";
 
 const GROUP = 2000;
 // Some people's shells have such a path.

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { Pod } from "../../../src/kube/api/index.js";
-import { PodAddresses } from "../../../src/node/kubelet/hollow/addresses.js";
-import { planPod } from "../../../src/node/kubelet/hollow/plan.js";
-import { DEFAULT_STAGES, type Stage } from "../../../src/node/kubelet/hollow/stages.js";
-import { parseStages } from "../../../src/node/kubelet/hollow/stages-file.js";
+import type { Pod } from "../../../src/kube/api/index.ts";
+import { PodAddresses } from "../../../src/node/kubelet/hollow/addresses.ts";
+import { planPod } from "../../../src/node/kubelet/hollow/plan.ts";
+import { DEFAULT_STAGES, type Stage } from "../../../src/node/kubelet/hollow/stages.ts";
+import { parseStages } from "../../../src/node/kubelet/hollow/stages-file.ts";
 
 const facts = { nowMs: 10_000, sinceMs: 10_000, now: "2026-01-01T00:00:10Z", podIp: "10.200.0.1", hostIp: "10.128.0.1" };
 function pod(more: { meta?: object; spec?: object; status?: object } = {}): Pod {

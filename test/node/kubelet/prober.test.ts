@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { Container } from "../../../src/kube/api/index.js";
-import { CriError } from "../../../src/node/cri/api/index.js";
-import { Prober } from "../../../src/node/kubelet/probes/index.js";
-import { ManualClock } from "../../control-plane/scheduler/manual-clock.js";
-import { MemoryCri } from "../../kit/memory-cri.js";
+import type { Container } from "../../../src/kube/api/index.ts";
+import { CriError } from "../../../src/node/cri/api/index.ts";
+import { Prober } from "../../../src/node/kubelet/probes/index.ts";
+import { ManualClock } from "../../control-plane/scheduler/manual-clock.ts";
+import { MemoryCri } from "../../kit/memory-cri.ts";
 
 test("a container that is not ready is asked again soon, and one that is ready every period", async () => {
   const clock = new ManualClock();

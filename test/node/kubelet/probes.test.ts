@@ -3,12 +3,12 @@ import net, { type AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import * as grpc from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Container } from "../../../src/kube/api/index.js";
-import { HealthService } from "../../../src/lib/wire/gen/grpc-health.js";
-import { type CriApi, CriError } from "../../../src/node/cri/api/index.js";
-import { type Handler, runHandler } from "../../../src/node/kubelet/probes/index.js";
-import { MemoryCri } from "../../kit/memory-cri.js";
-import { until } from "../../kit/until.js";
+import type { Container } from "../../../src/kube/api/index.ts";
+import { HealthService } from "../../../src/lib/wire/gen/grpc-health.ts";
+import { type CriApi, CriError } from "../../../src/node/cri/api/index.ts";
+import { type Handler, runHandler } from "../../../src/node/kubelet/probes/index.ts";
+import { MemoryCri } from "../../kit/memory-cri.ts";
+import { until } from "../../kit/until.ts";
 
 const WAYS: Readonly<Record<string, string>> = { "/near": "/fine", "/wrong": "/none", "/far": "http://192.0.2.1/", "/round": "/round" };
 let lastHeaders: http.IncomingHttpHeaders = {};

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import type { Log } from "../../../src/lib/host/index.js";
-import type { CriApi } from "../../../src/node/cri/api/index.js";
-import { addAccess, decideUse, type ImageAccess, type PullSecret, repositoryOf } from "../../../src/node/kubelet/pulls/access.js";
-import { PullRecords } from "../../../src/node/kubelet/pulls/index.js";
+import type { Log } from "../../../src/lib/host/index.ts";
+import type { CriApi } from "../../../src/node/cri/api/index.ts";
+import { addAccess, decideUse, type ImageAccess, type PullSecret, repositoryOf } from "../../../src/node/kubelet/pulls/access.ts";
+import { PullRecords } from "../../../src/node/kubelet/pulls/index.ts";
 
 const secret = (namespace: string, hash: string, uid = namespace): PullSecret => ({ uid, namespace, name: "login", hash });
 const by = (...secrets: readonly PullSecret[]): ImageAccess => ({ kind: "secrets", secrets });

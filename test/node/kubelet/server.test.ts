@@ -2,13 +2,13 @@
 import { once } from "node:events";
 import { get } from "node:https";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import { SpdyConnection, type SpdyStream } from "../../../src/lib/http/index.js";
-import { issue, makeCa, selfSigned } from "../../../src/lib/pki/index.js";
-import { type FakeNode, startFakeNode } from "../../kit/fake-node.js";
-import { until } from "../../kit/until.js";
-import { isOpen, type Tls, upgrade, webSocket } from "../../kit/upgrades.js";
-import { ask, client, PROTOCOLS } from "../../lib/http/clients.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import { SpdyConnection, type SpdyStream } from "../../../src/lib/http/index.ts";
+import { issue, makeCa, selfSigned } from "../../../src/lib/pki/index.ts";
+import { type FakeNode, startFakeNode } from "../../kit/fake-node.ts";
+import { until } from "../../kit/until.ts";
+import { isOpen, type Tls, upgrade, webSocket } from "../../kit/upgrades.ts";
+import { ask, client, PROTOCOLS } from "../../lib/http/clients.ts";
 
 /** A node's endpoint without an apiserver before it. */
 

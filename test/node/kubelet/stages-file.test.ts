@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseStages } from "../../../src/node/kubelet/index.js";
+import { parseStages } from "../../../src/node/kubelet/index.ts";
 
 /** `spec` begins on line 5. */
 const stage = (spec: string, name = "s"): string =>

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { familiesText } from "../../../src/lib/base/index.js";
-import type { GroupPressure, Pressure } from "../../../src/lib/host/cgroups/index.js";
-import { cadvisorFamilies, KernelDetails, type NodeLoad, summaryOf, UsageMeter } from "../../../src/node/kubelet/usage/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { familiesText } from "../../../src/lib/base/index.ts";
+import type { GroupPressure, Pressure } from "../../../src/lib/host/cgroups/index.ts";
+import { cadvisorFamilies, KernelDetails, type NodeLoad, summaryOf, UsageMeter } from "../../../src/node/kubelet/usage/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 const root = mkdtempSync(join(tmpdir(), "trimast-usage-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

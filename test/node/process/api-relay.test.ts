@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { EndpointSlice } from "../../../src/kube/api/index.js";
-import { findRemoteApiServer } from "../../../src/node/process/traffic/api-relay.js";
+import type { EndpointSlice } from "../../../src/kube/api/index.ts";
+import { findRemoteApiServer } from "../../../src/node/process/traffic/api-relay.ts";
 
 const [SELF, A, B] = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { type RestClient, TransportError } from "../../../src/kube/client/index.js";
-import { failure } from "../../../src/kube/meta/index.js";
-import { retryUntilReachable, waitForApiReady } from "../../../src/node/process/api-wait.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import { type RestClient, TransportError } from "../../../src/kube/client/index.ts";
+import { failure } from "../../../src/kube/meta/index.ts";
+import { retryUntilReachable, waitForApiReady } from "../../../src/node/process/api-wait.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 const server = "https://127.0.0.1:6443";
 function apiThat(text: () => Promise<string>) {

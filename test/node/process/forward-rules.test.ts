@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { NodeNetwork } from "../../../src/networking/network/index.js";
-import { letPodsThrough } from "../../../src/node/process/traffic/forward-rules.js";
+import type { NodeNetwork } from "../../../src/networking/network/index.ts";
+import { letPodsThrough } from "../../../src/node/process/traffic/forward-rules.ts";
 
 const COMMENT = "trimast-1a";
 /** A packet filter that keeps what it is told. */

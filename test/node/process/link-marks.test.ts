@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { linksOf } from "../../../src/node/process/traffic/link-marks.js";
+import { linksOf } from "../../../src/node/process/traffic/link-marks.ts";
 
 test("links to pods are those of routes to one address", () => {
   const routes = [

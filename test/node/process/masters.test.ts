@@ -4,15 +4,15 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { ApiServers } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { ApiServerTracker } from "../../../src/node/process/masters.js";
-import { openApiRelay } from "../../../src/node/process/traffic/api-relay.js";
-import { openSecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
+import { ApiServers } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { ApiServerTracker } from "../../../src/node/process/masters.ts";
+import { openApiRelay } from "../../../src/node/process/traffic/api-relay.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
 
 const [FRONT, GIVEN, LISTED] = ["https://192.0.2.50:6443", "https://192.0.2.100:6443", "https://192.0.2.1:6443"];
 

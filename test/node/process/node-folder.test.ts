@@ -2,9 +2,9 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeF
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { FOLDER_MARK } from "../../../src/lib/host/folders/index.js";
-import { claimNodeDirectory } from "../../../src/node/process/node-folder.js";
-import { HAS_MODES } from "../../kit/systems.js";
+import { FOLDER_MARK } from "../../../src/lib/host/folders/index.ts";
+import { claimNodeDirectory } from "../../../src/node/process/node-folder.ts";
+import { HAS_MODES } from "../../kit/systems.ts";
 
 let root: string;
 beforeEach(() => {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { machineNetwork } from "../../../src/networking/network/index.js";
-import { otherProxy } from "../../../src/node/process/engine-network.js";
+import { machineNetwork } from "../../../src/networking/network/index.ts";
+import { otherProxy } from "../../../src/node/process/engine-network.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-cni-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import type { Node } from "../../../src/kube/api/index.js";
-import type { Handlers, Informer } from "../../../src/kube/client/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import type { NodeNetwork } from "../../../src/networking/network/index.js";
-import { PodRoutes } from "../../../src/node/process/traffic/pod-routes.js";
-import { until } from "../../kit/until.js";
+import type { Node } from "../../../src/kube/api/index.ts";
+import type { Handlers, Informer } from "../../../src/kube/client/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import type { NodeNetwork } from "../../../src/networking/network/index.ts";
+import { PodRoutes } from "../../../src/node/process/traffic/pod-routes.ts";
+import { until } from "../../kit/until.ts";
 
 const node = (name: string, range: number, address: string): Node =>
   ({

@@ -5,7 +5,7 @@ import {
   hardwareAddress,
   isSameDevice,
   peerCommands,
-} from "../../../src/node/process/traffic/tunnel-plan.js";
+} from "../../../src/node/process/traffic/tunnel-plan.ts";
 
 const own = { gateway: "10.244.0.1", second: undefined, address: "192.0.2.1", mtu: 1_500 };
 const peer = { range: "10.244.3.0/24", gateway: "10.244.3.1", address: "198.51.100.200" };

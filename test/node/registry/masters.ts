@@ -4,15 +4,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { listUnrelatedFiles, MEMBER_FOLDER } from "../../../src/cluster/directory/index.js";
-import { memberId } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import type { HttpResponse, IncomingRequest } from "../../../src/lib/http/types.js";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { Catalog } from "../../../src/node/registry/catalog/index.js";
-import { Registry, type RegistryOptions } from "../../../src/node/registry/index.js";
-import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { listUnrelatedFiles, MEMBER_FOLDER } from "../../../src/cluster/directory/index.ts";
+import { memberId } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../../src/lib/http/types.ts";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { Catalog } from "../../../src/node/registry/catalog/index.ts";
+import { Registry, type RegistryOptions } from "../../../src/node/registry/index.ts";
+import type { EtcdApi } from "../../../src/store/etcd/api/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 export interface TestMaster {
   readonly name: string;

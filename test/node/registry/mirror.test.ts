@@ -5,15 +5,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { ImageStore } from "../../../src/node/images/index.js";
-import { Mirror } from "../../../src/node/registry/mirror.js";
-import { missingRoot } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
-import { makeImage } from "../images/image.js";
-import { startRegistry, type TestRegistry } from "../images/registry.js";
-import { sha256 } from "../images/tar.js";
-import { TestRegistries } from "./masters.js";
+import { ImageStore } from "../../../src/node/images/index.ts";
+import { Mirror } from "../../../src/node/registry/mirror.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
+import { makeImage } from "../images/image.ts";
+import { startRegistry, type TestRegistry } from "../images/registry.ts";
+import { sha256 } from "../images/tar.ts";
+import { TestRegistries } from "./masters.ts";
 
 const image = makeImage({ layers: [[{ path: "a", text: "1" }], [{ path: "b", text: "2" }]] });
 

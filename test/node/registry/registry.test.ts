@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { ImageStore } from "../../../src/node/images/index.js";
-import { missingRoot } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
-import { until } from "../../kit/until.js";
-import { makeImage, ociArchive } from "../images/image.js";
-import { sha256 } from "../images/tar.js";
-import { TestRegistries } from "./masters.js";
+import { ImageStore } from "../../../src/node/images/index.ts";
+import { missingRoot } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
+import { until } from "../../kit/until.ts";
+import { makeImage, ociArchive } from "../images/image.ts";
+import { sha256 } from "../images/tar.ts";
+import { TestRegistries } from "./masters.ts";
 
 const HOUR_MS = 60 * 60_000;
 

@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import type { StatusError } from "../../../src/kube/meta/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { startRegistry } from "../../../src/master/loops/registry.js";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { openSecureApi } from "../../kit/secure-api.js";
-import { sha256 } from "../images/tar.js";
-import { TestRegistries } from "./masters.js";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import type { StatusError } from "../../../src/kube/meta/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { startRegistry } from "../../../src/master/loops/registry.ts";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
+import { sha256 } from "../images/tar.ts";
+import { TestRegistries } from "./masters.ts";
 
 /** As roles say it: methods, and paths that may end in `*`. */
 const RIGHTS: Readonly<Record<string, readonly (readonly [methods: string, path: string])[]>> = {

@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { startRegistry } from "../../../src/master/loops/registry.js";
-import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { Catalog } from "../../../src/node/registry/catalog/index.js";
-import { MovableClock } from "../../kit/movable-clock.js";
-import { until } from "../../kit/until.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { startRegistry } from "../../../src/master/loops/registry.ts";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
+import { Catalog } from "../../../src/node/registry/catalog/index.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
+import { until } from "../../kit/until.ts";
 
 const URL_OF_M1 = "https://127.0.0.1:1";
 let store: MemoryMember;

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { MACHINE_FORMAT, type MachineFile, type MasterSettings } from "../../../src/cluster/directory/index.js";
-import { type ClusterSpec, DEFAULT_STORE, LOOPS } from "../../../src/cluster/settings/index.js";
-import { buildMasterSpec, MACHINE_LIMITS, settingsPath } from "../../../src/master/machine/index.js";
-import { checkSecuritySettingsForJoin } from "../../../src/operations/join/protections.js";
-import { checkCanRestart, recordSpec } from "../../../src/operations/machine/index.js";
-import { compareSecurityWithBackup } from "../../../src/operations/recover/prepare.js";
+import { MACHINE_FORMAT, type MachineFile, type MasterSettings } from "../../../src/cluster/directory/index.ts";
+import { type ClusterSpec, DEFAULT_STORE, LOOPS } from "../../../src/cluster/settings/index.ts";
+import { buildMasterSpec, MACHINE_LIMITS, settingsPath } from "../../../src/master/machine/index.ts";
+import { checkSecuritySettingsForJoin } from "../../../src/operations/join/protections.ts";
+import { checkCanRestart, recordSpec } from "../../../src/operations/machine/index.ts";
+import { compareSecurityWithBackup } from "../../../src/operations/recover/prepare.ts";
 
 const settings: MasterSettings = {
   cluster: { name: "trimast", loops: LOOPS, store: DEFAULT_STORE },

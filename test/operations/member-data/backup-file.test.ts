@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { crc32c } from "../../../src/lib/base/index.js";
-import { readBackup, verifyBackup } from "../../../src/master/backups/read/backup-file.js";
-import type { BackupRecord } from "../../../src/master/backups/read/backup-record.js";
+import { crc32c } from "../../../src/lib/base/index.ts";
+import { readBackup, verifyBackup } from "../../../src/master/backups/read/backup-file.ts";
+import type { BackupRecord } from "../../../src/master/backups/read/backup-record.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-test-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

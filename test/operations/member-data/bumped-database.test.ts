@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NO_BYTES, utf8 } from "../../../src/lib/base/index.js";
-import { describeBackup } from "../../../src/operations/member-data/index.js";
-import { DatabaseWriter } from "../../../src/store/bbolt/index.js";
-import { BUCKET, encodeRevision, META } from "../../../src/store/etcd/database/buckets.js";
+import { NO_BYTES, utf8 } from "../../../src/lib/base/index.ts";
+import { describeBackup } from "../../../src/operations/member-data/index.ts";
+import { DatabaseWriter } from "../../../src/store/bbolt/index.ts";
+import { BUCKET, encodeRevision, META } from "../../../src/store/etcd/database/buckets.ts";
 
 const BUMPED = 1_000_001;
 

@@ -1,11 +1,11 @@
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { logPath } from "../../../src/cluster/directory/index.js";
-import { turnOver } from "../../../src/cluster/processes/own-log.js";
-import { defaultClusterSpec } from "../../../src/cluster/settings/index.js";
-import { openMasterLogs } from "../../../src/operations/observe/index.js";
-import { folderFor } from "../../kit/folder.js";
+import { logPath } from "../../../src/cluster/directory/index.ts";
+import { turnOver } from "../../../src/cluster/processes/own-log.ts";
+import { defaultClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { openMasterLogs } from "../../../src/operations/observe/index.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 test("logs are merged by time, and followed across unfinished lines and rotations", () => {
   const dataDir = folderFor("trimast-logs-");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findCommittedRevision } from "../../../src/operations/recover/committed-revision.js";
+import { findCommittedRevision } from "../../../src/operations/recover/committed-revision.ts";
 
 const named = (reason: string): string => `/backups/a_2026-01-02T030405.678Z_${reason}_0.5.0.db`;
 

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { ClusterView, MemberView } from "../../../src/cluster/members/index.js";
-import { removeMember, type StoreClients } from "../../../src/operations/remove/membership.js";
+import type { ClusterView, MemberView } from "../../../src/cluster/members/index.ts";
+import { removeMember, type StoreClients } from "../../../src/operations/remove/membership.ts";
 
 const remoteMaster = (name: string, role: string, members: readonly object[]) =>
   ({ name, peerUrl: name, state: "running", status: { role, leader: "a", members, alarms: [] } }) as unknown as MemberView;

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from "vitest";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { Catalog } from "../../../src/node/registry/catalog/index.js";
-import { handOverImages } from "../../../src/operations/resize/images.js";
-import { Workshop } from "../../kit/command-line.js";
-import { MovableClock } from "../../kit/movable-clock.js";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { Catalog } from "../../../src/node/registry/catalog/index.ts";
+import { handOverImages } from "../../../src/operations/resize/images.ts";
+import { Workshop } from "../../kit/command-line.ts";
+import { MovableClock } from "../../kit/movable-clock.ts";
 
 test("a blob that only leaving masters have is copied to one that stays", async () => {
   const [at, store] = [new Workshop(), await openInMemory()];

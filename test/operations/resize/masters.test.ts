@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type ClusterSpec, defaultClusterSpec } from "../../../src/cluster/settings/index.js";
-import { toMasterSpec } from "../../../src/operations/resize/masters.js";
+import { type ClusterSpec, defaultClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { toMasterSpec } from "../../../src/operations/resize/masters.ts";
 
 const tlsWith = (keyFile: string) => ({ peer: { kind: "files", keyFile } });
 

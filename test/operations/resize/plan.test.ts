@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type MasterFacts, planResize } from "../../../src/operations/resize/plan.js";
+import { type MasterFacts, planResize } from "../../../src/operations/resize/plan.ts";
 
 const VOTER = { isListed: true, membership: "voter", state: "healthy", hasData: true } as const;
 const NEW = { isListed: false, membership: "none", state: "down", hasData: false } as const;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Node, PersistentVolume } from "../../../src/kube/api/index.js";
-import { findStrandedClaims } from "../../../src/node/process/drain.js";
-import { getNodeVersion } from "../../../src/operations/observe/api/node-releases.js";
-import { whyNotRestartable } from "../../../src/operations/restart/workers.js";
+import type { Node, PersistentVolume } from "../../../src/kube/api/index.ts";
+import { findStrandedClaims } from "../../../src/node/process/drain.ts";
+import { getNodeVersion } from "../../../src/operations/observe/api/node-releases.ts";
+import { whyNotRestartable } from "../../../src/operations/restart/workers.ts";
 
 const RUN = { "trimast.dev/run": "1" };
 test.each([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { buildProvenance, type ClusterSpec, defaultClusterSpec, resolveSpec } from "../../../src/cluster/settings/index.js";
-import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
-import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.js";
+import { buildProvenance, type ClusterSpec, defaultClusterSpec, resolveSpec } from "../../../src/cluster/settings/index.ts";
+import { parseClusterConfig } from "../../../src/cluster/settings/parse.ts";
+import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.ts";
 
 const MASTERS = [{ name: "m1", client: "127.0.0.1:2379", peer: "127.0.0.1:2380", apiserver: "127.0.0.1:16443" }];
 function file(keys: object) {

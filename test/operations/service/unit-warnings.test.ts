@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { unitWarnings } from "../../../src/operations/service/index.js";
+import { unitWarnings } from "../../../src/operations/service/index.ts";
 
 test.each([
   ["/usr/bin/node", {}, []],

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { schedulerCopyPath } from "../../../src/cluster/directory/index.js";
-import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
-import { storedSettingsWarnings } from "../../../src/operations/start/index.js";
-import { syncSchedulerConfigCopy } from "../../../src/operations/start/scheduler-config.js";
-import { folderFor } from "../../kit/folder.js";
+import { schedulerCopyPath } from "../../../src/cluster/directory/index.ts";
+import type { ClusterSpec } from "../../../src/cluster/settings/index.ts";
+import { storedSettingsWarnings } from "../../../src/operations/start/index.ts";
+import { syncSchedulerConfigCopy } from "../../../src/operations/start/scheduler-config.ts";
+import { folderFor } from "../../kit/folder.ts";
 
 const GOOD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{ schedulerName: own }]\n";
 const dataDir = folderFor("trimast-scheduler-copy-");

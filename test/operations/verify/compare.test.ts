@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { comparePairs, evaluateComparisons, type Replica } from "../../../src/operations/verify/compare.js";
+import { comparePairs, evaluateComparisons, type Replica } from "../../../src/operations/verify/compare.ts";
 
 interface Shape {
   /** The member's hash at each revision. A revision without an entry counts as compacted. */

@@ -1,8 +1,8 @@
 // The requests and watches of the fake nodes.
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseJson } from "../player/json.js";
-import { closed, onLines, Server } from "../player/server.js";
-import type { ApiObject } from "./objects.js";
+import { parseJson } from "../player/json.ts";
+import { closed, onLines, Server } from "../player/server.ts";
+import type { ApiObject } from "./objects.ts";
 
 export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 export const MERGE_PATCH = "application/merge-patch+json";

@@ -1,7 +1,7 @@
 // Nodes that exist only as objects, for the scenarios of controllers and scheduler. ../README.md describes their behaviour.
-import { Client } from "./client.js";
-import { Nodes } from "./nodes.js";
-import { Pods } from "./pods.js";
+import { Client } from "./client.ts";
+import { Nodes } from "./nodes.ts";
+import { Pods } from "./pods.ts";
 
 const HEARTBEAT_MS = 5_000;
 /** The recorded scenarios depend on these names. */

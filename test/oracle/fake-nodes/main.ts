@@ -1,5 +1,5 @@
 // Runs the fake nodes until it is interrupted, for recording against Kubernetes.
-import { FAKE_NODE_NAMES, startFakeNodes } from "./index.js";
+import { FAKE_NODE_NAMES, startFakeNodes } from "./index.ts";
 
 const [kubeconfig] = process.argv.slice(2);
 if (kubeconfig === undefined) {

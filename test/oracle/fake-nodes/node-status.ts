@@ -1,4 +1,4 @@
-import { conditionOf, instruction, type Node, transitionTime } from "./objects.js";
+import { conditionOf, instruction, type Node, transitionTime } from "./objects.ts";
 
 const CAPACITY = { cpu: "8", memory: "32Gi", pods: "110", "ephemeral-storage": "100Gi" };
 const KUBELET_PORT = 10_250;

@@ -1,7 +1,7 @@
 // Registers the fake nodes, and sends their heartbeats.
-import { type Client, MERGE_PATCH, STRATEGIC_PATCH, type Watcher } from "./client.js";
-import { nodeStatus } from "./node-status.js";
-import { addressIn, instruction, type Node, timestamp } from "./objects.js";
+import { type Client, MERGE_PATCH, STRATEGIC_PATCH, type Watcher } from "./client.ts";
+import { nodeStatus } from "./node-status.ts";
+import { addressIn, instruction, type Node, timestamp } from "./objects.ts";
 
 const ZONES = ["zone-a", "zone-b", "zone-c"];
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";

@@ -8,7 +8,7 @@ import {
   type Pod,
   type PodStatus,
   transitionTime,
-} from "./objects.js";
+} from "./objects.ts";
 
 export type PodState =
   { readonly kind: "waiting"; readonly reason: string } | { readonly kind: "running" } | { readonly kind: "exited"; readonly code: number };

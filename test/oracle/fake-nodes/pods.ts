@@ -1,9 +1,9 @@
 // Simulates the lifecycle of the pods that are bound to fake nodes.
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, STRATEGIC_PATCH, type Watcher } from "./client.js";
-import type { Nodes } from "./nodes.js";
-import { addressIn, instruction, type Pod, timestamp } from "./objects.js";
-import { type PodState, podStatus, summarize } from "./pod-status.js";
+import { type Client, STRATEGIC_PATCH, type Watcher } from "./client.ts";
+import type { Nodes } from "./nodes.ts";
+import { addressIn, instruction, type Pod, timestamp } from "./objects.ts";
+import { type PodState, podStatus, summarize } from "./pod-status.ts";
 
 /** A pod that is to exit is Running for this time, so that controllers see both states. */
 const RUN_MS = 250;

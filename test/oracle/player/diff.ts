@@ -1,4 +1,4 @@
-import { DIFF_INPUT_LINES_MAX, DIFF_OUTPUT_LINES_MAX } from "./limits.js";
+import { DIFF_INPUT_LINES_MAX, DIFF_OUTPUT_LINES_MAX } from "./limits.ts";
 
 /** The lines that only one side has, by the longest common subsequence. */
 export function diffLines(sides: { readonly expected: readonly string[]; readonly actual: readonly string[] }): string {

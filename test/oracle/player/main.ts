@@ -2,12 +2,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
-import { playCorpus } from "./play-corpus.js";
-import { playScenario } from "./play-scenario.js";
-import type { Playback } from "./playback.js";
-import { Server } from "./server.js";
-import { judge, parseAllowed, type Verdict } from "./verdict.js";
-import type { Target } from "./workspace.js";
+import { playCorpus } from "./play-corpus.ts";
+import { playScenario } from "./play-scenario.ts";
+import type { Playback } from "./playback.ts";
+import { Server } from "./server.ts";
+import { judge, parseAllowed, type Verdict } from "./verdict.ts";
+import type { Target } from "./workspace.ts";
 
 const USAGE = `usage: node scripts/run-ts.mjs test/oracle/player/main.ts check|record TARGET [OPTIONS] FILE...
   TARGET   --kubeconfig FILE [--kubectl PROGRAM], or --etcd URL [--etcdctl PROGRAM]

@@ -1,6 +1,6 @@
 // Masks etcd's answers: IDs and terms differ between runs, and revisions count from the start of the scenario (R0).
-import { isList, isObject, type Json, sortedEntries } from "./json.js";
-import { maskText } from "./mask-text.js";
+import { isList, isObject, type Json, sortedEntries } from "./json.ts";
+import { maskText } from "./mask-text.ts";
 
 const IDS = new Set([
   ...["cluster_id", "member_id", "leader", "ID", "lease", "hash", "compact_hash", "dbSize", "dbSizeInUse", "db_size"],

@@ -1,6 +1,6 @@
 // Masks Kubernetes' JSON, and sorts its keys.
-import { isList, isObject, type Json, type JsonObject, sortedEntries, valueAt } from "./json.js";
-import { maskText } from "./mask-text.js";
+import { isList, isObject, type Json, type JsonObject, sortedEntries, valueAt } from "./json.ts";
+import { maskText } from "./mask-text.ts";
 
 export interface MaskOptions {
   readonly keepsManagedFields: boolean;

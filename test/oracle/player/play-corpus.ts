@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { formatJson, type Json, type JsonObject, parseJson } from "./json.js";
-import { BODY_SHOWN_MAX, CORPUS_BATCH } from "./limits.js";
-import { maskJson } from "./mask-json.js";
-import type { Comparison, Playback } from "./playback.js";
-import { answerLines } from "./scenario.js";
-import type { Request, Server } from "./server.js";
+import { formatJson, type Json, type JsonObject, parseJson } from "./json.ts";
+import { BODY_SHOWN_MAX, CORPUS_BATCH } from "./limits.ts";
+import { maskJson } from "./mask-json.ts";
+import type { Comparison, Playback } from "./playback.ts";
+import { answerLines } from "./scenario.ts";
+import type { Request, Server } from "./server.ts";
 
 /** One line of a .jsonl file. */
 interface Exchange {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import type { Comparison, Playback } from "./playback.js";
-import { type Entry, formatScenario, isCompared, parseScenario } from "./scenario.js";
-import type { Server } from "./server.js";
-import { StepRunner } from "./steps.js";
-import type { Target } from "./workspace.js";
+import type { Comparison, Playback } from "./playback.ts";
+import { type Entry, formatScenario, isCompared, parseScenario } from "./scenario.ts";
+import type { Server } from "./server.ts";
+import { StepRunner } from "./steps.ts";
+import type { Target } from "./workspace.ts";
 
 /** Plays a .scn file, step by step. */
 export async function playScenario(file: string, server: Server, target: Target): Promise<Playback> {

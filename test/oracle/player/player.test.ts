@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { SCENARIOS } from "../paths.js";
-import { EtcdMasks } from "./mask-etcd.js";
-import { maskJson } from "./mask-json.js";
-import { maskText } from "./mask-text.js";
-import { formatScenario, parseScenario } from "./scenario.js";
-import { judge, parseAllowed } from "./verdict.js";
+import { SCENARIOS } from "../paths.ts";
+import { EtcdMasks } from "./mask-etcd.ts";
+import { maskJson } from "./mask-json.ts";
+import { maskText } from "./mask-text.ts";
+import { formatScenario, parseScenario } from "./scenario.ts";
+import { judge, parseAllowed } from "./verdict.ts";
 
 test("a step has its headers, input and answers", () => {
   const [step] = parseScenario("@ POST /a\n: Accept: b\n| {}\n= 200\n  ok\n");

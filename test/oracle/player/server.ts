@@ -4,8 +4,8 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import { dirname, resolve } from "node:path";
 import { parse } from "yaml";
-import { isList, type Json, valueAt } from "./json.js";
-import { REQUEST_IDLE_MS_MAX } from "./limits.js";
+import { isList, type Json, valueAt } from "./json.ts";
+import { REQUEST_IDLE_MS_MAX } from "./limits.ts";
 
 export type Headers = Readonly<Record<string, string>>;
 export interface Request {

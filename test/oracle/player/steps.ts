@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { lastSeen } from "../../kit/until.js";
-import { formatJson, type Json, parseJson, valueAt } from "./json.js";
+import { lastSeen } from "../../kit/until.ts";
+import { formatJson, type Json, parseJson, valueAt } from "./json.ts";
 import {
   EVENTS_MS_MAX,
   EVENTS_POLL_MS,
@@ -14,13 +14,13 @@ import {
   RETRY_PAUSE_MS,
   RETRY_PAUSE_MS_MAX,
   RETRY_PAUSE_SHARE,
-} from "./limits.js";
-import { EtcdMasks } from "./mask-etcd.js";
-import { maskJson } from "./mask-json.js";
-import { dropDescriptions, maskText } from "./mask-text.js";
-import { answerLines, type Step } from "./scenario.js";
-import { type Headers, hasHeader, onLines, type Server } from "./server.js";
-import { type Target, Workspace } from "./workspace.js";
+} from "./limits.ts";
+import { EtcdMasks } from "./mask-etcd.ts";
+import { maskJson } from "./mask-json.ts";
+import { dropDescriptions, maskText } from "./mask-text.ts";
+import { answerLines, type Step } from "./scenario.ts";
+import { type Headers, hasHeader, onLines, type Server } from "./server.ts";
+import { type Target, Workspace } from "./workspace.ts";
 
 type Answers = readonly string[];
 interface Watch {

@@ -1,5 +1,5 @@
-import { diffLines } from "./diff.js";
-import type { Comparison } from "./playback.js";
+import { diffLines } from "./diff.ts";
+import type { Comparison } from "./playback.ts";
 
 export interface Verdict {
   readonly same: number;

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { SHELL_MS_MAX } from "./limits.js";
+import { SHELL_MS_MAX } from "./limits.ts";
 
 /** The API that scenarios are played against, and its client program: a path, or a name on the PATH. */
 export type Target =

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import type { ReleaseTypes } from "../types.js";
+import type { ReleaseTypes } from "../types.ts";
 
 export const REPORT_FILE = resolve("test/promises/report/trimast.api.md");
 const EXTRACTOR = resolve("node_modules/@microsoft/api-extractor/bin/api-extractor");

@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readTypes } from "../types.js";
-import { extractReport, REPORT_FILE } from "./extract.js";
+import { readTypes } from "../types.ts";
+import { extractReport, REPORT_FILE } from "./extract.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "trimast-types-"));
 try {

@@ -3,18 +3,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { ClusterFile } from "../../../src/cluster/directory/index.js";
-import { type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { insist, NAMESPACE } from "../../chaos/loops/workload.js";
-import { Watcher } from "../../chaos/watchers.js";
-import { watchClients } from "../../chaos/watches/clients.js";
-import { Follower } from "../../chaos/watches/follower.js";
-import { Lives } from "../../chaos/watches/run.js";
-import { until } from "../../kit/until.js";
-import { Puts } from "./puts.js";
+import type { ClusterFile } from "../../../src/cluster/directory/index.ts";
+import { type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../src/lib/host/node/index.ts";
+import { insist, NAMESPACE } from "../../chaos/loops/workload.ts";
+import { Watcher } from "../../chaos/watchers.ts";
+import { watchClients } from "../../chaos/watches/clients.ts";
+import { Follower } from "../../chaos/watches/follower.ts";
+import { Lives } from "../../chaos/watches/run.ts";
+import { until } from "../../kit/until.ts";
+import { Puts } from "./puts.ts";
 
 export interface Seen {
   readonly puts: number;

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import { Lan } from "../../kit/machines.js";
-import type { Seen } from "./clients.js";
-import { ROOT } from "./old-release.js";
+import { Lan } from "../../kit/machines.ts";
+import type { Seen } from "./clients.ts";
+import { ROOT } from "./old-release.ts";
 
 export const TODAY = join(ROOT, "dist/trimast.js");
 const ADDRESS = "10.79.2.1";

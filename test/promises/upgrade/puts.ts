@@ -1,7 +1,7 @@
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import { wait } from "../../chaos/clients.js";
-import { insist } from "../../chaos/loops/workload.js";
-import { prefixEnd, putOf, rangeOf, text } from "../../chaos/requests.js";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import { wait } from "../../chaos/clients.ts";
+import { insist } from "../../chaos/loops/workload.ts";
+import { prefixEnd, putOf, rangeOf, text } from "../../chaos/requests.ts";
 
 const PUT_MS_MAX = 5_000;
 

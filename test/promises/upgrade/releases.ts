@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { missingForNode } from "../node-data.js";
-import { buildRelease, ROOT } from "./old-release.js";
-import { isGoodUpgrade, type Release, runUpgrade, upgradeText } from "./run.js";
+import { missingForNode } from "../node-data.ts";
+import { buildRelease, ROOT } from "./old-release.ts";
+import { isGoodUpgrade, type Release, runUpgrade, upgradeText } from "./run.ts";
 
 const FOLDER = join(ROOT, "test/promises/releases");
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { testImage } from "../../node/containers/machine.js";
-import type { Seen } from "./clients.js";
-import { ClientsProcess, Place, TODAY } from "./place.js";
+import { testImage } from "../../node/containers/machine.ts";
+import type { Seen } from "./clients.ts";
+import { ClientsProcess, Place, TODAY } from "./place.ts";
 
 export interface Release {
   readonly version: string;

@@ -1,6 +1,6 @@
-import { utf8Text } from "../../../src/lib/base/index.js";
-import type { WatchEvent } from "../../../src/store/etcd/api/index.js";
-import { type BugHooks, delegate } from "../bug-hooks.js";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import type { WatchEvent } from "../../../src/store/etcd/api/index.ts";
+import { type BugHooks, delegate } from "../bug-hooks.ts";
 
 export const CACHES_BUGS = {
   eventDeletionLost: {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { RUN_SEED } from "../../kit/seeds.js";
-import { expectClean } from "../clean.js";
+import { RUN_SEED } from "../../kit/seeds.ts";
+import { expectClean } from "../clean.ts";
 
 test("after restarts under writes to every built-in kind, each master lists what the store has", async () => {
   // Seed 2 loses Events if a master loads them twice.

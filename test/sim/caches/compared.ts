@@ -1,8 +1,8 @@
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { type ComparedCluster, compareWithStore } from "../../chaos/caches/compare.js";
-import type { Masters } from "../masters.js";
-import { Violation } from "../record.js";
-import type { Stage } from "../stage.js";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { type ComparedCluster, compareWithStore } from "../../chaos/caches/compare.ts";
+import type { Masters } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { Stage } from "../stage.ts";
 
 export function comparedCluster(stage: Stage, masters: Masters): ComparedCluster {
   return {

@@ -1,11 +1,11 @@
-import { assertDefined, crc32c, seededRandom } from "../../../src/lib/base/index.js";
-import { playRestarts } from "../../chaos/caches/campaign.js";
-import { BUGS } from "../bugs.js";
-import { inWorld } from "../loops/run.js";
-import { Masters } from "../masters.js";
-import { Violation } from "../record.js";
-import type { ScenarioResult, SeedOptions } from "../scenario.js";
-import { comparedCluster } from "./compared.js";
+import { assertDefined, crc32c, seededRandom } from "../../../src/lib/base/index.ts";
+import { playRestarts } from "../../chaos/caches/campaign.ts";
+import { BUGS } from "../bugs.ts";
+import { inWorld } from "../loops/run.ts";
+import { Masters } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { ScenarioResult, SeedOptions } from "../scenario.ts";
+import { comparedCluster } from "./compared.ts";
 
 const RESTARTS = 3;
 const START_MS_MAX = 60_000;

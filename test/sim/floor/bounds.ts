@@ -1,4 +1,4 @@
-import type { Bugs, Crash } from "./member.js";
+import type { Bugs, Crash } from "./member.ts";
 
 /** Each number is a maximum for the whole cluster. */
 export interface Bounds {

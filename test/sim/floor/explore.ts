@@ -1,7 +1,7 @@
-import type { Bounds } from "./bounds.js";
-import { type Bugs, IDS, type Input, textOf } from "./member.js";
-import { type Local, MemberGraph } from "./member-graph.js";
-import { Numbering, StateSet } from "./state-set.js";
+import type { Bounds } from "./bounds.ts";
+import { type Bugs, IDS, type Input, textOf } from "./member.ts";
+import { type Local, MemberGraph } from "./member-graph.ts";
+import { Numbering, StateSet } from "./state-set.ts";
 
 // A state of the cluster is a row: the three members' states, the entries that were ever committed, and the messages in flight.
 const COMMITS_COLUMN = IDS.length;

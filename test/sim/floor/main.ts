@@ -1,5 +1,5 @@
-import { PLANTED, PROVEN } from "./bounds.js";
-import { explore } from "./explore.js";
+import { PLANTED, PROVEN } from "./bounds.ts";
+import { explore } from "./explore.ts";
 
 if (process.argv.length > 2) throw new Error("npm run floor takes no arguments: its bounds are in test/sim/floor/bounds.ts");
 

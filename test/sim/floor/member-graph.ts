@@ -1,7 +1,7 @@
-import type { MemberId } from "../../../src/lib/base/index.js";
-import type { Bounds } from "./bounds.js";
-import { type Bugs, CRASHES, type Input, Member, SNAPSHOT, textOf } from "./member.js";
-import { Numbering } from "./state-set.js";
+import type { MemberId } from "../../../src/lib/base/index.ts";
+import type { Bounds } from "./bounds.ts";
+import { type Bugs, CRASHES, type Input, Member, SNAPSHOT, textOf } from "./member.ts";
+import { Numbering } from "./state-set.ts";
 
 /** This is one state of one member. */
 export interface Local {

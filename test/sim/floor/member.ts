@@ -1,10 +1,10 @@
-import { index, type MemberId, memberId, NO_BYTES, NO_MEMBER, seededRandom, term } from "../../../src/lib/base/index.js";
-import { startState, stepState } from "../../../src/store/raft/core.js";
-import { campaign } from "../../../src/store/raft/election.js";
-import { raiseFloor, UNKNOWN_INDEX } from "../../../src/store/raft/floor.js";
-import { DEFAULT_RAFT_LIMITS } from "../../../src/store/raft/limits.js";
-import type { Faults, State } from "../../../src/store/raft/state.js";
-import type { Entry, Floor, Message, RaftEvent } from "../../../src/store/raft/types.js";
+import { index, type MemberId, memberId, NO_BYTES, NO_MEMBER, seededRandom, term } from "../../../src/lib/base/index.ts";
+import { startState, stepState } from "../../../src/store/raft/core.ts";
+import { campaign } from "../../../src/store/raft/election.ts";
+import { raiseFloor, UNKNOWN_INDEX } from "../../../src/store/raft/floor.ts";
+import { DEFAULT_RAFT_LIMITS } from "../../../src/store/raft/limits.ts";
+import type { Faults, State } from "../../../src/store/raft/state.ts";
+import type { Entry, Floor, Message, RaftEvent } from "../../../src/store/raft/types.ts";
 
 /** Every crash loses the unsynced entries. The table says whether it also loses synced ones, and what the next start finds. */
 export const CRASHES = {

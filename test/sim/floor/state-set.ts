@@ -1,4 +1,4 @@
-import { check } from "../../../src/lib/base/index.js";
+import { check } from "../../../src/lib/base/index.ts";
 
 const NUMBER_MAX = 0xffff;
 const STATES_MAX = 2 ** 27;

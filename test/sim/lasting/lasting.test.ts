@@ -1,8 +1,8 @@
 // The short form of `npm run sim -- lasting`.
 import { expect, test } from "vitest";
-import { longCases } from "../../kit/long.js";
-import { expectClean } from "../clean.js";
-import { describeState, STATES_OF_THREE } from "./states.js";
+import { longCases } from "../../kit/long.ts";
+import { expectClean } from "../clean.ts";
+import { describeState, STATES_OF_THREE } from "./states.ts";
 
 const STATES = [
   "holder 1, cut 1-2",

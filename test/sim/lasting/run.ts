@@ -1,21 +1,21 @@
 // Holds one or two faults for three virtual minutes. While a majority is connected, and everywhere after the repair, writes go on, the
 // leader and the Leases settle, a rollout ends and a dead node is noticed. In the end, new work costs what it did before.
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.js";
-import { assertDefined, crc32c, seededRandom, utf8 } from "../../../src/lib/base/index.js";
-import { SimClock } from "../../../src/lib/host/sim/index.js";
-import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import { NewWork } from "../../chaos/loops/new-work.js";
-import { inWorld } from "../loops/run.js";
-import { WorkMeter } from "../loops/work-meter.js";
-import { Masters } from "../masters.js";
-import { Violation } from "../record.js";
-import type { ScenarioResult, SeedOptions } from "../scenario.js";
-import type { Stage } from "../stage.js";
-import { type Node, SILENT } from "../world.js";
-import { describeState, type Fault, type FaultyState, hasConnectedMajority, stateOf } from "./states.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.ts";
+import { assertDefined, crc32c, seededRandom, utf8 } from "../../../src/lib/base/index.ts";
+import { SimClock } from "../../../src/lib/host/sim/index.ts";
+import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import { NewWork } from "../../chaos/loops/new-work.ts";
+import { inWorld } from "../loops/run.ts";
+import { WorkMeter } from "../loops/work-meter.ts";
+import { Masters } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { ScenarioResult, SeedOptions } from "../scenario.ts";
+import type { Stage } from "../stage.ts";
+import { type Node, SILENT } from "../world.ts";
+import { describeState, type Fault, type FaultyState, hasConnectedMajority, stateOf } from "./states.ts";
 
 const HOLD_MS = 180_000;
 /** After this time, neither the leader nor a Lease may change hands. */

@@ -1,5 +1,5 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../weather.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../weather.ts";
 
 /** Masters are numbered, and number 0 is the Raft leader when the faults begin. */
 export type Fault =

@@ -1,5 +1,5 @@
-import type { BugHooks } from "../bug-hooks.js";
-import { gated, isOfCollector } from "./streams.js";
+import type { BugHooks } from "../bug-hooks.ts";
+import { gated, isOfCollector } from "./streams.ts";
 
 export const LOOPS_BUGS = {
   collectorNotWoken: {

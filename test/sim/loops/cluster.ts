@@ -1,16 +1,16 @@
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.js";
-import { assertDefined, type Random } from "../../../src/lib/base/index.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { SimClock } from "../../../src/lib/host/sim/index.js";
-import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
-import type { MasterVerbs } from "../../chaos/attack.js";
-import { type LoopsCluster, NODE_COUNT, type NodeVerbs } from "../../chaos/loops/campaign.js";
-import { demandEqualCaches } from "../caches/compared.js";
-import { type Handle, Masters, type MastersOptions } from "../masters.js";
-import { Violation } from "../record.js";
-import type { Stage } from "../stage.js";
-import { type Node, SILENT } from "../world.js";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.ts";
+import { assertDefined, type Random } from "../../../src/lib/base/index.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { SimClock } from "../../../src/lib/host/sim/index.ts";
+import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.ts";
+import type { MasterVerbs } from "../../chaos/attack.ts";
+import { type LoopsCluster, NODE_COUNT, type NodeVerbs } from "../../chaos/loops/campaign.ts";
+import { demandEqualCaches } from "../caches/compared.ts";
+import { type Handle, Masters, type MastersOptions } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { Stage } from "../stage.ts";
+import { type Node, SILENT } from "../world.ts";
 
 const START_MS_MAX = 60_000;
 /** A command, or a process that starts, takes up to this long before it acts. */

@@ -1,17 +1,17 @@
 // Candidates take a Lease from each other while they write under its fence. The store's history shows who held it at each write.
 import { expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, type Lease, LeaseElection } from "../../../src/kube/client/index.js";
-import { assertDefined, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { prefixEnd } from "../../../src/store/etcd/api/index.js";
-import { seedsFrom } from "../../kit/seeds.js";
-import { violation } from "../../kit/violation.js";
-import { earlierRelease, LAST_VERSION } from "../earlier-releases.js";
-import { Masters } from "../masters.js";
-import type { Stage } from "../stage.js";
-import { pick } from "../weather.js";
-import { type Node, SILENT } from "../world.js";
-import { inWorld } from "./run.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { type ApiObject, type Lease, LeaseElection } from "../../../src/kube/client/index.ts";
+import { assertDefined, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { prefixEnd } from "../../../src/store/etcd/api/index.ts";
+import { seedsFrom } from "../../kit/seeds.ts";
+import { violation } from "../../kit/violation.ts";
+import { earlierRelease, LAST_VERSION } from "../earlier-releases.ts";
+import { Masters } from "../masters.ts";
+import type { Stage } from "../stage.ts";
+import { pick } from "../weather.ts";
+import { type Node, SILENT } from "../world.ts";
+import { inWorld } from "./run.ts";
 
 const LEASE_KEY = "/registry/leases/kube-system/fence";
 const WRITES_PREFIX = "/registry/configmaps/default/fenced-";

@@ -1,7 +1,7 @@
 // One bug for each row of the guarantees. Each makes the scheduler and the controllers misread a field, while the store keeps the truth.
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { BugHooks } from "../bug-hooks.js";
-import type { Handle } from "../masters.js";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { BugHooks } from "../bug-hooks.ts";
+import type { Handle } from "../masters.ts";
 
 /** Replaces the value of each field with this name in the watch events of a resource. */
 const misreading =

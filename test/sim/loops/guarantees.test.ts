@@ -1,14 +1,14 @@
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { historiesOf, isMidway, midwayHistoriesOf, storyOf } from "../../guarantees/play/play.js";
-import { differencesOf, faultsOf, loadKubernetesRecordings } from "../../guarantees/recordings.js";
-import { bundleOf } from "../../kit/bundle.js";
-import { seedsOf } from "../../kit/seeds.js";
-import { violation } from "../../kit/violation.js";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { historiesOf, isMidway, midwayHistoriesOf, storyOf } from "../../guarantees/play/play.ts";
+import { differencesOf, faultsOf, loadKubernetesRecordings } from "../../guarantees/recordings.ts";
+import { bundleOf } from "../../kit/bundle.ts";
+import { seedsOf } from "../../kit/seeds.ts";
+import { violation } from "../../kit/violation.ts";
 
 test.each(seedsOf("guarantees"))("seed %i: while masters die, each story keeps the guarantees and ends as on Kubernetes", async (seed) => {
-  const { simulateHistories }: typeof import("../sweep.js") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const { simulateHistories }: typeof import("../sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
   const recorded = loadKubernetesRecordings().flatMap(({ finals }) => Object.entries(finals));
   const oneOfEachStory = historiesOf(seed)
     .map(storyOf)
@@ -27,7 +27,7 @@ test.each(seedsOf("guarantees"))("seed %i: while masters die, each story keeps t
 });
 
 test("histories that change settings midway take the same steps as on Kubernetes, or warn of the difference", async () => {
-  const { simulateHistories }: typeof import("../sweep.js") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const { simulateHistories }: typeof import("../sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
   const recorded = loadKubernetesRecordings()
     .flatMap(({ finals }) => Object.entries(finals))
     .filter(([seed]) => isMidway(storyOf(Number(seed))));

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
-import { assertDefined, seededRandom } from "../../../src/lib/base/index.js";
-import { SimClock } from "../../../src/lib/host/sim/index.js";
-import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
-import { Masters } from "../masters.js";
-import { SILENT } from "../world.js";
-import { inWorld } from "./run.js";
+import { type Node, RESOURCES } from "../../../src/kube/api/index.ts";
+import { assertDefined, seededRandom } from "../../../src/lib/base/index.ts";
+import { SimClock } from "../../../src/lib/host/sim/index.ts";
+import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.ts";
+import { Masters } from "../masters.ts";
+import { SILENT } from "../world.ts";
+import { inWorld } from "./run.ts";
 
 const FACTORS = { usual: 1, slow: 3 };
 

@@ -1,14 +1,14 @@
 // Regression tests for controllers that got stuck or acted twice. Each forces a timing that random seeds would hit only by chance.
 import { expect, test } from "vitest";
-import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.js";
-import { type Pod, RESOURCES } from "../../../src/kube/api/index.js";
-import type { ApiObject, Lease, Resource, RestClient } from "../../../src/kube/client/index.js";
-import { seededRandom, utf8 } from "../../../src/lib/base/index.js";
-import { insist, THINGS_DEFINITION } from "../../chaos/loops/workload.js";
-import type { Stage } from "../stage.js";
-import { SimulatedCluster } from "./cluster.js";
-import { inWorld } from "./run.js";
-import { type Gate, gated, holding, isOfCollector } from "./streams.js";
+import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.ts";
+import { type Pod, RESOURCES } from "../../../src/kube/api/index.ts";
+import type { ApiObject, Lease, Resource, RestClient } from "../../../src/kube/client/index.ts";
+import { seededRandom, utf8 } from "../../../src/lib/base/index.ts";
+import { insist, THINGS_DEFINITION } from "../../chaos/loops/workload.ts";
+import type { Stage } from "../stage.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import { inWorld } from "./run.ts";
+import { type Gate, gated, holding, isOfCollector } from "./streams.ts";
 
 /** A cluster in which the test controls the watch events and responses that the controllers receive. */
 class History {

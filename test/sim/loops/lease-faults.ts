@@ -1,11 +1,11 @@
-import type { ApiRequest } from "../../../src/control-plane/apiserver/index.js";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { RestClient } from "../../../src/kube/client/index.js";
-import { NEW_WORK, type NewWork } from "../../chaos/loops/new-work.js";
-import type { Handle } from "../masters.js";
-import { Violation } from "../record.js";
-import type { Stage } from "../stage.js";
-import type { Node } from "../world.js";
+import type { ApiRequest } from "../../../src/control-plane/apiserver/index.ts";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../src/kube/client/index.ts";
+import { NEW_WORK, type NewWork } from "../../chaos/loops/new-work.ts";
+import type { Handle } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { Stage } from "../stage.ts";
+import type { Node } from "../world.ts";
 
 export const SCHEDULER = "kube-scheduler";
 export const CONTROLLERS = "kube-controller-manager";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { seedsOf } from "../../kit/seeds.js";
-import { expectClean } from "../clean.js";
-import { runLoopsSeed } from "./run.js";
+import { seedsOf } from "../../kit/seeds.ts";
+import { expectClean } from "../clean.ts";
+import { runLoopsSeed } from "./run.ts";
 
 test("the same seed gives the same trace", async () => {
   const [a, b] = [await runLoopsSeed(10), await runLoopsSeed(10)];

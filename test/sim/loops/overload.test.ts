@@ -1,13 +1,13 @@
 // Masters that are all slow keep their roles, because moving clients or controllers between them would only add work.
 import { expect, test } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import type { Lease } from "../../../src/kube/client/index.js";
-import { assertDefined, utf8 } from "../../../src/lib/base/index.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import { type Handle, Masters } from "../masters.js";
-import type { Stage } from "../stage.js";
-import type { Node } from "../world.js";
-import { inWorld } from "./run.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import type { Lease } from "../../../src/kube/client/index.ts";
+import { assertDefined, utf8 } from "../../../src/lib/base/index.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import { type Handle, Masters } from "../masters.ts";
+import type { Stage } from "../stage.ts";
+import type { Node } from "../world.ts";
+import { inWorld } from "./run.ts";
 
 const SETTLE_MS = 8_000;
 

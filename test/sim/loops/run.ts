@@ -1,19 +1,19 @@
-import { shuffle } from "../../../src/faults/chaos/index.js";
-import { crc32c, type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { API_FAULTS } from "../../chaos/attack.js";
-import { type LoopsOptions, playLoops } from "../../chaos/loops/campaign.js";
-import { NewWork } from "../../chaos/loops/new-work.js";
-import { isGoodLoops, loopsReportText } from "../../chaos/loops/report.js";
-import { BUGS } from "../bugs.js";
-import { Violation } from "../record.js";
-import type { ScenarioResult, SeedOptions } from "../scenario.js";
-import { Stage } from "../stage.js";
-import { CALM, pick } from "../weather.js";
-import { World, type WorldOptions } from "../world.js";
-import { SimulatedCluster } from "./cluster.js";
-import { BINDING_LOSSES, CONTROLLERS, LeaseFaults, SCHEDULER } from "./lease-faults.js";
-import { lagging } from "./streams.js";
-import { WorkMeter } from "./work-meter.js";
+import { shuffle } from "../../../src/faults/chaos/index.ts";
+import { crc32c, type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { API_FAULTS } from "../../chaos/attack.ts";
+import { type LoopsOptions, playLoops } from "../../chaos/loops/campaign.ts";
+import { NewWork } from "../../chaos/loops/new-work.ts";
+import { isGoodLoops, loopsReportText } from "../../chaos/loops/report.ts";
+import { BUGS } from "../bugs.ts";
+import { Violation } from "../record.ts";
+import type { ScenarioResult, SeedOptions } from "../scenario.ts";
+import { Stage } from "../stage.ts";
+import { CALM, pick } from "../weather.ts";
+import { World, type WorldOptions } from "../world.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import { BINDING_LOSSES, CONTROLLERS, LeaseFaults, SCHEDULER } from "./lease-faults.ts";
+import { lagging } from "./streams.ts";
+import { WorkMeter } from "./work-meter.ts";
 
 /** Each seed picks one of these as the maximum delay between a master's controllers and its apiserver. */
 const LAGS_MS = [0, 10, 100, 400];

@@ -1,7 +1,7 @@
-import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
-import type { Handle } from "../masters.js";
+import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserver/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
+import type { Handle } from "../masters.ts";
 
 /** Gets each event of one watch, and decides when it is delivered, if ever. `type` is undefined for bookmarks, errors and the end. */
 export type Gate = (deliver: () => void, type?: string) => void;

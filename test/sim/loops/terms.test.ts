@@ -1,14 +1,14 @@
 // A master that loses a Lease does not exit, as Kubernetes' processes do. Its next term must still be like a new process's.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RESOURCES } from "../../../src/kube/api/index.js";
-import { Informer } from "../../../src/kube/client/index.js";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { NEW_WORK, NewWork } from "../../chaos/loops/new-work.js";
-import type { Stage } from "../stage.js";
-import { SimulatedCluster } from "./cluster.js";
-import { BINDING_LOSSES, CONTROLLERS, LeaseFaults, SCHEDULER } from "./lease-faults.js";
-import { inWorld } from "./run.js";
-import { WorkMeter } from "./work-meter.js";
+import { RESOURCES } from "../../../src/kube/api/index.ts";
+import { Informer } from "../../../src/kube/client/index.ts";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { NEW_WORK, NewWork } from "../../chaos/loops/new-work.ts";
+import type { Stage } from "../stage.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import { BINDING_LOSSES, CONTROLLERS, LeaseFaults, SCHEDULER } from "./lease-faults.ts";
+import { inWorld } from "./run.ts";
+import { WorkMeter } from "./work-meter.ts";
 
 async function start(stage: Stage) {
   const [faults, meter] = [new LeaseFaults(stage), new WorkMeter(stage)];

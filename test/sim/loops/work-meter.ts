@@ -1,7 +1,7 @@
-import { NEW_WORK, type NewWork } from "../../chaos/loops/new-work.js";
-import type { Handle } from "../masters.js";
-import { Violation } from "../record.js";
-import type { Stage } from "../stage.js";
+import { NEW_WORK, type NewWork } from "../../chaos/loops/new-work.ts";
+import type { Handle } from "../masters.ts";
+import { Violation } from "../record.ts";
+import type { Stage } from "../stage.ts";
 
 const LOST_PODS = 5;
 /** Late caches cause conflicts, and decide how many changes share one update of a status. */

@@ -1,5 +1,5 @@
-import { hexId, type Index, type MemberId, type Term } from "../../../src/lib/base/index.js";
-import type { Entry, Raft } from "../../../src/store/raft/index.js";
+import { hexId, type Index, type MemberId, type Term } from "../../../src/lib/base/index.ts";
+import type { Entry, Raft } from "../../../src/store/raft/index.ts";
 
 /** What the paper promises, watched from outside. A broken promise is a Violation, whatever the members think of it. */
 export class Violation extends Error {

@@ -1,5 +1,5 @@
-import { type Index, index, type MemberId, NO_MEMBER, type Random, term, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { createCore } from "../../../src/store/raft/core.js";
+import { type Index, index, type MemberId, NO_MEMBER, type Random, term, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { createCore } from "../../../src/store/raft/core.ts";
 import {
   DEFAULT_RAFT_LIMITS,
   type Effects,
@@ -16,9 +16,9 @@ import {
   raiseFloor,
   type SnapshotMeta,
   UNKNOWN_INDEX,
-} from "../../../src/store/raft/index.js";
-import { changed } from "../../../src/store/raft/membership.js";
-import type { Faults } from "../../../src/store/raft/state.js";
+} from "../../../src/store/raft/index.ts";
+import { changed } from "../../../src/store/raft/membership.ts";
+import type { Faults } from "../../../src/store/raft/state.ts";
 
 /** A host in the small: a disk that forgets what was not synced, and a state machine that is its applied index and membership. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { RUN_SEED, seedsFrom, seedsOf } from "../../kit/seeds.js";
-import { violation } from "../../kit/violation.js";
-import { BUGS, type Bug, type RunResult, runRaftSeed } from "./run.js";
+import { RUN_SEED, seedsFrom, seedsOf } from "../../kit/seeds.ts";
+import { violation } from "../../kit/violation.ts";
+import { BUGS, type Bug, type RunResult, runRaftSeed } from "./run.ts";
 
 const SEEDS = Number(process.env["RAFT_SIM_SEEDS"] ?? 50);
 const FIRST_SEED = Number(process.env["RAFT_SIM_FIRST_SEED"] ?? 1);

@@ -1,4 +1,4 @@
-import { World, type WorldOptions } from "./world.js";
+import { World, type WorldOptions } from "./world.ts";
 
 /** Mistakes that the checkers must notice: of the host around the core, or of the core by its internal switches. */
 export const BUGS = {

@@ -1,4 +1,4 @@
-import type { Random } from "../../../src/lib/base/index.js";
+import type { Random } from "../../../src/lib/base/index.ts";
 
 /** Each in so many of a thousand ticks, or messages. Drawn anew for each seed: a calm world finds other bugs than a wild one. */
 export interface Weather {

@@ -1,9 +1,9 @@
-import { hexId, index, type MemberId, memberId, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { Effects, Entry, MembershipChange, Message } from "../../../src/store/raft/index.js";
-import type { Faults } from "../../../src/store/raft/state.js";
-import { Checkers, Violation } from "./checkers.js";
-import { encodeChange, type HostBugs, SimMember } from "./member.js";
-import { type Weather, weather } from "./weather.js";
+import { hexId, index, type MemberId, memberId, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Effects, Entry, MembershipChange, Message } from "../../../src/store/raft/index.ts";
+import type { Faults } from "../../../src/store/raft/state.ts";
+import { Checkers, Violation } from "./checkers.ts";
+import { encodeChange, type HostBugs, SimMember } from "./member.ts";
+import { type Weather, weather } from "./weather.ts";
 
 /** Ticks of trouble, and of peace after it, in which everything must be settled. */
 const STORM_TICKS = 1_600;

@@ -1,15 +1,15 @@
-import type { Link } from "../../../src/lib/host/index.js";
-import { Frame, type Hello } from "../../../src/lib/wire/gen/trimast-peer.js";
-import { type Decision, decideStart, type Evidence } from "../../../src/store/etcd/decision/index.js";
-import type { MemberDeps } from "../../../src/store/etcd/member/index.js";
+import type { Link } from "../../../src/lib/host/index.ts";
+import { Frame, type Hello } from "../../../src/lib/wire/gen/trimast-peer.ts";
+import { type Decision, decideStart, type Evidence } from "../../../src/store/etcd/decision/index.ts";
+import type { MemberDeps } from "../../../src/store/etcd/member/index.ts";
 import {
   HARD_STATE_FILES,
   HardStateFile,
   type HardStateRecord,
   readHardStateRecord,
-} from "../../../src/store/etcd/member/start/hard-state-file.js";
-import { createRaft } from "../../../src/store/raft/index.js";
-import { type BugHooks, delegate } from "../bug-hooks.js";
+} from "../../../src/store/etcd/member/start/hard-state-file.ts";
+import { createRaft } from "../../../src/store/raft/index.ts";
+import { type BugHooks, delegate } from "../bug-hooks.ts";
 
 /** Modifies the Hello frames that the member sends. */
 export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): MemberDeps {

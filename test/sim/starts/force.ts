@@ -1,11 +1,11 @@
-import * as damage from "../damage.js";
-import { isReplaced, replacedMarkOf } from "../endings.js";
-import { bringUp, demand, shuffled, takeDown } from "../scene.js";
-import { AS_ROOT } from "../stage.js";
-import { pick } from "../weather.js";
-import type { Node } from "../world.js";
-import { leaderFirst } from "./members.js";
-import { SERVICE_MS_MAX, type Site } from "./site.js";
+import * as damage from "../damage.ts";
+import { isReplaced, replacedMarkOf } from "../endings.ts";
+import { bringUp, demand, shuffled, takeDown } from "../scene.ts";
+import { AS_ROOT } from "../stage.ts";
+import { pick } from "../weather.ts";
+import type { Node } from "../world.ts";
+import { leaderFirst } from "./members.ts";
+import { SERVICE_MS_MAX, type Site } from "./site.ts";
 
 /** Restarts the node with --force-new-cluster. The flag acts only once, so the marker of an earlier use is deleted first. */
 export async function force(site: Site, node: Node): Promise<void> {

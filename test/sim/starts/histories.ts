@@ -1,7 +1,7 @@
-import { forceBesideQuorum, forceDuringChange, forcedCopyMeetsCluster, forcedWhileAllAreDown } from "./force.js";
-import { copyInRestartLoop, copyMeetsNewMember, copyOutlivesWitness, disksNotMounted, foundedTwice, oneDiskLost } from "./lost-disks.js";
-import { damageInPromotion, faultInReplacement, newMemberLosesDisk, removedWhileAway } from "./members.js";
-import type { Site } from "./site.js";
+import { forceBesideQuorum, forceDuringChange, forcedCopyMeetsCluster, forcedWhileAllAreDown } from "./force.ts";
+import { copyInRestartLoop, copyMeetsNewMember, copyOutlivesWitness, disksNotMounted, foundedTwice, oneDiskLost } from "./lost-disks.ts";
+import { damageInPromotion, faultInReplacement, newMemberLosesDisk, removedWhileAway } from "./members.ts";
+import type { Site } from "./site.ts";
 
 /** A history injects a fault and removes it again. It resolves with "ended" if it has replaced the cluster and checked that itself. */
 export type History = (site: Site) => Promise<unknown>;

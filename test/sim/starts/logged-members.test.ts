@@ -1,15 +1,15 @@
 // --force-new-cluster must query every member that may still be running, including those that appear only in the WAL.
 import { expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import { LINEAGE_FILES } from "../../../src/store/etcd/member/index.js";
-import { type Copy, copyOf, EMPTY_COPY, putStateBack } from "../damage.js";
-import { takeDown } from "../scene.js";
-import { AS_ROOT } from "../stage.js";
-import { CALM } from "../weather.js";
-import { type Node, World } from "../world.js";
-import { force } from "./force.js";
-import { Site } from "./site.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import { LINEAGE_FILES } from "../../../src/store/etcd/member/index.ts";
+import { type Copy, copyOf, EMPTY_COPY, putStateBack } from "../damage.ts";
+import { takeDown } from "../scene.ts";
+import { AS_ROOT } from "../stage.ts";
+import { CALM } from "../weather.ts";
+import { type Node, World } from "../world.ts";
+import { force } from "./force.ts";
+import { Site } from "./site.ts";
 
 const HISTORY_MS_MAX = 300_000;
 const urlOf = (name: string): string => `http://${name}:2380`;

@@ -1,12 +1,12 @@
-import { NONCES_MAX } from "../../../src/store/etcd/member/start/hard-state-file.js";
-import * as damage from "../damage.js";
-import { earlierRelease } from "../earlier-releases.js";
-import { TODAY } from "../release.js";
-import { bringUp, demand, shuffled, takeDown } from "../scene.js";
-import { AS_ROOT } from "../stage.js";
-import { pick } from "../weather.js";
-import type { Node } from "../world.js";
-import { SERVICE_MS_MAX, type Site } from "./site.js";
+import { NONCES_MAX } from "../../../src/store/etcd/member/start/hard-state-file.ts";
+import * as damage from "../damage.ts";
+import { earlierRelease } from "../earlier-releases.ts";
+import { TODAY } from "../release.ts";
+import { bringUp, demand, shuffled, takeDown } from "../scene.ts";
+import { AS_ROOT } from "../stage.ts";
+import { pick } from "../weather.ts";
+import type { Node } from "../world.ts";
+import { SERVICE_MS_MAX, type Site } from "./site.ts";
 
 /* In these histories, members start with an empty or stale data directory. The real directory is restored at the end. */
 

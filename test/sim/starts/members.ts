@@ -1,9 +1,9 @@
-import * as damage from "../damage.js";
-import { bringUp, demand, shuffled, takeDown } from "../scene.js";
-import { AS_ROOT } from "../stage.js";
-import { pick } from "../weather.js";
-import type { Node } from "../world.js";
-import { SERVICE_MS_MAX, type Site } from "./site.js";
+import * as damage from "../damage.ts";
+import { bringUp, demand, shuffled, takeDown } from "../scene.ts";
+import { AS_ROOT } from "../stage.ts";
+import { pick } from "../weather.ts";
+import type { Node } from "../world.ts";
+import { SERVICE_MS_MAX, type Site } from "./site.ts";
 
 /* These histories inject faults between the steps of a membership change. */
 

@@ -1,10 +1,10 @@
-import { crc32c, seededRandom } from "../../../src/lib/base/index.js";
-import type { ScenarioResult, SeedOptions } from "../scenario.js";
-import { bringUp } from "../scene.js";
-import { drawWeather, pick } from "../weather.js";
-import { World } from "../world.js";
-import { HISTORIES, type History } from "./histories.js";
-import { Site } from "./site.js";
+import { crc32c, seededRandom } from "../../../src/lib/base/index.ts";
+import type { ScenarioResult, SeedOptions } from "../scenario.ts";
+import { bringUp } from "../scene.ts";
+import { drawWeather, pick } from "../weather.ts";
+import { World } from "../world.ts";
+import { HISTORIES, type History } from "./histories.ts";
+import { Site } from "./site.ts";
 
 const CHECK_EVERY_MS = 50;
 /** A history that does not finish within this much virtual time is a violation. */

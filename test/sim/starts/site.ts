@@ -1,13 +1,13 @@
-import { type Random, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import * as damage from "../damage.js";
-import type { Unit } from "../guarded.js";
-import { Operator } from "../operator.js";
-import { Violation } from "../record.js";
-import { bringUp, demand, takeDown } from "../scene.js";
-import { AS_ROOT, Stage } from "../stage.js";
-import { pick } from "../weather.js";
-import type { Node, World } from "../world.js";
+import { type Random, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import * as damage from "../damage.ts";
+import type { Unit } from "../guarded.ts";
+import { Operator } from "../operator.ts";
+import { Violation } from "../record.ts";
+import { bringUp, demand, takeDown } from "../scene.ts";
+import { AS_ROOT, Stage } from "../stage.ts";
+import { pick } from "../weather.ts";
+import type { Node, World } from "../world.ts";
 
 /** This allows for several elections, and for a start that waits for an unresponsive peer. */
 export const SERVICE_MS_MAX = 20_000;

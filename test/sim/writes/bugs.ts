@@ -1,11 +1,11 @@
 // Bugs that are injected into the apiserver or the store, to show that the checker of the "writes" scenario catches them.
-import { type ApiRequest, type ApiResponse, requestWith } from "../../../src/control-plane/apiserver/index.js";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { asUnsent, type CallContext, EtcdError, Later } from "../../../src/store/etcd/api/index.js";
-import type { StoreMember } from "../../../src/store/etcd/member/index.js";
-import type { BugHooks } from "../bug-hooks.js";
-import { KIND_NAMES } from "./history.js";
-import { type ApiObject, KINDS } from "./objects.js";
+import { type ApiRequest, type ApiResponse, requestWith } from "../../../src/control-plane/apiserver/index.ts";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { asUnsent, type CallContext, EtcdError, Later } from "../../../src/store/etcd/api/index.ts";
+import type { StoreMember } from "../../../src/store/etcd/member/index.ts";
+import type { BugHooks } from "../bug-hooks.ts";
+import { KIND_NAMES } from "./history.ts";
+import { type ApiObject, KINDS } from "./objects.ts";
 
 type Propose = StoreMember["propose"];
 function wrapPropose(member: StoreMember, wrap: (propose: Propose) => Propose): void {

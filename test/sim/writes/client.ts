@@ -1,5 +1,5 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import type { Clock } from "../../../src/lib/host/index.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import type { Clock } from "../../../src/lib/host/index.ts";
 
 export const MASTERS = [0, 1, 2] as const;
 /** client-go retries this many times after Retry-After. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import { type CallContext, outcomeOf, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { violation } from "../../kit/violation.js";
-import { cluster, type Running } from "../three-members.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import { type CallContext, outcomeOf, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { violation } from "../../kit/violation.ts";
+import { cluster, type Running } from "../three-members.ts";
 
 type Cluster = Awaited<ReturnType<typeof cluster>>;
 /** Long enough for a new leader and for a member to count as sick, and shorter than a request's timeout. */

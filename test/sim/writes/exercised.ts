@@ -1,4 +1,4 @@
-import { VERBS } from "./writers.js";
+import { VERBS } from "./writers.ts";
 
 /** Even a short run must hit each of these counters. Otherwise it would pass without testing that case. */
 export const EXERCISED: readonly string[] = [

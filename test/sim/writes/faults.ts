@@ -1,6 +1,6 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../weather.js";
-import { MASTERS, type Surroundings, sleep } from "./client.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../weather.ts";
+import { MASTERS, type Surroundings, sleep } from "./client.ts";
 
 export type Harm = "kill" | "pause" | "cut off" | "hang the disk of" | "slow down";
 /** With this one-way delay to its peers, a master's cache lags, but the master stays in service. */

@@ -1,5 +1,5 @@
-import { type Get, type History, KIND_NAMES, type List, type Selector, type State, type Watch } from "./history.js";
-import type { Finding, Step } from "./judge.js";
+import { type Get, type History, KIND_NAMES, type List, type Selector, type State, type Watch } from "./history.ts";
+import type { Finding, Step } from "./judge.ts";
 
 /** Checks that gets, lists and watches agree with the store's history, and that no resourceVersion goes backwards. */
 export function judgeReads({ gets, lists, watches }: History, steps: readonly Step[]): readonly Finding[] {

@@ -1,7 +1,7 @@
 // Tier quick: it is cheap for its folder.
 import { expect, test } from "vitest";
-import type { Attempt, Call, Change, Get, History, List, Outcome, Proposal, Review, State, Verb, Watch, WatchEvent } from "./history.js";
-import { judge } from "./judge.js";
+import type { Attempt, Call, Change, Get, History, List, Outcome, Proposal, Review, State, Verb, Watch, WatchEvent } from "./history.ts";
+import { judge } from "./judge.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 const state = (revision: number, mark: string, more: Partial<State> = {}): State => ({

@@ -1,5 +1,5 @@
-import { type Attempt, type Call, type Change, type History, type Precondition, type Review, SETUP_MARK, type State } from "./history.js";
-import { judgeReads, stateText } from "./judge-reads.js";
+import { type Attempt, type Call, type Change, type History, type Precondition, type Review, SETUP_MARK, type State } from "./history.ts";
+import { judgeReads, stateText } from "./judge-reads.ts";
 
 export const RULES = ["twice", "refused", "lost", "late", "precondition", "unexplained", "get", "list", "watch", "backwards"] as const;
 export interface Finding {

@@ -1,6 +1,6 @@
-import { type Bytes, utf8Text } from "../../../src/lib/base/index.js";
-import { decodeBody, decodeEnvelope } from "../../../src/store/etcd/member/commands.js";
-import { type Change, KIND_NAMES, type KindName, type Proposal, type Selector, type State } from "./history.js";
+import { type Bytes, utf8Text } from "../../../src/lib/base/index.ts";
+import { decodeBody, decodeEnvelope } from "../../../src/store/etcd/member/commands.ts";
+import { type Change, KIND_NAMES, type KindName, type Proposal, type Selector, type State } from "./history.ts";
 
 export const NAMESPACE = "writes";
 export const GROUP = "example.com";

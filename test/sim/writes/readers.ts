@@ -1,8 +1,8 @@
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../weather.js";
-import { MASTERS, type Reply, repeating, type Surroundings, sleep, within } from "./client.js";
-import type { Get, KindName, List, Selector, Watch, WatchEvent } from "./history.js";
-import { type ApiObject, COLORS, KINDS, NAMED, NODES, nameOf, selectorQuery, stateOf, withQuery } from "./objects.js";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../weather.ts";
+import { MASTERS, type Reply, repeating, type Surroundings, sleep, within } from "./client.ts";
+import type { Get, KindName, List, Selector, Watch, WatchEvent } from "./history.ts";
+import { type ApiObject, COLORS, KINDS, NAMED, NODES, nameOf, selectorQuery, stateOf, withQuery } from "./objects.ts";
 
 const READ_MS_MAX = 4_000;
 const PAGE_ITEMS = [2, 100] as const;

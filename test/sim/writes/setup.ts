@@ -1,8 +1,8 @@
-import { INDEXED_OBJECTS_MIN } from "../../../src/control-plane/apiserver/storage/limits.js";
-import type { ClientConfig } from "../../../src/control-plane/apiserver/webhooks/index.js";
-import { MASTERS, type Request, type Surroundings, sleep, within } from "./client.js";
-import { KIND_NAMES, type KindName, type Review, SETUP_MARK } from "./history.js";
-import { COLORS, GROUP, KINDS, NAMESPACE, objectOf, steadyLook } from "./objects.js";
+import { INDEXED_OBJECTS_MIN } from "../../../src/control-plane/apiserver/storage/limits.ts";
+import type { ClientConfig } from "../../../src/control-plane/apiserver/webhooks/index.ts";
+import { MASTERS, type Request, type Surroundings, sleep, within } from "./client.ts";
+import { KIND_NAMES, type KindName, type Review, SETUP_MARK } from "./history.ts";
+import { COLORS, GROUP, KINDS, NAMESPACE, objectOf, steadyLook } from "./objects.ts";
 
 /** Unlike system:masters, this group goes through priority and fairness. */
 const WRITERS = "writers";

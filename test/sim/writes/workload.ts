@@ -1,10 +1,10 @@
-import type { Json } from "../../../src/kube/meta/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../weather.js";
-import { type Surroundings, sleep } from "./client.js";
-import { type History, KIND_NAMES } from "./history.js";
-import { Readers, SELECTORS } from "./readers.js";
-import { Writers } from "./writers.js";
+import type { Json } from "../../../src/kube/meta/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../weather.ts";
+import { type Surroundings, sleep } from "./client.ts";
+import { type History, KIND_NAMES } from "./history.ts";
+import { Readers, SELECTORS } from "./readers.ts";
+import { Writers } from "./writers.ts";
 
 /** Up to this many calls run concurrently, so that calls stuck on an unhealthy master do not take the load off the others. */
 const OPEN_CALLS_MAX = 40;

@@ -1,11 +1,11 @@
-import type { Json } from "../../../src/kube/meta/index.js";
-import type { Random } from "../../../src/lib/base/index.js";
-import { pick } from "../weather.js";
-import { type Reply, type Request, repeating, retryAfterMs, type Surroundings, sleep, within } from "./client.js";
-import { type Attempt, type Call, KIND_NAMES, type KindName, type Outcome, type Precondition, type Review, type Verb } from "./history.js";
-import { type ApiObject, COLORS, KINDS, type Look, NAMED, nameOf, objectOf, stateOf, steadyLook, withQuery } from "./objects.js";
-import type { Readers } from "./readers.js";
-import { impersonating, PROBE_MARK, WEBHOOK_TIMEOUT_MS } from "./setup.js";
+import type { Json } from "../../../src/kube/meta/index.ts";
+import type { Random } from "../../../src/lib/base/index.ts";
+import { pick } from "../weather.ts";
+import { type Reply, type Request, repeating, retryAfterMs, type Surroundings, sleep, within } from "./client.ts";
+import { type Attempt, type Call, KIND_NAMES, type KindName, type Outcome, type Precondition, type Review, type Verb } from "./history.ts";
+import { type ApiObject, COLORS, KINDS, type Look, NAMED, nameOf, objectOf, stateOf, steadyLook, withQuery } from "./objects.ts";
+import type { Readers } from "./readers.ts";
+import { impersonating, PROBE_MARK, WEBHOOK_TIMEOUT_MS } from "./setup.ts";
 
 /** Outlasts the loss of the quorum, so that a patient client sees the store's timeout and may repeat. */
 const PATIENCE_MS = 20_000;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { seedsFrom } from "../../kit/seeds.js";
-import { expectClean } from "../clean.js";
-import { EXERCISED } from "./exercised.js";
-import { FAULT_NAMES } from "./faults.js";
-import { runWritesSeed } from "./run.js";
+import { seedsFrom } from "../../kit/seeds.ts";
+import { expectClean } from "../clean.ts";
+import { EXERCISED } from "./exercised.ts";
+import { FAULT_NAMES } from "./faults.ts";
+import { runWritesSeed } from "./run.ts";
 
 test("the same seed gives the same trace", async () => {
   const [a, b] = [await runWritesSeed(2), await runWritesSeed(2)];

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { dashboardLink } from "../../../src/cluster/processes/index.js";
-import { FEED_PROTOCOL, packed } from "../../../src/dashboard/server/feed/index.js";
-import type { Answer, TestApi } from "../../kit/api.js";
-import { TestDashboard } from "../../kit/dashboard.js";
-import { until } from "../../kit/until.js";
-import { isOpen, type WebSocketClient, webSocket } from "../../kit/upgrades.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.ts";
+import { FEED_PROTOCOL, packed } from "../../../src/dashboard/server/feed/index.ts";
+import type { Answer, TestApi } from "../../kit/api.ts";
+import { TestDashboard } from "../../kit/dashboard.ts";
+import { until } from "../../kit/until.ts";
+import { isOpen, type WebSocketClient, webSocket } from "../../kit/upgrades.ts";
 
 /** A request of an actor's; what a cluster without a leader refuses is tried again. */
 export type Ask = (method: string, path: string, body?: object) => Promise<Answer>;

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { Lan } from "../../kit/machines.js";
-import { missingForNodeCluster } from "../../kit/node-cluster.js";
-import { testImage } from "../../node/containers/machine.js";
-import type { DayOptions, DayReport } from "./run.js";
+import { Lan } from "../../kit/machines.ts";
+import { missingForNodeCluster } from "../../kit/node-cluster.ts";
+import { testImage } from "../../node/containers/machine.ts";
+import type { DayOptions, DayReport } from "./run.ts";
 
 /** Handed to `process.ts`. */
 export interface ProcessOptions extends Omit<DayOptions, "progress" | "signal"> {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { until } from "../../kit/until.js";
-import type { Actor, Day } from "./actors.js";
+import { until } from "../../kit/until.ts";
+import type { Actor, Day } from "./actors.ts";
 
 const APP = "app";
 const FOLLOWED_MS = 10_000;

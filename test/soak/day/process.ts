@@ -1,5 +1,5 @@
-import type { ProcessOptions } from "./apart.js";
-import { playDay } from "./run.js";
+import type { ProcessOptions } from "./apart.ts";
+import { playDay } from "./run.ts";
 
 const options = JSON.parse(process.argv[2] ?? "{}") as ProcessOptions;
 // Cut off, it would leave a cluster behind.

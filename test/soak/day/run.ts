@@ -1,10 +1,10 @@
 import { setMaxListeners } from "node:events";
-import { TestApi } from "../../kit/api.js";
-import { until } from "../../kit/until.js";
-import { ACTORS, type Actor, type Day } from "./actors.js";
-import { CONTAINER_ACTORS } from "./containers.js";
-import { hourlyGrowth, type Point } from "./slope.js";
-import { MEASURES, type Measure, type Usage, usageOf } from "./usage.js";
+import { TestApi } from "../../kit/api.ts";
+import { until } from "../../kit/until.ts";
+import { ACTORS, type Actor, type Day } from "./actors.ts";
+import { CONTAINER_ACTORS } from "./containers.ts";
+import { hourlyGrowth, type Point } from "./slope.ts";
+import { MEASURES, type Measure, type Usage, usageOf } from "./usage.ts";
 
 export interface DayOptions {
   readonly durationMs: number;

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, readClusterFile } from "../../../src/cluster/directory/index.js";
-import type { TestApi } from "../../kit/api.js";
-import { sumOf } from "../../kit/samples.js";
-import { until } from "../../kit/until.js";
+import { type ClusterFile, readClusterFile } from "../../../src/cluster/directory/index.ts";
+import type { TestApi } from "../../kit/api.ts";
+import { sumOf } from "../../kit/samples.ts";
+import { until } from "../../kit/until.ts";
 
 /** What a process takes of the machine, and how long it takes to answer; `undefined` where it does not say. */
 export const MEASURES = ["memory MB", "disk MB", "files", "threads", "timers", "answer ms"] as const;

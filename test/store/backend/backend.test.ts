@@ -2,17 +2,17 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
-import { crc32c, seededRandom, utf8 } from "../../../src/lib/base/index.js";
+import { crc32c, seededRandom, utf8 } from "../../../src/lib/base/index.ts";
 import {
   BackendDamaged,
   BackendTooNew,
   createMemoryBackend,
   createMemoryStore,
   type LevelBackend,
-} from "../../../src/store/backend/index.js";
-import { backendConformance, meta, scanned } from "../../conformance/backend.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
-import { filled, place } from "./place.js";
+} from "../../../src/store/backend/index.ts";
+import { backendConformance, meta, scanned } from "../../conformance/backend.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
+import { filled, place } from "./place.ts";
 
 backendConformance("level", () => place());
 backendConformance("memory", async () => {

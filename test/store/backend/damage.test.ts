@@ -5,12 +5,12 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, wr
 import { join } from "node:path";
 import { build } from "esbuild";
 import { describe, expect, test } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import { retryOnceIfDamaged, translateLevelError } from "../../../src/store/backend/failures.js";
-import { BackendDamaged, type LevelBackend, withBackendCopy } from "../../../src/store/backend/index.js";
-import { OPEN_VERIFY_BYTES } from "../../../src/store/backend/limits.js";
-import { meta, scanned } from "../../conformance/backend.js";
-import { filled, fingerprint, place } from "./place.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import { retryOnceIfDamaged, translateLevelError } from "../../../src/store/backend/failures.ts";
+import { BackendDamaged, type LevelBackend, withBackendCopy } from "../../../src/store/backend/index.ts";
+import { OPEN_VERIFY_BYTES } from "../../../src/store/backend/limits.ts";
+import { meta, scanned } from "../../conformance/backend.ts";
+import { filled, fingerprint, place } from "./place.ts";
 
 const PAGE_BYTES = 4096;
 type Place = Awaited<ReturnType<typeof place>>;

@@ -5,17 +5,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
 import { afterEach, describe, expect, test } from "vitest";
-import { crc32c, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { createNodeDisk } from "../../../src/lib/host/node/index.js";
-import { addPack, bucketOf, type Digests, digestOf } from "../../../src/store/backend/digest.js";
-import { Directory } from "../../../src/store/backend/directory.js";
-import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.js";
-import { KEY_BYTES_MAX, PACK_BYTES, PACK_PAIRS_MAX, STALE_PACKS_MIN } from "../../../src/store/backend/limits.js";
-import { metaKeyBehind } from "../../../src/store/backend/meta-keys.js";
-import { encodeMeta, encodeStored } from "../../../src/store/backend/record.js";
-import { meta, scanned } from "../../conformance/backend.js";
-import { copyAsKilled } from "./killed.js";
+import { crc32c, type Random, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { createNodeDisk } from "../../../src/lib/host/node/index.ts";
+import { addPack, bucketOf, type Digests, digestOf } from "../../../src/store/backend/digest.ts";
+import { Directory } from "../../../src/store/backend/directory.ts";
+import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.ts";
+import { KEY_BYTES_MAX, PACK_BYTES, PACK_PAIRS_MAX, STALE_PACKS_MIN } from "../../../src/store/backend/limits.ts";
+import { metaKeyBehind } from "../../../src/store/backend/meta-keys.ts";
+import { encodeMeta, encodeStored } from "../../../src/store/backend/record.ts";
+import { meta, scanned } from "../../conformance/backend.ts";
+import { copyAsKilled } from "./killed.ts";
 
 const roots: string[] = [];
 afterEach(() => {

@@ -3,12 +3,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { utf8 } from "../../../src/lib/base/index.js";
-import type { Log } from "../../../src/lib/host/index.js";
-import { createNodeDisk } from "../../../src/lib/host/node/index.js";
-import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.js";
-import { meta } from "../../conformance/backend.js";
-import { copyAsKilled } from "./killed.js";
+import { utf8 } from "../../../src/lib/base/index.ts";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { createNodeDisk } from "../../../src/lib/host/node/index.ts";
+import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.ts";
+import { meta } from "../../conformance/backend.ts";
+import { copyAsKilled } from "./killed.ts";
 
 function recordingLog(lines: string[]): Log {
   const note = (line: string) => {

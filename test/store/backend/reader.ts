@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import type { Log } from "../../../src/lib/host/index.js";
-import { createNodeDisk } from "../../../src/lib/host/node/disk.js";
-import { openLevelBackend } from "../../../src/store/backend/index.js";
+import type { Log } from "../../../src/lib/host/index.ts";
+import { createNodeDisk } from "../../../src/lib/host/node/disk.ts";
+import { openLevelBackend } from "../../../src/store/backend/index.ts";
 
 // A process of its own that opens the backend below the given root, reads everything and says how it went.
 const silent = () => {};

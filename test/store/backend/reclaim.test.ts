@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { SILENT } from "../../../src/lib/host/index.js";
-import { createNodeDisk } from "../../../src/lib/host/node/index.js";
-import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.js";
-import { RECLAIM_BYTES_MIN } from "../../../src/store/backend/limits.js";
-import { Reclaimer } from "../../../src/store/backend/reclaimer.js";
-import { meta, scanned } from "../../conformance/backend.js";
-import { until } from "../../kit/until.js";
+import { SILENT } from "../../../src/lib/host/index.ts";
+import { createNodeDisk } from "../../../src/lib/host/node/index.ts";
+import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.ts";
+import { RECLAIM_BYTES_MIN } from "../../../src/store/backend/limits.ts";
+import { Reclaimer } from "../../../src/store/backend/reclaimer.ts";
+import { meta, scanned } from "../../conformance/backend.ts";
+import { until } from "../../kit/until.ts";
 
 const roots: string[] = [];
 afterEach(() => {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { fnv1a, type Meta, metaPage, PAGE_BYTES, readMeta } from "../../../src/store/bbolt/format.js";
+import { fnv1a, type Meta, metaPage, PAGE_BYTES, readMeta } from "../../../src/store/bbolt/format.ts";
 import {
   DatabaseDamaged,
   DatabaseReader,
@@ -13,9 +13,9 @@ import {
   fileBytes,
   type Layout,
   looksLikeDatabase,
-} from "../../../src/store/bbolt/index.js";
-import { missingProgram } from "../../kit/missing.js";
-import { needing } from "../../kit/needs.js";
+} from "../../../src/store/bbolt/index.ts";
+import { missingProgram } from "../../kit/missing.ts";
+import { needing } from "../../kit/needs.ts";
 
 type Content = Readonly<Record<string, readonly (readonly [key: Buffer, value: Buffer])[]>>;
 

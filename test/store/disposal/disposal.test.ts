@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import type { Disk } from "../../../src/lib/host/index.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import type { Disk } from "../../../src/lib/host/index.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
 import {
   eraseTornTail,
   removeDisposableFile,
@@ -9,7 +9,7 @@ import {
   removeQuarantined,
   retireSegment,
   setAside,
-} from "../../../src/store/disposal/index.js";
+} from "../../../src/store/disposal/index.ts";
 
 const FILES = ["backend/gen-2/CURRENT", "wal/1.wal", "wal/1.wal.damaged-1"];
 const SEGMENT = { path: "wal/1.wal", sequence: 1, maxIndex: 10 };

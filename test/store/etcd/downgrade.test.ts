@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { openInMemory } from "../../../src/master/memory/index.js";
-import { EtcdError, etcdCodeOf } from "../../../src/store/etcd/api/index.js";
+import { openInMemory } from "../../../src/master/memory/index.ts";
+import { EtcdError, etcdCodeOf } from "../../../src/store/etcd/api/index.ts";
 
 test("no version is one to go down to, since an older etcd could not read the member's directory", async () => {
   const { api, stop } = await openInMemory();

@@ -4,20 +4,20 @@ import { type ClientHttp2Stream, connect, constants } from "node:http2";
 import { json } from "node:stream/consumers";
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { utf8, utf8Text } from "../../../src/lib/base/index.js";
-import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
-import { KVService, PutRequest } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { createKv, Session } from "../../../src/library/kv/index.js";
-import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
-import { type CallContext, type EtcdApi, hasEnded, outcomeOf, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
-import * as rpc from "../../../src/store/etcd/rpc/index.js";
-import { EtcdStub } from "../../../src/store/etcd/rpc/stub/index.js";
-import { serveThread, ThreadCalls } from "../../../src/store/etcd/thread/index.js";
-import { openSecureApi } from "../../kit/secure-api.js";
-import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
-import { delegate } from "../../sim/bug-hooks.js";
+import { utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.ts";
+import { KVService, PutRequest } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { createKv, Session } from "../../../src/library/kv/index.ts";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.ts";
+import { type CallContext, type EtcdApi, hasEnded, outcomeOf, putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
+import * as rpc from "../../../src/store/etcd/rpc/index.ts";
+import { EtcdStub } from "../../../src/store/etcd/rpc/stub/index.ts";
+import { serveThread, ThreadCalls } from "../../../src/store/etcd/thread/index.ts";
+import { openSecureApi } from "../../kit/secure-api.ts";
+import { until } from "../../kit/until.ts";
+import { violation } from "../../kit/violation.ts";
+import { delegate } from "../../sim/bug-hooks.ts";
 
 // A request's cancellation must reach the member over every transport. test/sim/writes/ended.test.ts covers what the member then does
 // during a partition.

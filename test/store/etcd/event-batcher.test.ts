@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { WatchResponse } from "../../../src/store/etcd/api/index.js";
-import { EventBatcher } from "../../../src/store/etcd/rpc/event-batcher.js";
-import { BATCHED_BYTES_MAX, BATCHED_TOTAL_BYTES_MAX } from "../../../src/store/etcd/rpc/limits.js";
+import type { WatchResponse } from "../../../src/store/etcd/api/index.ts";
+import { EventBatcher } from "../../../src/store/etcd/rpc/event-batcher.ts";
+import { BATCHED_BYTES_MAX, BATCHED_TOTAL_BYTES_MAX } from "../../../src/store/etcd/rpc/limits.ts";
 
 const idsOf = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => BigInt(from + at));
 const at = (revision: number, bytes = 1) =>

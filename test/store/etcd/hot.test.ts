@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { clusterId, index, leaseId, memberId, revision, term } from "../../../src/lib/base/index.js";
-import { KeyValue } from "../../../src/lib/wire/gen/etcd-kv.js";
+import { clusterId, index, leaseId, memberId, revision, term } from "../../../src/lib/base/index.ts";
+import { KeyValue } from "../../../src/lib/wire/gen/etcd-kv.ts";
 import {
   LeaseKeepAliveResponse,
   PutRequest,
@@ -10,10 +10,10 @@ import {
   RangeRequest,
   RangeResponse,
   WatchResponse,
-} from "../../../src/lib/wire/gen/etcd-rpc.js";
-import { Command } from "../../../src/lib/wire/gen/trimast-command.js";
-import { Frame } from "../../../src/lib/wire/gen/trimast-peer.js";
-import { MessageReader } from "../../../src/lib/wire/grpc/index.js";
+} from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { Command } from "../../../src/lib/wire/gen/trimast-command.ts";
+import { Frame } from "../../../src/lib/wire/gen/trimast-peer.ts";
+import { MessageReader } from "../../../src/lib/wire/grpc/index.ts";
 import {
   fromHeader,
   fromPutResult,
@@ -28,7 +28,7 @@ import {
   toRange,
   watchResponseBytes,
   watchResponsesFramed,
-} from "../../../src/store/etcd/codec/index.js";
+} from "../../../src/store/etcd/codec/index.ts";
 import {
   COMMAND_KINDS,
   decodeBody,
@@ -36,10 +36,10 @@ import {
   encodeCommand,
   headOf,
   sequenceBehind,
-} from "../../../src/store/etcd/member/commands.js";
-import { batchFrame, fieldsOf, kindNumber } from "../../../src/store/etcd/peer/index.js";
-import type { Message } from "../../../src/store/raft/index.js";
-import { property } from "../../kit/property.js";
+} from "../../../src/store/etcd/member/commands.ts";
+import { batchFrame, fieldsOf, kindNumber } from "../../../src/store/etcd/peer/index.ts";
+import type { Message } from "../../../src/store/raft/index.ts";
+import { property } from "../../kit/property.ts";
 
 /** What is encoded by hand must be what the generated codecs would say: nobody on the wire can tell. */
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { Later } from "../../../src/store/etcd/api/index.js";
+import { Later } from "../../../src/store/etcd/api/index.ts";
 
 const heard = () => ({ done: vi.fn(), failed: vi.fn() });
 

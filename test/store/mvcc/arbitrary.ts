@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
-import { fromLatin1, leaseId } from "../../../src/lib/base/index.js";
-import type { Compare, CompareTarget, RangeRequest, RequestOp, TxnRequest } from "../../../src/store/etcd/api/index.js";
-import type { MvccCommand } from "../../../src/store/mvcc/index.js";
-import { get, txn } from "./kit.js";
+import { fromLatin1, leaseId } from "../../../src/lib/base/index.ts";
+import type { Compare, CompareTarget, RangeRequest, RequestOp, TxnRequest } from "../../../src/store/etcd/api/index.ts";
+import type { MvccCommand } from "../../../src/store/mvcc/index.ts";
+import { get, txn } from "./kit.ts";
 
 /** Few keys, so that they meet; some are prefixes of others, some hold bytes at the edges. */
 const KEYS = ["a", "a\0", "ab", "b", "b\xff", "c", "\0", "\xff\xff"];

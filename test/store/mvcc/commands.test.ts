@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { latin1, leaseId, memberId } from "../../../src/lib/base/index.js";
-import { ETCD_ERRORS, type EtcdCode, type RangeRequest, type RequestOp, type TxnRequest } from "../../../src/store/etcd/api/index.js";
-import { type MvccCommand, validateRangeStream, validateTxn } from "../../../src/store/mvcc/index.js";
-import { b, codeOr, compact, del, fresh, get, grant, keysOf, plain, put, reload, revoke, sweep, txn } from "./kit.js";
+import { latin1, leaseId, memberId } from "../../../src/lib/base/index.ts";
+import { ETCD_ERRORS, type EtcdCode, type RangeRequest, type RequestOp, type TxnRequest } from "../../../src/store/etcd/api/index.ts";
+import { type MvccCommand, validateRangeStream, validateTxn } from "../../../src/store/mvcc/index.ts";
+import { b, codeOr, compact, del, fresh, get, grant, keysOf, plain, put, reload, revoke, sweep, txn } from "./kit.ts";
 
 const refused = (code: EtcdCode) => ({ kind: "refused", code });
 const nested = (...success: RequestOp[]): TxnRequest => txn({ success });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { fromLatin1, leaseId } from "../../../src/lib/base/index.js";
-import { encodeRecord } from "../../../src/store/mvcc/record.js";
-import { compact, del, fresh, grant, hashOf, put, sweep, txn } from "./kit.js";
+import { fromLatin1, leaseId } from "../../../src/lib/base/index.ts";
+import { encodeRecord } from "../../../src/store/mvcc/record.ts";
+import { compact, del, fresh, grant, hashOf, put, sweep, txn } from "./kit.ts";
 
 /** Hash, as `etcdctl endpoint hashkv` and the gateway of etcd (main branch, 3.8 development) printed them for the same commands. */
 test("HashKV of the first recorded history equals etcd's, before and after compactions", () => {

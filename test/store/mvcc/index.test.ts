@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { fromLatin1, latin1, type Random, seededRandom } from "../../../src/lib/base/index.js";
-import { KeyTable } from "../../../src/store/mvcc/index/key-table.js";
-import { KeyTree } from "../../../src/store/mvcc/index/key-tree.js";
-import { NONE, RevisionLog } from "../../../src/store/mvcc/index/revision-log.js";
-import { SpanTree } from "../../../src/store/mvcc/watch/span-tree.js";
-import { compact, del, fresh, get, hashOf, put, reload, sweep } from "./kit.js";
+import { fromLatin1, latin1, type Random, seededRandom } from "../../../src/lib/base/index.ts";
+import { KeyTable } from "../../../src/store/mvcc/index/key-table.ts";
+import { KeyTree } from "../../../src/store/mvcc/index/key-tree.ts";
+import { NONE, RevisionLog } from "../../../src/store/mvcc/index/revision-log.ts";
+import { SpanTree } from "../../../src/store/mvcc/watch/span-tree.ts";
+import { compact, del, fresh, get, hashOf, put, reload, sweep } from "./kit.ts";
 
 const keyNumber = (n: number): string => `key/${String(n).padStart(6, "0")}`;
 

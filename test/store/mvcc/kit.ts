@@ -1,4 +1,4 @@
-import { type Bytes, fromLatin1, latin1, leaseId } from "../../../src/lib/base/index.js";
+import { type Bytes, fromLatin1, latin1, leaseId } from "../../../src/lib/base/index.ts";
 import type {
   DeleteRangeRequest,
   EtcdCode,
@@ -9,9 +9,9 @@ import type {
   TxnRequest,
   WatchCreateRequest,
   WatchEvent,
-} from "../../../src/store/etcd/api/index.js";
-import { EtcdError, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { beginLoad, createMvcc, type HubResponse, type HubStream, type Mvcc, type MvccOptions } from "../../../src/store/mvcc/index.js";
+} from "../../../src/store/etcd/api/index.ts";
+import { EtcdError, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { beginLoad, createMvcc, type HubResponse, type HubStream, type Mvcc, type MvccOptions } from "../../../src/store/mvcc/index.ts";
 
 export const b = fromLatin1;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { leaseId } from "../../../src/lib/base/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO, type Mvcc, type MvccCommand } from "../../../src/store/mvcc/index.js";
-import { violation } from "../../kit/violation.js";
-import { compact, del, fresh, get, grant, hashOf, keysOf, options, plain, put, reload, revoke, sweep, TestSpace, txn } from "./kit.js";
+import { leaseId } from "../../../src/lib/base/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO, type Mvcc, type MvccCommand } from "../../../src/store/mvcc/index.ts";
+import { violation } from "../../kit/violation.ts";
+import { compact, del, fresh, get, grant, hashOf, keysOf, options, plain, put, reload, revoke, sweep, TestSpace, txn } from "./kit.ts";
 
 function history() {
   const world = fresh();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { runAll, type Steps, seededRandom } from "../../../src/lib/base/index.js";
-import type { KeyValue, RangeRequest, RangeResult, TxnResult } from "../../../src/store/etcd/api/index.js";
-import { hasDeferredParts, type Mvcc, openDeferredParts } from "../../../src/store/mvcc/index.js";
-import { b, codeOr, compact, del, fresh, get, plain, put, txn } from "./kit.js";
+import { runAll, type Steps, seededRandom } from "../../../src/lib/base/index.ts";
+import type { KeyValue, RangeRequest, RangeResult, TxnResult } from "../../../src/store/etcd/api/index.ts";
+import { hasDeferredParts, type Mvcc, openDeferredParts } from "../../../src/store/mvcc/index.ts";
+import { b, codeOr, compact, del, fresh, get, plain, put, txn } from "./kit.ts";
 
 const KEYS = 3_000;
 const name = (i: number): string => `k${String(i).padStart(5, "0")}`;

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { putRequest } from "../../../src/store/etcd/api/index.js";
-import type { Mvcc, MvccCommand } from "../../../src/store/mvcc/index.js";
-import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "../../../src/store/mvcc/limits.js";
-import { Model } from "../../conformance/model.js";
-import { everything, type Step, step } from "./arbitrary.js";
-import { codeOr, fresh, hashOf, plain, reload, type TestSpace } from "./kit.js";
+import { putRequest } from "../../../src/store/etcd/api/index.ts";
+import type { Mvcc, MvccCommand } from "../../../src/store/mvcc/index.ts";
+import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "../../../src/store/mvcc/limits.ts";
+import { Model } from "../../conformance/model.ts";
+import { everything, type Step, step } from "./arbitrary.ts";
+import { codeOr, fresh, hashOf, plain, reload, type TestSpace } from "./kit.ts";
 
 interface World {
   mvcc: Mvcc;

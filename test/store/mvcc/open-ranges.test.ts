@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { assertDefined, leaseId, runAll } from "../../../src/lib/base/index.js";
-import { type Clock, RoundRobin } from "../../../src/lib/host/index.js";
-import { DeleteRangeResponse, PutResponse, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import type { OpResult, RecordStream, RequestOp } from "../../../src/store/etcd/api/index.js";
-import { MemberRecordStream } from "../../../src/store/etcd/member/requests/record-stream.js";
-import { type Mvcc, openDeferredParts, type RangeRecords } from "../../../src/store/mvcc/index.js";
-import { PIECE_BYTES, RESCUED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
-import { compact, del, fresh, get, grant, put, reload, sweep, TestSpace, txn } from "./kit.js";
+import { assertDefined, leaseId, runAll } from "../../../src/lib/base/index.ts";
+import { type Clock, RoundRobin } from "../../../src/lib/host/index.ts";
+import { DeleteRangeResponse, PutResponse, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import type { OpResult, RecordStream, RequestOp } from "../../../src/store/etcd/api/index.ts";
+import { MemberRecordStream } from "../../../src/store/etcd/member/requests/record-stream.ts";
+import { type Mvcc, openDeferredParts, type RangeRecords } from "../../../src/store/mvcc/index.ts";
+import { PIECE_BYTES, RESCUED_BYTES_MAX } from "../../../src/store/mvcc/limits.ts";
+import { compact, del, fresh, get, grant, put, reload, sweep, TestSpace, txn } from "./kit.ts";
 
 const ALL = get("k", "l");
 const after = (_: number, run: () => void) => ({ cancel: () => {}, handle: setImmediate(run) });

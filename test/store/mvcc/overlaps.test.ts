@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { fromLatin1, latin1 } from "../../../src/lib/base/index.js";
-import { putRequest, type RequestOp } from "../../../src/store/etcd/api/index.js";
-import { hasOverlap } from "../../../src/store/mvcc/overlaps.js";
+import { fromLatin1, latin1 } from "../../../src/lib/base/index.ts";
+import { putRequest, type RequestOp } from "../../../src/store/etcd/api/index.ts";
+import { hasOverlap } from "../../../src/store/mvcc/overlaps.ts";
 
 const put = (key: string): RequestOp => putRequest({ key: fromLatin1(key), value: fromLatin1("") });
 const remove = (key: string, end: string): RequestOp => ({

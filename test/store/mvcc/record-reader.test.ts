@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { crc32cOfLatin1, latin1 } from "../../../src/lib/base/index.js";
-import { createMvcc, isTombstone, recordRevision } from "../../../src/store/mvcc/index.js";
-import { HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "../../../src/store/mvcc/limits.js";
-import { RecordReader } from "../../../src/store/mvcc/record-reader.js";
-import { meta } from "../../conformance/backend.js";
-import { place } from "../backend/place.js";
-import { del, fresh, hashOf, options, put, TestSpace, txn } from "./kit.js";
+import { crc32cOfLatin1, latin1 } from "../../../src/lib/base/index.ts";
+import { createMvcc, isTombstone, recordRevision } from "../../../src/store/mvcc/index.ts";
+import { HASH_BUFFER_BYTES, HASH_STEP_BYTES } from "../../../src/store/mvcc/limits.ts";
+import { RecordReader } from "../../../src/store/mvcc/record-reader.ts";
+import { meta } from "../../conformance/backend.ts";
+import { place } from "../backend/place.ts";
+import { del, fresh, hashOf, options, put, TestSpace, txn } from "./kit.ts";
 
 /** Writes the same history to LevelDB and to a map. Its end is not checkpointed, and its sub revisions go beyond one byte. */
 async function written() {

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { latin1 } from "../../../src/lib/base/index.js";
-import { createMvcc } from "../../../src/store/mvcc/index.js";
-import { HISTORY_CACHE_BYTES_MAX, RANGE_CACHED_BYTES_MAX } from "../../../src/store/mvcc/limits.js";
-import { meta } from "../../conformance/backend.js";
-import { place } from "../backend/place.js";
-import { compact, fresh, get, options, put, settle, TestSpace, TestStream, watching } from "./kit.js";
+import { latin1 } from "../../../src/lib/base/index.ts";
+import { createMvcc } from "../../../src/store/mvcc/index.ts";
+import { HISTORY_CACHE_BYTES_MAX, RANGE_CACHED_BYTES_MAX } from "../../../src/store/mvcc/limits.ts";
+import { meta } from "../../conformance/backend.ts";
+import { place } from "../backend/place.ts";
+import { compact, fresh, get, options, put, settle, TestSpace, TestStream, watching } from "./kit.ts";
 
 test("events and ranges stay whole after the checkpoint has released their packs", async () => {
   const backend = await (await place()).open();

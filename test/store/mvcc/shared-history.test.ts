@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { latin1 } from "../../../src/lib/base/index.js";
-import type { Mvcc } from "../../../src/store/mvcc/index.js";
-import { CATCH_UP_BATCH_BYTES } from "../../../src/store/mvcc/limits.js";
-import { compact, del, fresh, put, settle, sweep, TestStream, txn, watching } from "./kit.js";
+import { latin1 } from "../../../src/lib/base/index.ts";
+import type { Mvcc } from "../../../src/store/mvcc/index.ts";
+import { CATCH_UP_BATCH_BYTES } from "../../../src/store/mvcc/limits.ts";
+import { compact, del, fresh, put, settle, sweep, TestStream, txn, watching } from "./kit.ts";
 
 /** Returns the work of catching up, in hundreds of records. */
 function workToCatchUp(watchers: number): number {

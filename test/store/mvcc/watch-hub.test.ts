@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { CATCH_UP_TURN_RECORDS, DELIVERED_ALIKE_BYTES_MAX, DELIVERED_ALIKE_MAX } from "../../../src/store/mvcc/limits.js";
-import type { Mvcc } from "../../../src/store/mvcc/types.js";
-import { compact, fresh, line, put, settle, TestStream, txn, watching } from "./kit.js";
+import { CATCH_UP_TURN_RECORDS, DELIVERED_ALIKE_BYTES_MAX, DELIVERED_ALIKE_MAX } from "../../../src/store/mvcc/limits.ts";
+import type { Mvcc } from "../../../src/store/mvcc/types.ts";
+import { compact, fresh, line, put, settle, TestStream, txn, watching } from "./kit.ts";
 
 function storeWith(revisions: number) {
   const { mvcc } = fresh();

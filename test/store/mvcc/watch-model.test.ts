@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { fromLatin1 } from "../../../src/lib/base/index.js";
-import type { WatchCreateRequest } from "../../../src/store/etcd/api/index.js";
-import type { HubResponse, HubStream, Mvcc } from "../../../src/store/mvcc/index.js";
-import { Model } from "../../conformance/model.js";
-import { command } from "./arbitrary.js";
-import { fresh, plainEvent, reload, type TestSpace, watching } from "./kit.js";
+import { fromLatin1 } from "../../../src/lib/base/index.ts";
+import type { WatchCreateRequest } from "../../../src/store/etcd/api/index.ts";
+import type { HubResponse, HubStream, Mvcc } from "../../../src/store/mvcc/index.ts";
+import { Model } from "../../conformance/model.ts";
+import { command } from "./arbitrary.ts";
+import { fresh, plainEvent, reload, type TestSpace, watching } from "./kit.ts";
 
 /** What one watcher saw, checked against the model when all is over. */
 interface Seen {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { leaseId } from "../../../src/lib/base/index.js";
-import { compact, del, fresh, grant, line, put, revoke, settle, sweep, TestStream, txn, watching } from "./kit.js";
+import { leaseId } from "../../../src/lib/base/index.ts";
+import { compact, del, fresh, grant, line, put, revoke, settle, sweep, TestStream, txn, watching } from "./kit.ts";
 
 const setup = () => {
   const { mvcc, space } = fresh();

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Bug, index, seededRandom, term, utf8 } from "../../../src/lib/base/index.js";
-import { createRaft, type Effects, type Message, type Raft, type RaftEvent } from "../../../src/store/raft/index.js";
-import { config, entry, id, start } from "./single.js";
+import { Bug, index, seededRandom, term, utf8 } from "../../../src/lib/base/index.ts";
+import { createRaft, type Effects, type Message, type Raft, type RaftEvent } from "../../../src/store/raft/index.ts";
+import { config, entry, id, start } from "./single.ts";
 
 const small = fc.integer({ min: 0, max: 6 });
 const indexes = small.map((n) => index(n));

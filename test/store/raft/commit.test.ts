@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { DEFAULT_RAFT_LIMITS } from "../../../src/store/raft/index.js";
-import { ELECTION_TICKS, id, kinds, log, Single, sent, snapshotAt } from "./single.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { DEFAULT_RAFT_LIMITS } from "../../../src/store/raft/index.ts";
+import { ELECTION_TICKS, id, kinds, log, Single, sent, snapshotAt } from "./single.ts";
 
 describe("a leader", () => {
   const progressOf = (s: Single, peer: number) => s.raft.progress().get(id(peer));

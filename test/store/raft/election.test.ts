@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { index, type Random, term } from "../../../src/lib/base/index.js";
-import type { Ballot } from "../../../src/store/raft/quorum.js";
-import type { ElectionRule, RaftConfig } from "../../../src/store/raft/types.js";
-import { entry, floorAt, id, log, Single, type Start, sent } from "./single.js";
+import { index, type Random, term } from "../../../src/lib/base/index.ts";
+import type { Ballot } from "../../../src/store/raft/quorum.ts";
+import type { ElectionRule, RaftConfig } from "../../../src/store/raft/types.ts";
+import { entry, floorAt, id, log, Single, type Start, sent } from "./single.ts";
 
 /** Every random delay is the longest possible, so deadlines are exact. */
 const LONGEST = { below: (bound: number) => bound - 1 } as Random;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { type Effects, type Floor, raiseFloor, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
-import type { ElectionRule } from "../../../src/store/raft/types.js";
-import { ELECTION_TICKS, floorAt, log, Single, sent, snapshotAt } from "./single.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { type Effects, type Floor, raiseFloor, UNKNOWN_INDEX } from "../../../src/store/raft/index.ts";
+import type { ElectionRule } from "../../../src/store/raft/types.ts";
+import { ELECTION_TICKS, floorAt, log, Single, sent, snapshotAt } from "./single.ts";
 
 const UNKNOWN = floorAt(2, UNKNOWN_INDEX);
 /** A member whose log ends at entry 2 of term 2, and the rules that it has reported. */

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { violation } from "../../kit/violation.js";
-import { floorAt, log, Single, sent } from "./single.js";
-import { Stage } from "./stage.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { violation } from "../../kit/violation.ts";
+import { floorAt, log, Single, sent } from "./single.ts";
+import { Stage } from "./stage.ts";
 
 /** In each test, a bug in one rule would overwrite the committed write `w`. Random simulation rarely or never reaches these states. */
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Single } from "./single.js";
+import { Single } from "./single.ts";
 
 test("only voters confirm a read, and it waits for no learner", () => {
   const leader = new Single({ learners: [4, 5] });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { entry, id, log, Single } from "./single.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { entry, id, log, Single } from "./single.ts";
 
 describe("messages are input: what cannot be true is ignored", () => {
   test("an acknowledgement of what was never sent", () => {

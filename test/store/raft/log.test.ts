@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { PACK_BYTES, PACK_ENTRIES, UNPACKED_APPLIED_BYTES, UNPACKED_APPLIED_ENTRIES } from "../../../src/store/raft/limits.js";
-import { RaftLog } from "../../../src/store/raft/log.js";
-import type { Entry } from "../../../src/store/raft/types.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { PACK_BYTES, PACK_ENTRIES, UNPACKED_APPLIED_BYTES, UNPACKED_APPLIED_ENTRIES } from "../../../src/store/raft/limits.ts";
+import { RaftLog } from "../../../src/store/raft/log.ts";
+import type { Entry } from "../../../src/store/raft/types.ts";
 
 const dataAt = (at: number): string => {
   if (at % 89 === 0) return "";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { type Objection, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
-import { type Ballot, tallyVotes } from "../../../src/store/raft/quorum.js";
-import { ELECTION_TICKS, floorAt, id, ids, kinds, log, Single, sent, snapshotAt } from "./single.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { type Objection, UNKNOWN_INDEX } from "../../../src/store/raft/index.ts";
+import { type Ballot, tallyVotes } from "../../../src/store/raft/quorum.ts";
+import { ELECTION_TICKS, floorAt, id, ids, kinds, log, Single, sent, snapshotAt } from "./single.ts";
 
 const askVote = (s: Single, lastTerm: number, lastIndex: number, preVote = false) =>
   sent(s.hear("vote", 2, 9, { preVote, transfer: false, lastTerm: term(lastTerm), lastIndex: index(lastIndex) }))[0];

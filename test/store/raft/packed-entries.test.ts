@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { index, term } from "../../../src/lib/base/index.js";
-import { PACK_BYTES } from "../../../src/store/raft/limits.js";
-import { PackedEntries } from "../../../src/store/raft/packed-entries.js";
+import { index, term } from "../../../src/lib/base/index.ts";
+import { PACK_BYTES } from "../../../src/store/raft/limits.ts";
+import { PackedEntries } from "../../../src/store/raft/packed-entries.ts";
 
 test("a large entry that waits to be sent stays whole when the log is compacted", () => {
   const data = Buffer.alloc(PACK_BYTES + 1, "entry");

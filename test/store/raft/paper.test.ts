@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { index, memberId, seededRandom, term } from "../../../src/lib/base/index.js";
-import type { Message } from "../../../src/store/raft/index.js";
-import { ELECTION_TICKS, entry, id, kinds, log, Single } from "./single.js";
+import { index, memberId, seededRandom, term } from "../../../src/lib/base/index.ts";
+import type { Message } from "../../../src/store/raft/index.ts";
+import { ELECTION_TICKS, entry, id, kinds, log, Single } from "./single.ts";
 
 const only = <K extends Message["kind"]>(messages: readonly Message[], kind: K): Extract<Message, { kind: K }> => {
   const found = messages.filter((m) => m.kind === kind);

@@ -1,9 +1,9 @@
 // Tests elections while a membership change is in the log, but not known to be committed.
 import { describe, expect, test } from "vitest";
-import { index, memberId, NO_MEMBER, seededRandom, term } from "../../../src/lib/base/index.js";
-import { type Ballot, createRaft, DEFAULT_RAFT_LIMITS, decideElection, type MembershipChange } from "../../../src/store/raft/index.js";
-import { decodeChange, encodeChange } from "../../sim/raft/member.js";
-import { Stage } from "./stage.js";
+import { index, memberId, NO_MEMBER, seededRandom, term } from "../../../src/lib/base/index.ts";
+import { type Ballot, createRaft, DEFAULT_RAFT_LIMITS, decideElection, type MembershipChange } from "../../../src/store/raft/index.ts";
+import { decodeChange, encodeChange } from "../../sim/raft/member.ts";
+import { Stage } from "./stage.ts";
 
 const ids = (...numbers: readonly number[]) => numbers.map((n) => memberId(BigInt(n)));
 

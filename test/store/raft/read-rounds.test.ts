@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { DEFAULT_RAFT_LIMITS, type RaftConfig } from "../../../src/store/raft/index.js";
-import { FLOOR_CONTEXT_MIN } from "../../../src/store/raft/limits.js";
-import { config, ELECTION_TICKS, Single, sent } from "./single.js";
+import { DEFAULT_RAFT_LIMITS, type RaftConfig } from "../../../src/store/raft/index.ts";
+import { FLOOR_CONTEXT_MIN } from "../../../src/store/raft/limits.ts";
+import { config, ELECTION_TICKS, Single, sent } from "./single.ts";
 
 const { heartbeatTicks } = config();
 

@@ -1,5 +1,5 @@
-import { type Index, index, type MemberId, memberId, NO_MEMBER, seededRandom, type Term, term, utf8 } from "../../../src/lib/base/index.js";
-import { createCore } from "../../../src/store/raft/core.js";
+import { type Index, index, type MemberId, memberId, NO_MEMBER, seededRandom, type Term, term, utf8 } from "../../../src/lib/base/index.ts";
+import { createCore } from "../../../src/store/raft/core.ts";
 import {
   DEFAULT_RAFT_LIMITS,
   type Effects,
@@ -11,8 +11,8 @@ import {
   type RaftEvent,
   type RaftStart,
   type SnapshotMeta,
-} from "../../../src/store/raft/index.js";
-import type { Faults } from "../../../src/store/raft/state.js";
+} from "../../../src/store/raft/index.ts";
+import type { Faults } from "../../../src/store/raft/state.ts";
 
 /** One core under test; its peers are the messages that the test writes. Member 1 is the one under test unless said otherwise. */
 

@@ -1,9 +1,9 @@
 // An election with objections may need every vote, so a second candidate is enough to spoil it. These cores meet over slow links.
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { type Message, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
-import { seedsFrom } from "../../kit/seeds.js";
-import { floorAt, id, log, Single, sent } from "./single.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { type Message, UNKNOWN_INDEX } from "../../../src/store/raft/index.ts";
+import { seedsFrom } from "../../kit/seeds.ts";
+import { floorAt, id, log, Single, sent } from "./single.ts";
 
 const FIRST_TERM = 2;
 const TORN = floorAt(FIRST_TERM, UNKNOWN_INDEX, false);

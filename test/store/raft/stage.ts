@@ -1,6 +1,6 @@
-import { type MemberId, memberId, NO_MEMBER, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { Effects, Entry, MembershipChange, Message, RaftEvent } from "../../../src/store/raft/index.js";
-import { encodeChange, SimMember } from "../../sim/raft/member.js";
+import { type MemberId, memberId, NO_MEMBER, seededRandom, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Effects, Entry, MembershipChange, Message, RaftEvent } from "../../../src/store/raft/index.ts";
+import { encodeChange, SimMember } from "../../sim/raft/member.ts";
 
 /**
  * A few cores on an in-memory network, driven by a script; every message, change of role and applied entry becomes a line.

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { index, type MemberId, term, utf8 } from "../../../src/lib/base/index.js";
-import { createRaft, type MembershipChange } from "../../../src/store/raft/index.js";
-import { config, ELECTION_TICKS, id, ids, kinds, log, Single, start } from "./single.js";
+import { index, type MemberId, term, utf8 } from "../../../src/lib/base/index.ts";
+import { createRaft, type MembershipChange } from "../../../src/store/raft/index.ts";
+import { config, ELECTION_TICKS, id, ids, kinds, log, Single, start } from "./single.ts";
 
 describe("3.10 leadership transfer", () => {
   test("an heir that has everything is told at once, and proposals wait", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { index, seededRandom, term } from "../../../src/lib/base/index.js";
-import { createRaft } from "../../../src/store/raft/index.js";
-import { config, ELECTION_TICKS, id, kinds, Single, start } from "./single.js";
+import { index, seededRandom, term } from "../../../src/lib/base/index.ts";
+import { createRaft } from "../../../src/store/raft/index.ts";
+import { config, ELECTION_TICKS, id, kinds, Single, start } from "./single.ts";
 
 describe("fast failover", () => {
   const survivors = [

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { Stage } from "./stage.js";
+import { Stage } from "./stage.ts";
 
 /** REWRITE=1 accepts what happens now. Read the difference before committing it. */
 const REWRITE = process.env["REWRITE"] === "1";

@@ -1,6 +1,6 @@
-import { index, seededRandom, term, utf8, utf8Text } from "../../../src/lib/base/index.js";
-import type { Disk, Log } from "../../../src/lib/host/index.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
+import { index, seededRandom, term, utf8, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Disk, Log } from "../../../src/lib/host/index.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
 import {
   createWal,
   openWal,
@@ -9,7 +9,7 @@ import {
   type WalEntry,
   type WalHardState,
   type WalOptions,
-} from "../../../src/store/wal/index.js";
+} from "../../../src/store/wal/index.ts";
 
 const silent = () => {};
 export const NO_LOG: Log = { debug: silent, info: silent, warn: silent, error: silent, with: () => NO_LOG };

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { index, type Random, seededRandom, term, utf8Text } from "../../../src/lib/base/index.js";
-import type { Disk, DiskFile } from "../../../src/lib/host/index.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
-import { createWal, openWal, type Wal, type WalContents, type WalHardState, type WalOptions } from "../../../src/store/wal/index.js";
-import { DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN } from "./bed.js";
+import { index, type Random, seededRandom, term, utf8Text } from "../../../src/lib/base/index.ts";
+import type { Disk, DiskFile } from "../../../src/lib/host/index.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
+import { createWal, openWal, type Wal, type WalContents, type WalHardState, type WalOptions } from "../../../src/store/wal/index.ts";
+import { DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN } from "./bed.ts";
 
 /** What the log must hold. */
 interface Model {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { index, seededRandom, term } from "../../../src/lib/base/index.js";
-import type { SimDisk } from "../../../src/lib/host/sim/index.js";
-import { type WalContents, WalCorrupt } from "../../../src/store/wal/index.js";
-import { append, bed, entry, hard, texts } from "./bed.js";
+import { index, seededRandom, term } from "../../../src/lib/base/index.ts";
+import type { SimDisk } from "../../../src/lib/host/sim/index.ts";
+import { type WalContents, WalCorrupt } from "../../../src/store/wal/index.ts";
+import { append, bed, entry, hard, texts } from "./bed.ts";
 
 const SEGMENT_BYTES = 12288;
 const ONE_SEGMENT = { firstSegmentBytes: SEGMENT_BYTES, segmentBytes: SEGMENT_BYTES };

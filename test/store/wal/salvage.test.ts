@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { utf8Text } from "../../../src/lib/base/index.js";
-import { openWal, readIdentity, rewriteWal, salvageWal, WalCorrupt } from "../../../src/store/wal/index.js";
-import { append, bed, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN, SMALL, texts } from "./bed.js";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import { openWal, readIdentity, rewriteWal, salvageWal, WalCorrupt } from "../../../src/store/wal/index.ts";
+import { append, bed, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN, SMALL, texts } from "./bed.ts";
 
 const ENTRIES = 20;
 

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SimDisk } from "../../../src/lib/host/sim/index.js";
-import { createWal } from "../../../src/store/wal/index.js";
-import { append, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN } from "./bed.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SimDisk } from "../../../src/lib/host/sim/index.ts";
+import { createWal } from "../../../src/store/wal/index.ts";
+import { append, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN } from "./bed.ts";
 
 const SEGMENT_BYTES = 2 * 1024 * 1024;
 

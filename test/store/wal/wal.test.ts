@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { crc32c, index, term } from "../../../src/lib/base/index.js";
-import { BatchEncoder } from "../../../src/store/wal/batch-encoder.js";
-import { encodeSegmentHeader, saltSeed, segmentName } from "../../../src/store/wal/format.js";
-import { openWal, WalCorrupt, type WalEntry, WalTooNew } from "../../../src/store/wal/index.js";
-import { append, bed, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN, texts } from "./bed.js";
+import { crc32c, index, term } from "../../../src/lib/base/index.ts";
+import { BatchEncoder } from "../../../src/store/wal/batch-encoder.ts";
+import { encodeSegmentHeader, saltSeed, segmentName } from "../../../src/store/wal/format.ts";
+import { openWal, WalCorrupt, type WalEntry, WalTooNew } from "../../../src/store/wal/index.ts";
+import { append, bed, DIRECTORY, entry, hard, IDENTITY, NO_LOG, ORIGIN, texts } from "./bed.ts";
 
 const big = (at: number, char = "x", inTerm = 1) => entry(at, char.repeat(3000), inTerm);
 

@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { MaintenanceService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.js";
-import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
-import { type ClusterOptions, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { HOST, Relay } from "../../../src/testing/cluster/relay.js";
-import { until } from "../../kit/until.js";
-import { callUnary, connect, openStream } from "../../libraries/store-calls.js";
+import { MaintenanceService, type WatchResponse, WatchService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import type { EtcdApi } from "../../../src/store/etcd/api/index.ts";
+import { type ClusterOptions, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { HOST, Relay } from "../../../src/testing/cluster/relay.ts";
+import { until } from "../../kit/until.ts";
+import { callUnary, connect, openStream } from "../../libraries/store-calls.ts";
 
 const PATIENCE_MS = 60_000;
 /** This is more than the kernel buffers for a server that does not read. */

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 const running: TestCluster[] = [];
 async function cluster(...args: Parameters<typeof startCluster>): Promise<TestCluster> {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster } from "../../../src/testing/cluster/index.js";
+import { type ApiObject, RESOURCES, startCluster } from "../../../src/testing/cluster/index.ts";
 
 type Deployment = ApiObject & { readonly status?: { readonly readyReplicas?: number } };
 

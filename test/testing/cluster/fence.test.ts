@@ -1,6 +1,6 @@
 // Tier quick: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, type RestClient, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
+import { type ApiObject, RESOURCES, type RestClient, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
 
 type Lease = ApiObject & {
   readonly spec?: { readonly holderIdentity?: string; readonly leaseTransitions?: number; readonly renewTime?: string };

@@ -4,8 +4,8 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { seededRandom } from "../../../src/lib/base/index.js";
-import { SILENT } from "../../../src/lib/host/index.js";
+import { seededRandom } from "../../../src/lib/base/index.ts";
+import { SILENT } from "../../../src/lib/host/index.ts";
 import {
   type ClusterOptions,
   fromKubeconfig,
@@ -15,8 +15,8 @@ import {
   RestClient,
   startCluster,
   type TestCluster,
-} from "../../../src/testing/cluster/index.js";
-import { violation } from "../../kit/violation.js";
+} from "../../../src/testing/cluster/index.ts";
+import { violation } from "../../kit/violation.ts";
 
 const named = (name: string) => ({ metadata: { name } });
 const mapsOf = ({ client }: Pick<TestCluster, "client">) => client.resource(RESOURCES.configMaps, "default");

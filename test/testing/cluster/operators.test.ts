@@ -1,7 +1,7 @@
 // Tier quick: it is cheap for its folder.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
-import { until } from "../../kit/until.js";
+import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.ts";
+import { until } from "../../kit/until.ts";
 
 /** Definitions in the manner of three operators' that many clusters carry, after their published schemas: what they ask of a server. */
 const text = { type: "string" };

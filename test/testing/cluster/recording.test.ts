@@ -2,10 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fromBytes, readRecording } from "../../../src/dashboard/recording/index.js";
-import { utf8Text } from "../../../src/lib/base/index.js";
-import { RESOURCES, type TestCluster, withCluster } from "../../../src/testing/cluster/index.js";
-import { HAS_MODES } from "../../kit/systems.js";
+import { fromBytes, readRecording } from "../../../src/dashboard/recording/index.ts";
+import { utf8Text } from "../../../src/lib/base/index.ts";
+import { RESOURCES, type TestCluster, withCluster } from "../../../src/testing/cluster/index.ts";
+import { HAS_MODES } from "../../kit/systems.ts";
 
 let directory: string;
 beforeEach(() => {

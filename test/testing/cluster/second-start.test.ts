@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { rangeRequest } from "../../../src/library/entries/kv.js";
-import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
+import { rangeRequest } from "../../../src/library/entries/kv.ts";
+import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.ts";
 
 const REPLICAS = 100;
 const DELETED = 3;

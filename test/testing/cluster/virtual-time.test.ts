@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import type { CronJob, Job, Pod } from "../../../src/kube/api/index.js";
-import { leaseId, utf8 } from "../../../src/lib/base/index.js";
-import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
-import { parseStages, RESOURCES, startCluster, type VirtualCluster, type VirtualOptions } from "../../../src/testing/cluster/index.js";
+import type { CronJob, Job, Pod } from "../../../src/kube/api/index.ts";
+import { leaseId, utf8 } from "../../../src/lib/base/index.ts";
+import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.ts";
+import { parseStages, RESOURCES, startCluster, type VirtualCluster, type VirtualOptions } from "../../../src/testing/cluster/index.ts";
 
 const running: VirtualCluster[] = [];
 async function cluster(options: Omit<VirtualOptions, "time"> = {}): Promise<VirtualCluster> {

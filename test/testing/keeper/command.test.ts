@@ -1,7 +1,7 @@
 // Tier quick: it is cheap for its folder.
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
-import { startCommand } from "../../../src/testing/keeper/index.js";
+import { startCommand } from "../../../src/testing/keeper/index.ts";
 
 test("a signal that arrives before the keeper knows the command is passed on to the command", async () => {
   const signals = new EventEmitter();

@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { brotliDecompressSync } from "node:zlib";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { TRY_BASELINE_GRACE_MS } from "../../../src/cli/limits.js";
-import { parseTryFlags } from "../../../src/cli/try/flags.js";
-import { TimeLimit } from "../../../src/cli/try/time-limit.js";
-import { buildBaseline, type Finding, findDifferences, type Item, idOf, type Plan } from "../../../src/faults/search/index.js";
-import { assertDefined } from "../../../src/lib/base/index.js";
-import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-baseline.js";
-import { listGroupingKeys } from "../../../src/testing/try/ci/causes.js";
-import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.js";
-import { AcceptedFindings, listSymptoms, toAcceptFileLines, toCauseKey } from "../../../src/testing/try/ci/symptoms.js";
+import { TRY_BASELINE_GRACE_MS } from "../../../src/cli/limits.ts";
+import { parseTryFlags } from "../../../src/cli/try/flags.ts";
+import { TimeLimit } from "../../../src/cli/try/time-limit.ts";
+import { buildBaseline, type Finding, findDifferences, type Item, idOf, type Plan } from "../../../src/faults/search/index.ts";
+import { assertDefined } from "../../../src/lib/base/index.ts";
+import { packBaseline, type SetupState, unpackBaseline } from "../../../src/testing/try/ci/cached-baseline.ts";
+import { listGroupingKeys } from "../../../src/testing/try/ci/causes.ts";
+import { isIgnoredBy } from "../../../src/testing/try/ci/ignore.ts";
+import { AcceptedFindings, listSymptoms, toAcceptFileLines, toCauseKey } from "../../../src/testing/try/ci/symptoms.ts";
 
 test.each([
   ["dbs:status.attempts", "status.attempts", true],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { findUnsupportedInterpreter, formatStepTitle, parsePlanFile, parseSteps } from "../../../src/testing/try/index.js";
-import { IS_WINDOWS } from "../../kit/systems.js";
+import { findUnsupportedInterpreter, formatStepTitle, parsePlanFile, parseSteps } from "../../../src/testing/try/index.ts";
+import { IS_WINDOWS } from "../../kit/systems.ts";
 
 // Steps are read by sh or bash.
 describe.skipIf(IS_WINDOWS)("steps", () => {

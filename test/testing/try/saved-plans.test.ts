@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { PlanFile } from "../../../src/testing/try/plan-file.js";
-import { choosePlanBasePath, savePlanFile } from "../../../src/testing/try/saved-plans.js";
+import type { PlanFile } from "../../../src/testing/try/plan-file.ts";
+import { choosePlanBasePath, savePlanFile } from "../../../src/testing/try/saved-plans.ts";
 
 const scenario = { setup: [], steps: ["true"], invariants: [], nodes: 0, controllers: false, restarts: true, quietMs: 1, patienceMs: 1 };
 const FIRST: PlanFile = { scenario, plan: { kind: "restart", text: "it restarts", actions: [{ do: "restart", before: 1 }] } };

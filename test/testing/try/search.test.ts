@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import type { Finding } from "../../../src/faults/search/index.js";
-import { measureDrift } from "../../../src/testing/try/drift.js";
-import { AcceptedFindings, type PreparedSearch, prepareSearch, runPlans } from "../../../src/testing/try/index.js";
-import { runPlanOnce } from "../../../src/testing/try/play.js";
-import { Run } from "../../../src/testing/try/run.js";
-import type { Testbed } from "../../../src/testing/try/testbed.js";
-import type { Outcome } from "../../../src/testing/try/types.js";
+import type { Finding } from "../../../src/faults/search/index.ts";
+import { measureDrift } from "../../../src/testing/try/drift.ts";
+import { AcceptedFindings, type PreparedSearch, prepareSearch, runPlans } from "../../../src/testing/try/index.ts";
+import { runPlanOnce } from "../../../src/testing/try/play.ts";
+import { Run } from "../../../src/testing/try/run.ts";
+import type { Testbed } from "../../../src/testing/try/testbed.ts";
+import type { Outcome } from "../../../src/testing/try/types.ts";
 
-vi.mock("../../../src/testing/try/play.js");
-vi.mock("../../../src/testing/try/drift.js", { spy: true });
+vi.mock("../../../src/testing/try/play.ts");
+vi.mock("../../../src/testing/try/drift.ts", { spy: true });
 
 const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
 let prepared: PreparedSearch;

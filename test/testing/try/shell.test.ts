@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { GroupProcess, RunLog } from "../../../src/testing/try/process.js";
-import { StepShell } from "../../../src/testing/try/shell.js";
-import { parseSteps } from "../../../src/testing/try/steps.js";
-import { until } from "../../kit/until.js";
+import { GroupProcess, RunLog } from "../../../src/testing/try/process.ts";
+import { StepShell } from "../../../src/testing/try/shell.ts";
+import { parseSteps } from "../../../src/testing/try/steps.ts";
+import { until } from "../../kit/until.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-shell-"));
 const file = relative(".", join(directory, "steps.sh"));

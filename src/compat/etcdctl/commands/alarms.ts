@@ -1,6 +1,6 @@
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import type { Command, Invocation } from "../invocation.js";
-import { encodings, type Report } from "../print/printer.js";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { encodings, type Report } from "../print/printer.ts";
 
 const ALARM = pb.MaintenanceService.alarm;
 

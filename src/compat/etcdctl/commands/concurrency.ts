@@ -1,20 +1,20 @@
 // Locks and elections use the keys of etcd's Go package `concurrency`: each candidate writes NAME/LEASE, and the oldest key wins.
 import { once } from "node:events";
-import { type Bytes, fromLatin1, leaseId, NO_BYTES } from "../../../lib/base/index.js";
-import type { KeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { type CallContext, type KeyRange, prefixEnd, type WatchEvent } from "../../../store/etcd/api/index.js";
-import { runChild } from "../child.js";
-import type { Client } from "../client.js";
-import { badArgs, CommandFailure, EXIT } from "../failure.js";
-import type { CommandTable, Invocation } from "../invocation.js";
-import { keepLeaseAlive } from "../keep-alive.js";
-import { LOCK_TTL_SECONDS, SESSION_TTL_SECONDS } from "../limits.js";
-import { rangeReport } from "../print/keys.js";
-import { type ByteString, decodeText } from "../syntax/byte-string.js";
-import { toggle } from "../syntax/flags.js";
-import { toCounter } from "../syntax/numbers.js";
-import { openWatcher } from "../watcher.js";
+import { type Bytes, fromLatin1, leaseId, NO_BYTES } from "../../../lib/base/index.ts";
+import type { KeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { type CallContext, type KeyRange, prefixEnd, type WatchEvent } from "../../../store/etcd/api/index.ts";
+import { runChild } from "../child.ts";
+import type { Client } from "../client.ts";
+import { badArgs, CommandFailure, EXIT } from "../failure.ts";
+import type { CommandTable, Invocation } from "../invocation.ts";
+import { keepLeaseAlive } from "../keep-alive.ts";
+import { LOCK_TTL_SECONDS, SESSION_TTL_SECONDS } from "../limits.ts";
+import { rangeReport } from "../print/keys.ts";
+import { type ByteString, decodeText } from "../syntax/byte-string.ts";
+import { toggle } from "../syntax/flags.ts";
+import { toCounter } from "../syntax/numbers.ts";
+import { openWatcher } from "../watcher.ts";
 
 const { range: RANGE, txn: TXN, deleteRange: DELETE } = pb.KVService;
 const OLDEST = { sortTarget: pb.RangeRequestSortTarget.CREATE, sortOrder: pb.RangeRequestSortOrder.ASCEND, limit: 1 } as const;

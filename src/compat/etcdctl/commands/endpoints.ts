@@ -1,16 +1,16 @@
 // These commands ask each endpoint by itself.
-import { formatDuration, hexId, utf8 } from "../../../lib/base/index.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import type { Client } from "../client.js";
-import { badArgs, CommandFailure, EXIT, failWith, messageOf } from "../failure.js";
-import type { CommandTable, Invocation } from "../invocation.js";
-import { type EndpointResult, type Health, hashReport, healthReport, statusReport } from "../print/endpoints.js";
-import { encodings, type Report } from "../print/printer.js";
-import { encodeText } from "../syntax/byte-string.js";
-import { type FlagTable, toggle } from "../syntax/flags.js";
-import { parseMemberId, toCounter } from "../syntax/numbers.js";
-import { alarmName } from "./alarms.js";
+import { formatDuration, hexId, utf8 } from "../../../lib/base/index.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import type { Client } from "../client.ts";
+import { badArgs, CommandFailure, EXIT, failWith, messageOf } from "../failure.ts";
+import type { CommandTable, Invocation } from "../invocation.ts";
+import { type EndpointResult, type Health, hashReport, healthReport, statusReport } from "../print/endpoints.ts";
+import { encodings, type Report } from "../print/printer.ts";
+import { encodeText } from "../syntax/byte-string.ts";
+import { type FlagTable, toggle } from "../syntax/flags.ts";
+import { parseMemberId, toCounter } from "../syntax/numbers.ts";
+import { alarmName } from "./alarms.ts";
 
 const MAINTENANCE = pb.MaintenanceService;
 

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { KVService, type RangeRequestInit } from "../../../lib/wire/gen/etcd-rpc.js";
-import { isUnavailable } from "../../../store/etcd/api/index.js";
-import { fromRange, fromTxn } from "../../../store/etcd/codec/index.js";
-import type { Client } from "../client.js";
-import { badArgs, CommandFailure, EXIT } from "../failure.js";
-import type { CommandTable, Invocation } from "../invocation.js";
-import { RANGE_DELETION_DELAY_MS } from "../limits.js";
-import { deleteReport, putReport, rangeReport, txnReport } from "../print/keys.js";
-import { joinParts, LAZY_RANGE, LAZY_RANGE_STREAM, type LazyRange } from "../range-reader.js";
-import { displayText, quote } from "../syntax/byte-string.js";
-import { type ParsedLine, toggle } from "../syntax/flags.js";
-import { parseInt64, toCounter } from "../syntax/numbers.js";
-import { DEL_FLAGS, GET_FLAGS, needsValueFromInput, PUT_FLAGS, parseDelete, parseGet, parsePut } from "../syntax/requests.js";
-import { readTxn } from "../syntax/txn.js";
+import { KVService, type RangeRequestInit } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { isUnavailable } from "../../../store/etcd/api/index.ts";
+import { fromRange, fromTxn } from "../../../store/etcd/codec/index.ts";
+import type { Client } from "../client.ts";
+import { badArgs, CommandFailure, EXIT } from "../failure.ts";
+import type { CommandTable, Invocation } from "../invocation.ts";
+import { RANGE_DELETION_DELAY_MS } from "../limits.ts";
+import { deleteReport, putReport, rangeReport, txnReport } from "../print/keys.ts";
+import { joinParts, LAZY_RANGE, LAZY_RANGE_STREAM, type LazyRange } from "../range-reader.ts";
+import { displayText, quote } from "../syntax/byte-string.ts";
+import { type ParsedLine, toggle } from "../syntax/flags.ts";
+import { parseInt64, toCounter } from "../syntax/numbers.ts";
+import { DEL_FLAGS, GET_FLAGS, needsValueFromInput, PUT_FLAGS, parseDelete, parseGet, parsePut } from "../syntax/requests.ts";
+import { readTxn } from "../syntax/txn.ts";
 
 async function get(invocation: Invocation): Promise<void> {
   const { line } = invocation;

@@ -1,14 +1,14 @@
-import { latin1 } from "../../../lib/base/index.js";
-import { LeaseService, type LeaseTimeToLiveResponse, ResponseHeader } from "../../../lib/wire/gen/etcd-rpc.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import { badArgs, CommandFailure, EXIT, failWith, messageOf } from "../failure.js";
-import type { Command, Invocation } from "../invocation.js";
-import { isOutage, keepLeaseAlive } from "../keep-alive.js";
-import { toGoMessage } from "../print/json.js";
-import { formatLeaseId, type Printer, type Report } from "../print/printer.js";
-import { type ByteString, displayText, quoteBytes } from "../syntax/byte-string.js";
-import { toggle } from "../syntax/flags.js";
-import { parseInt64, parseLeaseId, toCounter } from "../syntax/numbers.js";
+import { latin1 } from "../../../lib/base/index.ts";
+import { LeaseService, type LeaseTimeToLiveResponse, ResponseHeader } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import { badArgs, CommandFailure, EXIT, failWith, messageOf } from "../failure.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { isOutage, keepLeaseAlive } from "../keep-alive.ts";
+import { toGoMessage } from "../print/json.ts";
+import { formatLeaseId, type Printer, type Report } from "../print/printer.ts";
+import { type ByteString, displayText, quoteBytes } from "../syntax/byte-string.ts";
+import { toggle } from "../syntax/flags.ts";
+import { parseInt64, parseLeaseId, toCounter } from "../syntax/numbers.ts";
 
 interface LeaseResult {
   readonly header: ResponseHeader | undefined;

@@ -1,14 +1,14 @@
-import { hexId } from "../../../lib/base/index.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { badArgs } from "../failure.js";
-import type { Command, Invocation } from "../invocation.js";
-import { toGoMessage } from "../print/json.js";
-import { encodings, type Printer, type Report } from "../print/printer.js";
-import { type Table, writeRows } from "../print/table.js";
-import { decodeText, encodeText, quote, quoteText } from "../syntax/byte-string.js";
-import { type FlagTable, toggle } from "../syntax/flags.js";
-import { parseMemberId } from "../syntax/numbers.js";
-import { CONSISTENCY_FLAG, isSerializable } from "../syntax/requests.js";
+import { hexId } from "../../../lib/base/index.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { badArgs } from "../failure.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { toGoMessage } from "../print/json.ts";
+import { encodings, type Printer, type Report } from "../print/printer.ts";
+import { type Table, writeRows } from "../print/table.ts";
+import { decodeText, encodeText, quote, quoteText } from "../syntax/byte-string.ts";
+import { type FlagTable, toggle } from "../syntax/flags.ts";
+import { parseMemberId } from "../syntax/numbers.ts";
+import { CONSISTENCY_FLAG, isSerializable } from "../syntax/requests.ts";
 
 const { memberAdd, memberRemove, memberUpdate, memberPromote, memberList } = pb.ClusterService;
 type Members = pb.MemberListResponse & { readonly member?: pb.Member | undefined };

@@ -1,13 +1,13 @@
-import { type Bytes, equalBytes, latin1 } from "../../../lib/base/index.js";
-import { type Permission, PermissionType } from "../../../lib/wire/gen/etcd-auth.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { type KeyRange, prefixEnd } from "../../../store/etcd/api/index.js";
-import type { ClientMethod } from "../../../store/etcd/rpc/stub/index.js";
-import { badArgs } from "../failure.js";
-import type { Command, Invocation } from "../invocation.js";
-import { encodings, type Report } from "../print/printer.js";
-import { type ByteString, decodeText, displayText, encodeText, quoteBytes, quoteText } from "../syntax/byte-string.js";
-import { parseRange, RANGE_FLAGS, rangeChoiceOf } from "../syntax/requests.js";
+import { type Bytes, equalBytes, latin1 } from "../../../lib/base/index.ts";
+import { type Permission, PermissionType } from "../../../lib/wire/gen/etcd-auth.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { type KeyRange, prefixEnd } from "../../../store/etcd/api/index.ts";
+import type { ClientMethod } from "../../../store/etcd/rpc/stub/index.ts";
+import { badArgs } from "../failure.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { encodings, type Report } from "../print/printer.ts";
+import { type ByteString, decodeText, displayText, encodeText, quoteBytes, quoteText } from "../syntax/byte-string.ts";
+import { parseRange, RANGE_FLAGS, rangeChoiceOf } from "../syntax/requests.ts";
 
 const AUTH = pb.AuthService;
 

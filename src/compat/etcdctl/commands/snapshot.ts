@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
-import { MaintenanceService } from "../../../lib/wire/gen/etcd-rpc.js";
-import { type CallContext, isUnavailable } from "../../../store/etcd/api/index.js";
-import type { Client } from "../client.js";
-import { EXIT, failWith } from "../failure.js";
-import type { Command, Invocation } from "../invocation.js";
-import { type ByteString, encodeText } from "../syntax/byte-string.js";
+import { MaintenanceService } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { type CallContext, isUnavailable } from "../../../store/etcd/api/index.ts";
+import type { Client } from "../client.ts";
+import { EXIT, failWith } from "../failure.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { type ByteString, encodeText } from "../syntax/byte-string.ts";
 
 /** A snapshot ends with the SHA-256 of all that precedes it. */
 const CHECKSUM_BYTES = 32;

@@ -1,11 +1,11 @@
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import { badArgs } from "../failure.js";
-import { type CommandTable, type Invocation, splitPassword } from "../invocation.js";
-import { encodings } from "../print/printer.js";
-import { type ByteString, decodeText, encodeText, PATTERNS } from "../syntax/byte-string.js";
-import { type FlagTable, toggle } from "../syntax/flags.js";
-import { changeAuth, roleReport } from "./roles.js";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import { badArgs } from "../failure.ts";
+import { type CommandTable, type Invocation, splitPassword } from "../invocation.ts";
+import { encodings } from "../print/printer.ts";
+import { type ByteString, decodeText, encodeText, PATTERNS } from "../syntax/byte-string.ts";
+import { type FlagTable, toggle } from "../syntax/flags.ts";
+import { changeAuth, roleReport } from "./roles.ts";
 
 const AUTH = pb.AuthService;
 const FIRST_WORD = new RegExp(`^${PATTERNS.space}*(${PATTERNS.nonSpace}*)`);

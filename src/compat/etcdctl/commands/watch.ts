@@ -1,16 +1,16 @@
-import { ETCD_ERRORS, type KeyRange, type WatchCreateRequest, type WatchResponse } from "../../../store/etcd/api/index.js";
-import { runChild } from "../child.js";
-import type { Client } from "../client.js";
-import { badArgs, CommandFailure, EXIT, messageOf } from "../failure.js";
-import { readVariable } from "../global-flags.js";
-import type { Command, Invocation } from "../invocation.js";
-import { eventTypeOf, type WatchResult, watchReport } from "../print/keys.js";
-import { type ByteString, decodeText, displayText, quoteBytes } from "../syntax/byte-string.js";
-import { type FlagTable, type ParsedLine, parseLine, toggle } from "../syntax/flags.js";
-import { toCounter } from "../syntax/numbers.js";
-import { parseRange } from "../syntax/requests.js";
-import { splitWords } from "../syntax/txn.js";
-import { openWatcher, type Watcher } from "../watcher.js";
+import { ETCD_ERRORS, type KeyRange, type WatchCreateRequest, type WatchResponse } from "../../../store/etcd/api/index.ts";
+import { runChild } from "../child.ts";
+import type { Client } from "../client.ts";
+import { badArgs, CommandFailure, EXIT, messageOf } from "../failure.ts";
+import { readVariable } from "../global-flags.ts";
+import type { Command, Invocation } from "../invocation.ts";
+import { eventTypeOf, type WatchResult, watchReport } from "../print/keys.ts";
+import { type ByteString, decodeText, displayText, quoteBytes } from "../syntax/byte-string.ts";
+import { type FlagTable, type ParsedLine, parseLine, toggle } from "../syntax/flags.ts";
+import { toCounter } from "../syntax/numbers.ts";
+import { parseRange } from "../syntax/requests.ts";
+import { splitWords } from "../syntax/txn.ts";
+import { openWatcher, type Watcher } from "../watcher.ts";
 
 const FLAGS: FlagTable = {
   interactive: { ...toggle("read the lines `watch KEY` and `progress` from standard input"), short: "i" },

@@ -1,9 +1,9 @@
-import { hexId } from "../../../lib/base/index.js";
-import type { HashKVResponse, StatusResponse } from "../../../lib/wire/gen/etcd-rpc.js";
-import { encodeText, quoteText } from "../syntax/byte-string.js";
-import { formatNumber, toGoMessage } from "./json.js";
-import type { Printer, Report } from "./printer.js";
-import { type Table, writeRows } from "./table.js";
+import { hexId } from "../../../lib/base/index.ts";
+import type { HashKVResponse, StatusResponse } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { encodeText, quoteText } from "../syntax/byte-string.ts";
+import { formatNumber, toGoMessage } from "./json.ts";
+import type { Printer, Report } from "./printer.ts";
+import { type Table, writeRows } from "./table.ts";
 
 export interface EndpointResult<Response> {
   readonly endpoint: string;

@@ -1,9 +1,9 @@
 // Writes JSON as Go's encoding/json does for etcd's messages: bytes in base64, enums as numbers and 64-bit integers without quotes.
-import { asBuffer, isRecord } from "../../../lib/base/index.js";
-import { JSON_MESSAGES } from "../../../lib/wire/gen/json.js";
-import { CommandFailure, EXIT } from "../failure.js";
-import { encodeText } from "../syntax/byte-string.js";
-import type { Output } from "./output.js";
+import { asBuffer, isRecord } from "../../../lib/base/index.ts";
+import { JSON_MESSAGES } from "../../../lib/wire/gen/json.ts";
+import { CommandFailure, EXIT } from "../failure.ts";
+import { encodeText } from "../syntax/byte-string.ts";
+import type { Output } from "./output.ts";
 
 const isIterable = (value: unknown): value is Iterable<unknown> => typeof value === "object" && value !== null && Symbol.iterator in value;
 const isEmpty = (value: unknown): boolean => !value || (isIterable(value) && "length" in value && value.length === 0);

@@ -1,8 +1,8 @@
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import type { WatchEvent, WatchResponse } from "../../../store/etcd/api/index.js";
-import type { LazyRange } from "../range-reader.js";
-import { toGoMessage, toGoMessages } from "./json.js";
-import { encodings, type Report } from "./printer.js";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { WatchEvent, WatchResponse } from "../../../store/etcd/api/index.ts";
+import type { LazyRange } from "../range-reader.ts";
+import { toGoMessage, toGoMessages } from "./json.ts";
+import { encodings, type Report } from "./printer.ts";
 
 export const rangeReport = (response: LazyRange): Report => ({
   json: () => toGoMessage("RangeResponse", response),

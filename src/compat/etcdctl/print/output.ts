@@ -1,6 +1,6 @@
-import { type Bytes, fromLatin1 } from "../../../lib/base/index.js";
-import { OUTPUT_BATCH_BYTES } from "../limits.js";
-import type { ByteString } from "../syntax/byte-string.js";
+import { type Bytes, fromLatin1 } from "../../../lib/base/index.ts";
+import { OUTPUT_BATCH_BYTES } from "../limits.ts";
+import type { ByteString } from "../syntax/byte-string.ts";
 
 const LINE_FEED = 10;
 

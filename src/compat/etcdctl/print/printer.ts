@@ -1,11 +1,11 @@
-import { asBuffer, type Bytes, hexId } from "../../../lib/base/index.js";
-import type { KeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import type { ResponseHeader } from "../../../lib/wire/gen/etcd-rpc.js";
-import { badFeature } from "../failure.js";
-import { type ByteString, displayText, quoteBytes } from "../syntax/byte-string.js";
-import { formatNumber, toGoMessage, writeJson } from "./json.js";
-import type { Output } from "./output.js";
-import { type Table, writeTable } from "./table.js";
+import { asBuffer, type Bytes, hexId } from "../../../lib/base/index.ts";
+import type { KeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import type { ResponseHeader } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { badFeature } from "../failure.ts";
+import { type ByteString, displayText, quoteBytes } from "../syntax/byte-string.ts";
+import { formatNumber, toGoMessage, writeJson } from "./json.ts";
+import type { Output } from "./output.ts";
+import { type Table, writeTable } from "./table.ts";
 
 const FORMATS = ["simple", "json", "fields", "protobuf", "table"] as const;
 export type Format = (typeof FORMATS)[number];

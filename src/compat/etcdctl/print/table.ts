@@ -1,5 +1,5 @@
-import { encodeText } from "../syntax/byte-string.js";
-import type { Output } from "./output.js";
+import { encodeText } from "../syntax/byte-string.ts";
+import type { Output } from "./output.ts";
 
 export interface Table {
   readonly headings: readonly string[];

@@ -1,5 +1,5 @@
-import { type Bytes, fromLatin1, latin1, utf8, utf8Text } from "../../../lib/base/index.js";
-import { CommandFailure, EXIT, invalidInput } from "../failure.js";
+import { type Bytes, fromLatin1, latin1, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { CommandFailure, EXIT, invalidInput } from "../failure.ts";
 
 /** As in Go, arguments and output are strings of bytes: each character stands for one byte, from 0 to 255. */
 export type ByteString = string;

@@ -1,8 +1,8 @@
 // Parses command lines by the rules of Go's cobra and pflag, which etcdctl uses.
-import { parseDuration } from "../../../lib/base/index.js";
-import { CommandFailure, EXIT } from "../failure.js";
-import { type ByteString, displayText } from "./byte-string.js";
-import { parseInt64 } from "./numbers.js";
+import { parseDuration } from "../../../lib/base/index.ts";
+import { CommandFailure, EXIT } from "../failure.ts";
+import { type ByteString, displayText } from "./byte-string.ts";
+import { parseInt64 } from "./numbers.ts";
 
 const parseBoolean = (text: ByteString): boolean | undefined =>
   /^(1|t|T|true|True|TRUE)$/.test(text) ? true : /^(0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;

@@ -1,6 +1,6 @@
-import { type LeaseId, leaseId } from "../../../lib/base/index.js";
-import { badArgs } from "../failure.js";
-import { type ByteString, displayText } from "./byte-string.js";
+import { type LeaseId, leaseId } from "../../../lib/base/index.ts";
+import { badArgs } from "../failure.ts";
+import { type ByteString, displayText } from "./byte-string.ts";
 
 const DIGITS = {
   decimal: /^\d+$/,

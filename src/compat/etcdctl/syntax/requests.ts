@@ -1,5 +1,5 @@
 // Builds the requests of get, put and del from their arguments, for commands and for the lines of transactions.
-import { type Bytes, fromLatin1, NO_BYTES } from "../../../lib/base/index.js";
+import { type Bytes, fromLatin1, NO_BYTES } from "../../../lib/base/index.ts";
 import {
   type DeleteRangeRequest,
   type KeyRange,
@@ -8,11 +8,11 @@ import {
   putRequest,
   type RangeRequest,
   rangeRequest,
-} from "../../../store/etcd/api/index.js";
-import { badArgs, badFeature } from "../failure.js";
-import { type ByteString, displayText } from "./byte-string.js";
-import { type Flag, type FlagTable, type ParsedLine, toggle } from "./flags.js";
-import { parseLeaseId, toCounter } from "./numbers.js";
+} from "../../../store/etcd/api/index.ts";
+import { badArgs, badFeature } from "../failure.ts";
+import { type ByteString, displayText } from "./byte-string.ts";
+import { type Flag, type FlagTable, type ParsedLine, toggle } from "./flags.ts";
+import { parseLeaseId, toCounter } from "./numbers.ts";
 
 /**
  * Both dialects give a line the same meaning if both accept it. `kv` adds short comparisons, and refuses what etcdctl would ignore, such

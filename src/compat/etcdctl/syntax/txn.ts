@@ -1,11 +1,11 @@
 // Parses the lines of a transaction: its comparisons, and its requests for success and for failure.
-import { fromLatin1, NO_BYTES } from "../../../lib/base/index.js";
-import type { Compare, RequestOp, TxnRequest } from "../../../store/etcd/api/index.js";
-import { CommandFailure, EXIT, invalidInput } from "../failure.js";
-import { type ByteString, displayText, PATTERNS, trimSpace, unquote } from "./byte-string.js";
-import { findCommandWord, type ParsedLine, parseLine, resolveCommandName, UsageError } from "./flags.js";
-import { parseInt64, parseLeaseId, toCounter } from "./numbers.js";
-import { DEL_FLAGS, type Dialect, GET_FLAGS, PUT_FLAGS, parseDelete, parseGet, parsePut } from "./requests.js";
+import { fromLatin1, NO_BYTES } from "../../../lib/base/index.ts";
+import type { Compare, RequestOp, TxnRequest } from "../../../store/etcd/api/index.ts";
+import { CommandFailure, EXIT, invalidInput } from "../failure.ts";
+import { type ByteString, displayText, PATTERNS, trimSpace, unquote } from "./byte-string.ts";
+import { findCommandWord, type ParsedLine, parseLine, resolveCommandName, UsageError } from "./flags.ts";
+import { parseInt64, parseLeaseId, toCounter } from "./numbers.ts";
+import { DEL_FLAGS, type Dialect, GET_FLAGS, PUT_FLAGS, parseDelete, parseGet, parsePut } from "./requests.ts";
 
 const DOUBLE_QUOTED = String.raw`"[^"\\]*(?:\\[^\n][^"\\]*)*"`;
 const WORD = new RegExp(String.raw`${DOUBLE_QUOTED}|'[^']*'|[^'"\t\n\f\r ][^\t\n\f\r ]*`, "g");

@@ -8,8 +8,8 @@ import {
   type KubeObject,
   required,
   textOf,
-} from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
+} from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
 import {
   admitMutating,
   admitValidating,
@@ -22,9 +22,9 @@ import {
   valueResponse,
   writeOptions,
   writerOf,
-} from "../verbs/index.js";
-import { bodyKind } from "./kinds.js";
-import { podsOf, SUCCESS, unnamed, withPodCondition } from "./pods.js";
+} from "../verbs/index.ts";
+import { bodyKind } from "./kinds.ts";
+import { podsOf, SUCCESS, unnamed, withPodCondition } from "./pods.ts";
 
 /** POST pods/x/binding, or bindings: the pod gets its node. */
 export async function bindAction(x: Exchange): Promise<ApiResponse> {

@@ -1,7 +1,7 @@
-import { badRequest, type Json, type KubeObject, notFound } from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import { type Exchange, objectResponse, outputOf, selected, shaped, valueResponse } from "../verbs/index.js";
+import { badRequest, type Json, type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import { type Exchange, objectResponse, outputOf, selected, shaped, valueResponse } from "../verbs/index.ts";
 
 /** A component in this deprecated API; without an error it is healthy. */
 interface Component {

@@ -11,10 +11,10 @@ import {
   matchesLabels,
   StatusError,
   secondsText,
-} from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { checkPreconditions, deleteObject, type Writer } from "../registry/index.js";
-import type { DeleteOptions, ObjectReader } from "../resources/index.js";
+} from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { checkPreconditions, deleteObject, type Writer } from "../registry/index.ts";
+import type { DeleteOptions, ObjectReader } from "../resources/index.ts";
 import {
   admitMutating,
   admitValidating,
@@ -25,10 +25,10 @@ import {
   valueResponse,
   writeOptions,
   writerOf,
-} from "../verbs/index.js";
-import { bodyKind } from "./kinds.js";
-import { BUDGET_SECONDS, DISRUPTED_PODS_MAX, EVICTION_ATTEMPTS_MAX } from "./limits.js";
-import { admitted, podsOf, SUCCESS, unnamed, withPodCondition } from "./pods.js";
+} from "../verbs/index.ts";
+import { bodyKind } from "./kinds.ts";
+import { BUDGET_SECONDS, DISRUPTED_PODS_MAX, EVICTION_ATTEMPTS_MAX } from "./limits.ts";
+import { admitted, podsOf, SUCCESS, unnamed, withPodCondition } from "./pods.ts";
 
 interface Eviction {
   /** The request, as one for the pod. */

@@ -1,12 +1,12 @@
-import type { ApiResponse, Authorizer } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { bindAction } from "./binding.js";
-import { componentStatuses } from "./component-statuses.js";
-import { evictAction } from "./eviction.js";
-import { reviewAction, type TokenCheck } from "./reviews.js";
-import { scaleAction } from "./scale.js";
-import { type Issuer, tokenRequest } from "./token-request.js";
+import type { ApiResponse, Authorizer } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { bindAction } from "./binding.ts";
+import { componentStatuses } from "./component-statuses.ts";
+import { evictAction } from "./eviction.ts";
+import { reviewAction, type TokenCheck } from "./reviews.ts";
+import { scaleAction } from "./scale.ts";
+import { type Issuer, tokenRequest } from "./token-request.ts";
 
 interface ActionParts {
   readonly reader: ObjectReader;

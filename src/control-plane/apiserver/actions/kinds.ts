@@ -1,5 +1,5 @@
-import { badRequest, type GroupVersionKind } from "../../../kube/meta/index.js";
-import { type KindSchema, kindSchema } from "../../../kube/schema/index.js";
+import { badRequest, type GroupVersionKind } from "../../../kube/meta/index.ts";
+import { type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
 
 /** The schema of what an action takes as its body. */
 export function bodyKind(gvk: GroupVersionKind): KindSchema {

@@ -1,5 +1,5 @@
-import { internalError, type JsonObject, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
-import type { Exchange } from "../verbs/index.js";
+import { internalError, type JsonObject, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.ts";
+import type { Exchange } from "../verbs/index.ts";
 
 /** What binding and eviction share: writes of pods that are part of another request. */
 

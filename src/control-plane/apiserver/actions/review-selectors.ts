@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, parseFieldSelector, parseLabelSelector, SelectorError } from "../../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject, parseFieldSelector, parseLabelSelector, SelectorError } from "../../../kube/meta/index.ts";
 
 /** How much of a selector an authorizer can take into account. */
 type Reading = "all" | "part" | "nothing";

@@ -1,8 +1,8 @@
-import { badRequest, invalidObject, isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { type ApiResponse, type Attributes, type Authorizer, type CredentialNotes, decide, type Rules } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { bodyObject, checkNamespace, type Exchange, objectResponse, outputOf, owners, writeOptions } from "../verbs/index.js";
-import { selectorRemarks, selectorTexts } from "./review-selectors.js";
+import { badRequest, invalidObject, isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { type ApiResponse, type Attributes, type Authorizer, type CredentialNotes, decide, type Rules } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { bodyObject, checkNamespace, type Exchange, objectResponse, outputOf, owners, writeOptions } from "../verbs/index.ts";
+import { selectorRemarks, selectorTexts } from "./review-selectors.ts";
 
 /** What a token turned out to be. */
 export interface TokenCheck {

@@ -14,10 +14,10 @@ import {
   labelSelectorText,
   MODIFIED,
   StatusError,
-} from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { type Admit, groupResource } from "../registry/index.js";
-import type { ScalePaths } from "../resources/index.js";
+} from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { type Admit, groupResource } from "../registry/index.ts";
+import type { ScalePaths } from "../resources/index.ts";
 import {
   admitMutating,
   admitValidating,
@@ -33,8 +33,8 @@ import {
   targetOf,
   writeOptions,
   writerOf,
-} from "../verbs/index.js";
-import { bodyKind } from "./kinds.js";
+} from "../verbs/index.ts";
+import { bodyKind } from "./kinds.ts";
 
 const SCALE = { group: "autoscaling", version: "v1", kind: "Scale" } as const;
 

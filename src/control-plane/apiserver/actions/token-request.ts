@@ -9,10 +9,10 @@ import {
   type KubeObject,
   notFound,
   secondsText,
-} from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { TokenSettings } from "../tokens/index.js";
+} from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { TokenSettings } from "../tokens/index.ts";
 import {
   admitMutating,
   admitValidating,
@@ -22,8 +22,8 @@ import {
   kindOutput,
   objectResponse,
   writeOptions,
-} from "../verbs/index.js";
-import { bodyKind } from "./kinds.js";
+} from "../verbs/index.ts";
+import { bodyKind } from "./kinds.ts";
 
 const SECONDS_DEFAULT = 3_600;
 const SECONDS_MIN = 600;

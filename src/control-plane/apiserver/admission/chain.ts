@@ -1,7 +1,7 @@
-import type { Family } from "../../../lib/base/index.js";
-import type { ResourceRow } from "../resources/index.js";
-import { AdmissionTimes } from "./times.js";
-import type { AdmissionPlugin, AdmissionRequest, WriteKind } from "./types.js";
+import type { Family } from "../../../lib/base/index.ts";
+import type { ResourceRow } from "../resources/index.ts";
+import { AdmissionTimes } from "./times.ts";
+import type { AdmissionPlugin, AdmissionRequest, WriteKind } from "./types.ts";
 
 type Admitting = Required<Pick<AdmissionPlugin, "admit">>;
 type Validating = Required<Pick<AdmissionPlugin, "validate">>;

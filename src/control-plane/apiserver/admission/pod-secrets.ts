@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { listOf, podSpec } from "./pods.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { listOf, podSpec } from "./pods.ts";
 
 const inside = (object: JsonObject | undefined, field: string): JsonObject | undefined =>
   isObject(object?.[field] as Json) ? (object?.[field] as JsonObject) : undefined;

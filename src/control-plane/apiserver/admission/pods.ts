@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
 
 /** Parts of a pod that admission reads and changes. */
 export const podSpec = (pod: KubeObject): JsonObject => {

@@ -6,8 +6,8 @@ import {
   type KubeObject,
   type StatusCause,
   type StatusError,
-} from "../../../kube/meta/index.js";
-import type { AdmissionRequest } from "./types.js";
+} from "../../../kube/meta/index.ts";
+import type { AdmissionRequest } from "./types.ts";
 
 /** Whether the request is for this resource itself, not for a part of it. */
 export const isFor = (request: AdmissionRequest, group: string, resource: string): boolean =>

@@ -1,11 +1,11 @@
-import type { LimitedResource } from "./optional/covered.js";
-import type { EventLimit } from "./optional/event-rate-limit.js";
-import type { ImagePolicySettings } from "./optional/image-policy.js";
-import type { NodeSelectorSettings } from "./optional/pod-node-selector.js";
-import type { TolerationSettings } from "./optional/pod-tolerations.js";
-import type { ChosenPlugins } from "./order.js";
-import type { TolerationSeconds } from "./plugins/default-tolerations.js";
-import type { PodSecuritySettings } from "./plugins/pod-security.js";
+import type { LimitedResource } from "./optional/covered.ts";
+import type { EventLimit } from "./optional/event-rate-limit.ts";
+import type { ImagePolicySettings } from "./optional/image-policy.ts";
+import type { NodeSelectorSettings } from "./optional/pod-node-selector.ts";
+import type { TolerationSettings } from "./optional/pod-tolerations.ts";
+import type { ChosenPlugins } from "./order.ts";
+import type { TolerationSeconds } from "./plugins/default-tolerations.ts";
+import type { PodSecuritySettings } from "./plugins/pod-security.ts";
 
 /** Which plugins run, and what an AdmissionConfiguration says to each. */
 export interface AdmissionSettings extends ChosenPlugins {

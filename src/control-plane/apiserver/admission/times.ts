@@ -1,6 +1,6 @@
-import { type Family, type Histogram, HistogramVec } from "../../../lib/base/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { AdmissionRequest } from "./types.js";
+import { type Family, type Histogram, HistogramVec } from "../../../lib/base/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { AdmissionRequest } from "./types.ts";
 
 /** Upper bounds. Source: Kubernetes' apiserver_admission_controller_admission_duration_seconds. */
 const BUCKETS_SECONDS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];

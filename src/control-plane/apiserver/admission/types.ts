@@ -1,6 +1,6 @@
-import type { GroupVersionKind, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { DeleteOptions, ObjectReader, ResourceRow, User } from "../resources/index.js";
+import type { GroupVersionKind, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { DeleteOptions, ObjectReader, ResourceRow, User } from "../resources/index.ts";
 
 /** One write in the form for admission; objects are in the storage version's normal form with defaults. */
 export interface AdmissionRequest {

@@ -1,7 +1,7 @@
-import { encodeJson, failure, type KubeObject, parseJson } from "../../../kube/meta/index.js";
-import { CounterVec, type Family, gauge } from "../../../lib/base/index.js";
-import { type Clock, type Log, resolvesWithin, type Soon, type Timer } from "../../../lib/host/index.js";
-import type { HttpClient } from "../../../lib/http/index.js";
+import { encodeJson, failure, type KubeObject, parseJson } from "../../../kube/meta/index.ts";
+import { CounterVec, type Family, gauge } from "../../../lib/base/index.ts";
+import { type Clock, type Log, resolvesWithin, type Soon, type Timer } from "../../../lib/host/index.ts";
+import type { HttpClient } from "../../../lib/http/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -12,10 +12,10 @@ import {
   type RequestInfo,
   type RequestWork,
   textResponse,
-} from "../chain/index.js";
-import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
-import { type RemoteDocument, remoteDocument, urlIn } from "../openapi/index.js";
-import { compareVersions, type ObjectReader, type User } from "../resources/index.js";
+} from "../chain/index.ts";
+import type { RemoteGroup, RemoteResource } from "../discovery/index.ts";
+import { type RemoteDocument, remoteDocument, urlIn } from "../openapi/index.ts";
+import { compareVersions, type ObjectReader, type User } from "../resources/index.ts";
 import {
   failedCheck,
   PASSED,
@@ -26,13 +26,13 @@ import {
   remoteOf,
   type Verdict,
   withVerdict,
-} from "./availability.js";
-import { CHECK_MS, CHECK_MS_MAX, LOSSES_MAX, SETTLE_MS } from "./limits.js";
-import { type LocalGroup, serveLocalGroup, toDiscoveryGroup } from "./local-group.js";
-import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.js";
-import { authorizedPath } from "./path.js";
-import { LOCAL_ROUTE, Routes } from "./routes.js";
-import { METRICS_GROUP, STAND_IN, standInOf } from "./stand-in.js";
+} from "./availability.ts";
+import { CHECK_MS, CHECK_MS_MAX, LOSSES_MAX, SETTLE_MS } from "./limits.ts";
+import { type LocalGroup, serveLocalGroup, toDiscoveryGroup } from "./local-group.ts";
+import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.ts";
+import { authorizedPath } from "./path.ts";
+import { LOCAL_ROUTE, Routes } from "./routes.ts";
+import { METRICS_GROUP, STAND_IN, standInOf } from "./stand-in.ts";
 
 export interface AggregatorParts {
   readonly reader: Pick<ObjectReader, "get" | "list">;

@@ -1,5 +1,5 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { type EndpointOrigin, hollowText, isMadeUp, type ObjectReader } from "../resources/index.js";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { type EndpointOrigin, hollowText, isMadeUp, type ObjectReader } from "../resources/index.ts";
 
 /** An APIService whose group is served by another server. */
 export interface Remote {

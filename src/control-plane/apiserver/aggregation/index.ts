@@ -1,8 +1,8 @@
-export { Aggregator } from "./aggregator.js";
-export { type Place, reachService, type ServiceAt } from "./availability.js";
-export type { LocalGroup } from "./local-group.js";
-export type { FrontProxyTls } from "./outgoing.js";
-export { aggregatorParts } from "./parts.js";
-export { Registrar } from "./registrar.js";
-export { type TrustData, trustData } from "./trust.js";
-export { TrustKeeper } from "./trust-keeper.js";
+export { Aggregator } from "./aggregator.ts";
+export { type Place, reachService, type ServiceAt } from "./availability.ts";
+export type { LocalGroup } from "./local-group.ts";
+export type { FrontProxyTls } from "./outgoing.ts";
+export { aggregatorParts } from "./parts.ts";
+export { Registrar } from "./registrar.ts";
+export { type TrustData, trustData } from "./trust.ts";
+export { TrustKeeper } from "./trust-keeper.ts";

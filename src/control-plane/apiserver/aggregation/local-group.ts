@@ -1,7 +1,7 @@
-import { encodeJson, failure } from "../../../kube/meta/index.js";
-import { utf8 } from "../../../lib/base/index.js";
-import type { ApiRequest, ApiResponse } from "../chain/index.js";
-import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
+import { encodeJson, failure } from "../../../kube/meta/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { ApiRequest, ApiResponse } from "../chain/index.ts";
+import type { RemoteGroup, RemoteResource } from "../discovery/index.ts";
 
 /**
  * A read-only API group, such as metrics.k8s.io, that the API server serves itself unless an APIService registers

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { type HttpClient, hopByHop, hostPort, type OutgoingRequest, streamed, type Target } from "../../../lib/http/index.js";
+import { type HttpClient, hopByHop, hostPort, type OutgoingRequest, streamed, type Target } from "../../../lib/http/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -10,10 +10,10 @@ import {
   textResponse,
   tunnel,
   type Upgrade,
-} from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import type { Place, Remote } from "./availability.js";
-import { CHECK_MS_MAX, DOCUMENT_BYTES_MAX } from "./limits.js";
+} from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import type { Place, Remote } from "./availability.ts";
+import { CHECK_MS_MAX, DOCUMENT_BYTES_MAX } from "./limits.ts";
 
 /** The certificate with which other servers are asked: they believe its X-Remote headers. */
 export interface FrontProxyTls {

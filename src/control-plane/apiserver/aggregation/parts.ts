@@ -1,11 +1,11 @@
-import { formatTime, internalError } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { HttpClient } from "../../../lib/http/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import type { AggregatorParts } from "./aggregator.js";
-import type { FrontProxyTls } from "./outgoing.js";
+import { formatTime, internalError } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { HttpClient } from "../../../lib/http/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import type { AggregatorParts } from "./aggregator.ts";
+import type { FrontProxyTls } from "./outgoing.ts";
 
 interface ServerParts {
   readonly clock: Clock;

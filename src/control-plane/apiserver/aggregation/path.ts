@@ -1,4 +1,4 @@
-import type { RequestInfo } from "../chain/index.js";
+import type { RequestInfo } from "../chain/index.ts";
 
 /**
  * The path and query to forward, with the segments that were authorized here. Returns undefined for paths that another server might

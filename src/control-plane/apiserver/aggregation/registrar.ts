@@ -1,10 +1,10 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import { REGISTRATION_AGAIN_MS, SETTLE_MS } from "./limits.js";
-import { customApiService, type GroupVersion, planRegistration } from "./registration.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import { REGISTRATION_AGAIN_MS, SETTLE_MS } from "./limits.ts";
+import { customApiService, type GroupVersion, planRegistration } from "./registration.ts";
 
 interface RegistrarParts {
   readonly clock: Clock;

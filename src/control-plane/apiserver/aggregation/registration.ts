@@ -1,4 +1,4 @@
-import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
 
 export interface GroupVersion {
   readonly group: string;

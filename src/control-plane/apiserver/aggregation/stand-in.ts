@@ -1,5 +1,5 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { Remote } from "./availability.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { Remote } from "./availability.ts";
 
 /**
  * Hollow nodes serve metrics.k8s.io until a metrics server is installed. They create this Service but no APIService, which would conflict

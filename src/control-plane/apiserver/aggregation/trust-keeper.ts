@@ -1,10 +1,10 @@
-import { equalJson, type Json } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import { SETTLE_MS, TRUST_AGAIN_MS } from "./limits.js";
-import { TRUST, type TrustData, type TrustFacts, trustData } from "./trust.js";
+import { equalJson, type Json } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import { SETTLE_MS, TRUST_AGAIN_MS } from "./limits.ts";
+import { TRUST, type TrustData, type TrustFacts, trustData } from "./trust.ts";
 
 interface TrustKeeperParts {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { parseJson } from "../../../kube/meta/index.js";
-import { certificatePems } from "../../../lib/pki/codec/index.js";
+import { parseJson } from "../../../kube/meta/index.ts";
+import { certificatePems } from "../../../lib/pki/codec/index.ts";
 
 /** The ConfigMap that tells aggregated servers which authorities and headers to trust. */
 export const TRUST = { namespace: "kube-system", name: "extension-apiserver-authentication" } as const;

@@ -1,12 +1,12 @@
-import { encodeJson, type Family, type Random } from "../../../lib/base/index.js";
-import type { Clock, Log, Soon } from "../../../lib/host/index.js";
-import { ConfiguredServer, type ServerAt } from "../webhooks/index.js";
-import { Batches, type BatchSettings } from "./batches.js";
-import { AuditFile, type Rotation } from "./file.js";
-import { BLOCKED_MS_MAX, CLOSING_MS_MAX } from "./limits.js";
-import { AuditMeasures } from "./measures.js";
-import type { Level, Policy } from "./policy.js";
-import { Sender } from "./sender.js";
+import { encodeJson, type Family, type Random } from "../../../lib/base/index.ts";
+import type { Clock, Log, Soon } from "../../../lib/host/index.ts";
+import { ConfiguredServer, type ServerAt } from "../webhooks/index.ts";
+import { Batches, type BatchSettings } from "./batches.ts";
+import { AuditFile, type Rotation } from "./file.ts";
+import { BLOCKED_MS_MAX, CLOSING_MS_MAX } from "./limits.ts";
+import { AuditMeasures } from "./measures.ts";
+import type { Level, Policy } from "./policy.ts";
+import { Sender } from "./sender.ts";
 
 export interface AuditWebhook {
   readonly at: ServerAt;

@@ -1,7 +1,7 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { BATCHES_BYTES_MAX, BATCHES_SENT_MAX } from "./limits.js";
-import type { AuditMeasures } from "./measures.js";
-import { type Rate, Throttle } from "./throttle.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { BATCHES_BYTES_MAX, BATCHES_SENT_MAX } from "./limits.ts";
+import type { AuditMeasures } from "./measures.ts";
+import { type Rate, Throttle } from "./throttle.ts";
 
 /** As kube-apiserver's flags --audit-webhook-batch-* say it. */
 export interface BatchSettings {

@@ -1,6 +1,6 @@
-import { type Json, parseApiVersion } from "../../../kube/meta/index.js";
-import { DecodeError, kindSchema, parseJsonText, parseYaml, readBody, withoutExact } from "../../../kube/schema/index.js";
-import { type Bytes, concatBytes, utf8Text } from "../../../lib/base/index.js";
+import { type Json, parseApiVersion } from "../../../kube/meta/index.ts";
+import { DecodeError, kindSchema, parseJsonText, parseYaml, readBody, withoutExact } from "../../../kube/schema/index.ts";
+import { type Bytes, concatBytes, utf8Text } from "../../../lib/base/index.ts";
 
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\b/;
 const YAML_TYPE = /^application\/([\w.-]+\+)?yaml\b/;

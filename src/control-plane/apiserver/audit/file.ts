@@ -1,7 +1,7 @@
 import { appendFile, rename, stat, truncate } from "node:fs/promises";
-import { isSpecialFile } from "../../../lib/host/folders/index.js";
-import { FILE_BYTES_MAX, OLD_FILES_MAX, WAITING_BYTES_MAX } from "./limits.js";
-import type { AuditMeasures } from "./measures.js";
+import { isSpecialFile } from "../../../lib/host/folders/index.ts";
+import { FILE_BYTES_MAX, OLD_FILES_MAX, WAITING_BYTES_MAX } from "./limits.ts";
+import type { AuditMeasures } from "./measures.ts";
 
 /** Sets the size at which the file is rotated, and how many old files are kept. */
 export interface Rotation {

@@ -1,3 +1,3 @@
-export { Auditor, type AuditParts, type AuditWebhook } from "./auditor.js";
-export { AuditPolicyError, type Policy, parsePolicy } from "./policy.js";
-export { Trail } from "./trail.js";
+export { Auditor, type AuditParts, type AuditWebhook } from "./auditor.ts";
+export { AuditPolicyError, type Policy, parsePolicy } from "./policy.ts";
+export { Trail } from "./trail.ts";

@@ -1,7 +1,7 @@
-import { CounterVec, counter, type Family } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { WARN_EVERY_MS } from "./limits.js";
-import { LEVELS, type Level } from "./policy.js";
+import { CounterVec, counter, type Family } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { WARN_EVERY_MS } from "./limits.ts";
+import { LEVELS, type Level } from "./policy.ts";
 
 /** Where events get lost, by Kubernetes' names: on the way into a file, in the buffer, on the way to the webhook. */
 const PLACES = ["log", "buffered", "webhook"] as const;

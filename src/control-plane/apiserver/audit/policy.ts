@@ -1,7 +1,7 @@
-import { dnsSubdomainErrors, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../kube/schema/index.js";
-import type { RequestInfo } from "../chain/index.js";
-import type { User } from "../resources/index.js";
+import { dnsSubdomainErrors, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../kube/schema/index.ts";
+import type { RequestInfo } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
 
 export const LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
 export type Level = (typeof LEVELS)[number];

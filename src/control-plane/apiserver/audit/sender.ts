@@ -1,8 +1,8 @@
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { ConfiguredServer } from "../webhooks/index.js";
-import { ANSWER_BYTES_MAX, ATTEMPTS_MAX, BACKOFF_FACTOR, JITTER_PERCENT, SEND_MS_MAX } from "./limits.js";
-import type { AuditMeasures } from "./measures.js";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { ConfiguredServer } from "../webhooks/index.ts";
+import { ANSWER_BYTES_MAX, ATTEMPTS_MAX, BACKOFF_FACTOR, JITTER_PERCENT, SEND_MS_MAX } from "./limits.ts";
+import type { AuditMeasures } from "./measures.ts";
 
 export interface SenderParts {
   readonly server: Pick<ConfiguredServer, "post">;

@@ -1,5 +1,5 @@
-import { internalError, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
+import { internalError, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -8,11 +8,11 @@ import {
   type RequestInfo,
   requestWith,
   whenEnded,
-} from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import type { AuditParts } from "./auditor.js";
-import { readAsJson } from "./bodies.js";
-import { type Stage, type Verdict, verdictOn } from "./policy.js";
+} from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import type { AuditParts } from "./auditor.ts";
+import { readAsJson } from "./bodies.ts";
+import { type Stage, type Verdict, verdictOn } from "./policy.ts";
 
 const FAILURE_MIN = 400;
 const UNAUTHORIZED = 401;

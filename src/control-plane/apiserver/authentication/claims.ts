@@ -1,8 +1,8 @@
-import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { userOf } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import type { Check, IssuerConfig, Mapping } from "./config.js";
-import { SKEW_SECONDS } from "./limits.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { userOf } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import type { Check, IssuerConfig, Mapping } from "./config.ts";
+import { SKEW_SECONDS } from "./limits.ts";
 
 export type Judged =
   { readonly kind: "user"; readonly user: User; readonly untilMs: number } | { readonly kind: "refused"; readonly why: string };

@@ -1,9 +1,9 @@
-import { trimEndOf } from "../../../lib/base/index.js";
-import { ISSUER } from "../tokens/index.js";
-import { ISSUERS_MAX } from "./limits.js";
-import { certificatesIn } from "./pem.js";
-import { type Rule, ruleOf } from "./rules.js";
-import { readConfiguration, type Section } from "./section.js";
+import { trimEndOf } from "../../../lib/base/index.ts";
+import { ISSUER } from "../tokens/index.ts";
+import { ISSUERS_MAX } from "./limits.ts";
+import { certificatesIn } from "./pem.ts";
+import { type Rule, ruleOf } from "./rules.ts";
+import { readConfiguration, type Section } from "./section.ts";
 
 /** What a claim becomes: its text behind a prefix, or whatever an expression makes of all claims. */
 export type Mapping =

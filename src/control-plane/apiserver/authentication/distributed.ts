@@ -1,12 +1,12 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { HttpClient } from "../../../lib/http/index.js";
-import { readJwt } from "../../../lib/pki/codec/index.js";
-import { termsFault } from "./claims.js";
-import type { IssuerConfig } from "./config.js";
-import { readFromIssuer } from "./issuer-request.js";
-import { IssuerKeys } from "./keys.js";
-import { CLAIM_MS_MAX, CLAIMS_MAX, ISSUERS_MAX } from "./limits.js";
+import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { HttpClient } from "../../../lib/http/index.ts";
+import { readJwt } from "../../../lib/pki/codec/index.ts";
+import { termsFault } from "./claims.ts";
+import type { IssuerConfig } from "./config.ts";
+import { readFromIssuer } from "./issuer-request.ts";
+import { IssuerKeys } from "./keys.ts";
+import { CLAIM_MS_MAX, CLAIMS_MAX, ISSUERS_MAX } from "./limits.ts";
 
 interface Source {
   readonly endpoint: string;

@@ -1,5 +1,5 @@
-import { authorityIds } from "../../../lib/pki/index.js";
-import { type ApiRequest, type Authenticated, type Authenticator, headerLines, keyInHeader, userOf } from "../chain/index.js";
+import { authorityIds } from "../../../lib/pki/index.ts";
+import { type ApiRequest, type Authenticated, type Authenticator, headerLines, keyInHeader, userOf } from "../chain/index.ts";
 
 /** Whose clients may name another user in headers. Source: kubeadm's --requestheader-* flags. */
 export interface FrontProxyTrust {

@@ -1,6 +1,6 @@
-export { type AuthenticationConfig, parseAuthentication } from "./config.js";
-export { AuthenticationConfigError } from "./errors.js";
-export { type FrontProxyTrust, frontProxyHeaders, issuedBy } from "./front-proxy.js";
-export { OidcTokens } from "./oidc.js";
-export { type Rule, ruleOf } from "./rules.js";
-export { readConfiguration, Section } from "./section.js";
+export { type AuthenticationConfig, parseAuthentication } from "./config.ts";
+export { AuthenticationConfigError } from "./errors.ts";
+export { type FrontProxyTrust, frontProxyHeaders, issuedBy } from "./front-proxy.ts";
+export { OidcTokens } from "./oidc.ts";
+export { type Rule, ruleOf } from "./rules.ts";
+export { readConfiguration, Section } from "./section.ts";

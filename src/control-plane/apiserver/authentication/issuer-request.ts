@@ -1,6 +1,6 @@
-import { parseHostAndPort } from "../../../lib/base/index.js";
-import { answerText, type HttpClient } from "../../../lib/http/index.js";
-import { ISSUER_BYTES_MAX, ISSUER_MS_MAX } from "./limits.js";
+import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { answerText, type HttpClient } from "../../../lib/http/index.ts";
+import { ISSUER_BYTES_MAX, ISSUER_MS_MAX } from "./limits.ts";
 
 interface Asked {
   readonly address: string;

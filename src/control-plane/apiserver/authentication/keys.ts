@@ -1,11 +1,11 @@
 import type { JWK } from "jose";
-import { encodeJson, parseJson } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { HttpClient } from "../../../lib/http/index.js";
-import type { ReadJwt } from "../../../lib/pki/codec/index.js";
-import type { IssuerConfig } from "./config.js";
-import { readFromIssuer } from "./issuer-request.js";
-import { KEYS_MS_MAX, KEYS_PAUSE_MS } from "./limits.js";
+import { encodeJson, parseJson } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { HttpClient } from "../../../lib/http/index.ts";
+import type { ReadJwt } from "../../../lib/pki/codec/index.ts";
+import type { IssuerConfig } from "./config.ts";
+import { readFromIssuer } from "./issuer-request.ts";
+import { KEYS_MS_MAX, KEYS_PAUSE_MS } from "./limits.ts";
 
 /** Only asymmetric algorithms are accepted, because a shared secret would let each of the issuer's clients sign tokens. */
 const ALGORITHMS: ReadonlySet<string> = new Set(["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "EdDSA"]);
@@ -29,7 +29,7 @@ export class IssuerKeys {
     const { alg, kid } = jwt.header;
     if (typeof alg !== "string" || !ALGORITHMS.has(alg)) return false;
     // Most clusters have no issuer, and never load jose.
-    const { isSignedByAny } = await import("./signature.js");
+    const { isSignedByAny } = await import("./signature.ts");
     const isSignedBy = (keys: readonly JWK[]): Promise<boolean> =>
       isSignedByAny(
         keys.filter((key) => fits(key, alg, kid)),

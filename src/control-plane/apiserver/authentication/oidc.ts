@@ -1,11 +1,11 @@
-import type { JsonObject } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { readJwt } from "../../../lib/pki/codec/index.js";
-import { type Judged, termsFault, userFrom } from "./claims.js";
-import type { IssuerConfig } from "./config.js";
-import { DistributedClaims } from "./distributed.js";
-import { AuthenticationConfigError } from "./errors.js";
-import { IssuerKeys } from "./keys.js";
+import type { JsonObject } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { readJwt } from "../../../lib/pki/codec/index.ts";
+import { type Judged, termsFault, userFrom } from "./claims.ts";
+import type { IssuerConfig } from "./config.ts";
+import { DistributedClaims } from "./distributed.ts";
+import { AuthenticationConfigError } from "./errors.ts";
+import { IssuerKeys } from "./keys.ts";
 
 export interface OidcParts {
   readonly clock: Pick<Clock, "monotonicMs" | "wallMs">;

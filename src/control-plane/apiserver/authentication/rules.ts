@@ -16,9 +16,9 @@ import {
   STRING_DECL,
   toJson,
   unescapeName,
-} from "../../../kube/cel/index.js";
-import type { Json, JsonObject } from "../../../kube/meta/index.js";
-import { AuthenticationConfigError } from "./errors.js";
+} from "../../../kube/cel/index.ts";
+import type { Json, JsonObject } from "../../../kube/meta/index.ts";
+import { AuthenticationConfigError } from "./errors.ts";
 
 const MANY = 1_000_000;
 /** As Kubernetes declares authentication/v1's UserInfo. */

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../kube/schema/index.js";
-import { AuthenticationConfigError } from "./errors.js";
+import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../kube/schema/index.ts";
+import { AuthenticationConfigError } from "./errors.ts";
 
 const GROUP = "apiserver.config.k8s.io";
 const VERSIONS: readonly unknown[] = ["v1", "v1beta1", "v1alpha1"].map((version) => `${GROUP}/${version}`);

@@ -1,5 +1,5 @@
 import { flattenedVerify, importJWK, type JWK } from "jose";
-import type { ReadJwt } from "../../../lib/pki/codec/index.js";
+import type { ReadJwt } from "../../../lib/pki/codec/index.ts";
 
 /** Only these JWK parameters are imported. Others, such as `key_ops`, would make WebCrypto reject keys that kube-apiserver accepts. */
 const PUBLIC_PARAMETERS: ReadonlySet<string> = new Set(["kty", "crv", "x", "y", "n", "e"]);

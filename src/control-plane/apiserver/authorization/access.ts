@@ -1,14 +1,14 @@
-import { encodeJson, type JsonObject } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { Attributes, Authorizer, Decision, Rules } from "../chain/index.js";
-import type { ServerAt } from "../webhooks/index.js";
-import { meets, requestOf } from "./conditions.js";
-import type { AccessWebhook } from "./config.js";
-import { REMEMBERED_CHARACTERS_MAX } from "./limits.js";
-import type { WebhookMeasures } from "./measures.js";
-import { Remembered } from "./remembered.js";
-import { Reviewer } from "./reviewer.js";
-import { selectorsOf } from "./selectors.js";
+import { encodeJson, type JsonObject } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { Attributes, Authorizer, Decision, Rules } from "../chain/index.ts";
+import type { ServerAt } from "../webhooks/index.ts";
+import { meets, requestOf } from "./conditions.ts";
+import type { AccessWebhook } from "./config.ts";
+import { REMEMBERED_CHARACTERS_MAX } from "./limits.ts";
+import type { WebhookMeasures } from "./measures.ts";
+import { Remembered } from "./remembered.ts";
+import { Reviewer } from "./reviewer.ts";
+import { selectorsOf } from "./selectors.ts";
 
 interface AccessParts {
   readonly clock: Pick<Clock, "monotonicMs" | "after">;

@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../../kube/meta/index.js";
-import type { Rule } from "../authentication/index.js";
-import type { Attributes } from "../chain/index.js";
-import { selectorsOf } from "./selectors.js";
+import type { JsonObject } from "../../../kube/meta/index.ts";
+import type { Rule } from "../authentication/index.ts";
+import type { Attributes } from "../chain/index.ts";
+import { selectorsOf } from "./selectors.ts";
 
 /** What conditions see: unlike a SubjectAccessReview that is sent, it has every text, also those that are empty. */
 export function requestOf({ user, ...a }: Attributes): JsonObject {

@@ -1,6 +1,6 @@
-import { parseDuration } from "../../../kube/meta/index.js";
-import { type Rule, readConfiguration, ruleOf, type Section } from "../authentication/index.js";
-import { ALLOWED_MS, CONDITIONS_MAX, REFUSED_MS, REVIEW_MS_MAX } from "./limits.js";
+import { parseDuration } from "../../../kube/meta/index.ts";
+import { type Rule, readConfiguration, ruleOf, type Section } from "../authentication/index.ts";
+import { ALLOWED_MS, CONDITIONS_MAX, REFUSED_MS, REVIEW_MS_MAX } from "./limits.ts";
 
 export const REVIEW_VERSIONS = ["v1", "v1beta1"] as const;
 export interface AccessWebhook {

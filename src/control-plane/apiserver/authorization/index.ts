@@ -1,5 +1,5 @@
-export { WebhookAuthorizer } from "./access.js";
-export { type AuthorizerConfig, parseAuthorization } from "./config.js";
-export { WebhookMeasures } from "./measures.js";
-export { Reviewer } from "./reviewer.js";
-export { type TokenReviewer, WebhookTokens } from "./tokens.js";
+export { WebhookAuthorizer } from "./access.ts";
+export { type AuthorizerConfig, parseAuthorization } from "./config.ts";
+export { WebhookMeasures } from "./measures.ts";
+export { Reviewer } from "./reviewer.ts";
+export { type TokenReviewer, WebhookTokens } from "./tokens.ts";

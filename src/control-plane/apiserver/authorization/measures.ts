@@ -1,6 +1,6 @@
-import { CounterVec, DURATION_SECONDS, type Family, HistogramVec } from "../../../lib/base/index.js";
-import { AnswerError } from "../webhooks/index.js";
-import { SERIES_MAX } from "./limits.js";
+import { CounterVec, DURATION_SECONDS, type Family, HistogramVec } from "../../../lib/base/index.ts";
+import { AnswerError } from "../webhooks/index.ts";
+import { SERIES_MAX } from "./limits.ts";
 
 /** What came of a question, by Kubernetes' names. */
 type Outcome = "success" | "timeout" | "error";

@@ -1,5 +1,5 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { REMEMBERED_MAX } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { REMEMBERED_MAX } from "./limits.ts";
 
 /** Undefined stands for a caller without a request, which never stops waiting. */
 type Asker = { readonly hasEnded: boolean } | undefined;

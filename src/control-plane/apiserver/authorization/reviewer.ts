@@ -1,7 +1,7 @@
-import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { AnswerError, ConfiguredServer, type ServerAt } from "../webhooks/index.js";
-import { ATTEMPTS_MAX, PAUSE_FACTOR, PAUSE_MS, REVIEW_BYTES_MAX } from "./limits.js";
+import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { AnswerError, ConfiguredServer, type ServerAt } from "../webhooks/index.ts";
+import { ATTEMPTS_MAX, PAUSE_FACTOR, PAUSE_MS, REVIEW_BYTES_MAX } from "./limits.ts";
 
 interface Patience {
   /** Timeout of each attempt. */

@@ -1,5 +1,5 @@
-import { type JsonObject, parseFieldSelector, parseLabelSelector } from "../../../kube/meta/index.js";
-import type { Attributes } from "../chain/index.js";
+import { type JsonObject, parseFieldSelector, parseLabelSelector } from "../../../kube/meta/index.ts";
+import type { Attributes } from "../chain/index.ts";
 
 const OPERATORS: Readonly<Record<string, string>> = {
   in: "In",

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
-import type { JsonObject } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { userOf } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { ISSUER, type TokenAnswer, type TokenSource } from "../tokens/index.js";
-import type { ServerAt } from "../webhooks/index.js";
-import { TOKEN_REVIEW_MS_MAX, TOKEN_TTL_MS } from "./limits.js";
-import { Remembered } from "./remembered.js";
-import { Reviewer } from "./reviewer.js";
+import type { JsonObject } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { userOf } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { ISSUER, type TokenAnswer, type TokenSource } from "../tokens/index.ts";
+import type { ServerAt } from "../webhooks/index.ts";
+import { TOKEN_REVIEW_MS_MAX, TOKEN_TTL_MS } from "./limits.ts";
+import { Remembered } from "./remembered.ts";
+import { Reviewer } from "./reviewer.ts";
 
 /** Configures a token webhook: its address, the version of its TokenReviews (v1 by default), and how long its responses are cached. */
 export type TokenReviewer = ServerAt & { readonly reviewVersion?: "v1" | "v1beta1"; readonly ttlMs?: number };

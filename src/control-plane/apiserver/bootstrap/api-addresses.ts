@@ -1,10 +1,10 @@
-import type { EndpointSlice, Endpoints } from "../../../kube/api/index.js";
-import { encodeJson, FRONT_ANNOTATION } from "../../../kube/meta/index.js";
-import { NO_LEASE, utf8 } from "../../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { CacheChange, Cacher, ObjectStore } from "../storage/index.js";
+import type { EndpointSlice, Endpoints } from "../../../kube/api/index.ts";
+import { encodeJson, FRONT_ANNOTATION } from "../../../kube/meta/index.ts";
+import { NO_LEASE, utf8 } from "../../../lib/base/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { CacheChange, Cacher, ObjectStore } from "../storage/index.ts";
 
 /** One key for each master that answers on an address of its own, as Kubernetes has it. */
 const MASTERS = "/registry/masterleases/";

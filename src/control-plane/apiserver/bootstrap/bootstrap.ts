@@ -1,14 +1,14 @@
-import { type KubeObject, parseApiVersion, parseJson, StatusError, secondsText } from "../../../kube/meta/index.js";
-import { ownersAfterUpdate } from "../../../kube/patch/index.js";
-import { applyDefaults, toNormalForm } from "../../../kube/schema/index.js";
-import { SYSTEM_MASTERS_GROUP, userOf } from "../chain/index.js";
-import { keyOf, type NewObject, type Target, type Writer } from "../registry/index.js";
-import type { ServedVersion } from "../resources/index.js";
-import { apiAddressIn } from "../services/index.js";
-import { CREATED_TOGETHER_MAX } from "../storage/index.js";
-import type { Api } from "../verbs/index.js";
-import type { Advertised } from "./api-addresses.js";
-import { BOOTSTRAP_OBJECTS } from "./objects.js";
+import { type KubeObject, parseApiVersion, parseJson, StatusError, secondsText } from "../../../kube/meta/index.ts";
+import { ownersAfterUpdate } from "../../../kube/patch/index.ts";
+import { applyDefaults, toNormalForm } from "../../../kube/schema/index.ts";
+import { SYSTEM_MASTERS_GROUP, userOf } from "../chain/index.ts";
+import { keyOf, type NewObject, type Target, type Writer } from "../registry/index.ts";
+import type { ServedVersion } from "../resources/index.ts";
+import { apiAddressIn } from "../services/index.ts";
+import { CREATED_TOGETHER_MAX } from "../storage/index.ts";
+import type { Api } from "../verbs/index.ts";
+import type { Advertised } from "./api-addresses.ts";
+import { BOOTSTRAP_OBJECTS } from "./objects.ts";
 
 /** Names that Kubernetes gives the makers of these objects. */
 export const MANAGER = "kube-apiserver";

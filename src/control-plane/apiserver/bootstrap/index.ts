@@ -1,3 +1,3 @@
-export { type Advertised, ApiAddresses } from "./api-addresses.js";
-export { type BootstrapFacts, bootstrap, builtInApiServices, roleOfNodes, SERVICE_RANGES } from "./bootstrap.js";
-export { ObjectKeeper } from "./keeper.js";
+export { type Advertised, ApiAddresses } from "./api-addresses.ts";
+export { type BootstrapFacts, bootstrap, builtInApiServices, roleOfNodes, SERVICE_RANGES } from "./bootstrap.ts";
+export { ObjectKeeper } from "./keeper.ts";

@@ -1,10 +1,10 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import { keyOf, type Target } from "../registry/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { CacheChange } from "../storage/index.js";
-import type { Api } from "../verbs/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import { keyOf, type Target } from "../registry/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { CacheChange } from "../storage/index.ts";
+import type { Api } from "../verbs/index.ts";
 import {
   type BootstrapFacts,
   createMissing,
@@ -15,9 +15,9 @@ import {
   rightsObjects,
   targetOf,
   withDefaults,
-} from "./bootstrap.js";
-import { revisionOf } from "./revision.js";
-import { reconcile } from "./rights.js";
+} from "./bootstrap.ts";
+import { revisionOf } from "./revision.ts";
+import { reconcile } from "./rights.ts";
 
 /** Kubernetes looks every ten seconds or every minute; here a change is the reason to look, so that a cluster at rest does nothing. */
 const SETTLE_MS = 1_000;

@@ -1,4 +1,4 @@
-import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
 
 const AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
 /** Fairness needs these as they are; their values are no matter of taste. */

@@ -1,5 +1,5 @@
-import type { ClusterRole, ClusterRoleBinding, PolicyRule, Subject } from "../../../kube/api/index.js";
-import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import type { ClusterRole, ClusterRoleBinding, PolicyRule, Subject } from "../../../kube/api/index.ts";
+import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
 
 /** "false" on a role or binding: an administrator keeps it as it is. */
 const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";

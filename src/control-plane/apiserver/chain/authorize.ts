@@ -1,8 +1,8 @@
-import { failure, type StatusError } from "../../../kube/meta/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { User } from "../resources/index.js";
-import type { Attributes, Authorizer, Decision, RequestInfo } from "./types.js";
-import { SYSTEM_MASTERS_GROUP } from "./users.js";
+import { failure, type StatusError } from "../../../kube/meta/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { User } from "../resources/index.ts";
+import type { Attributes, Authorizer, Decision, RequestInfo } from "./types.ts";
+import { SYSTEM_MASTERS_GROUP } from "./users.ts";
 
 const ALWAYS_ALLOWED = new Set(["/healthz", "/livez", "/readyz"]);
 const NO_RULES = { resourceRules: [], nonResourceRules: [], incomplete: false, evaluationError: "" };

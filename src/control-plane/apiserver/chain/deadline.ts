@@ -1,9 +1,9 @@
-import { badRequest, parseDuration } from "../../../kube/meta/index.js";
-import { Slots } from "../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { isLongRunning } from "./long-running.js";
-import { requestTimeoutError } from "./request-context.js";
-import type { ApiResponse, RequestInfo, RequestWork } from "./types.js";
+import { badRequest, parseDuration } from "../../../kube/meta/index.ts";
+import { Slots } from "../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { isLongRunning } from "./long-running.ts";
+import { requestTimeoutError } from "./request-context.ts";
+import type { ApiResponse, RequestInfo, RequestWork } from "./types.ts";
 
 /** Kubernetes --request-timeout. */
 export const REQUEST_MS_MAX = 60_000;

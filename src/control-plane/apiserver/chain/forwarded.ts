@@ -1,4 +1,4 @@
-import type { ApiRequest } from "./types.js";
+import type { ApiRequest } from "./types.ts";
 
 /** Prefix of the subprotocol that carries a browser's token. Source: Kubernetes' websocket protocol authenticator. */
 export const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";

@@ -1,4 +1,4 @@
-import type { ApiRequest } from "./types.js";
+import type { ApiRequest } from "./types.ts";
 
 /**
  * The values of a header, one for each of its lines. `request.header` joins them, and a value may hold a comma: the group "dev, system:masters"

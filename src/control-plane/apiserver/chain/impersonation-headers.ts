@@ -1,6 +1,6 @@
-import { badRequest } from "../../../kube/meta/index.js";
-import { headerLines, keyInHeader } from "./header-lines.js";
-import type { ApiRequest } from "./types.js";
+import { badRequest } from "../../../kube/meta/index.ts";
+import { headerLines, keyInHeader } from "./header-lines.ts";
+import type { ApiRequest } from "./types.ts";
 
 const USER = "impersonate-user";
 const GROUP = "impersonate-group";

@@ -1,9 +1,9 @@
-import { dnsLabelErrors, dnsSubdomainErrors, type StatusError } from "../../../kube/meta/index.js";
-import type { User } from "../resources/index.js";
-import { attributesOf, decide, refusal } from "./authorize.js";
-import { type Wanted, wantedIdentity } from "./impersonation-headers.js";
-import type { ApiRequest, Attributes, Authorizer, RequestInfo } from "./types.js";
-import { ANONYMOUS, AUTHENTICATED, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED } from "./users.js";
+import { dnsLabelErrors, dnsSubdomainErrors, type StatusError } from "../../../kube/meta/index.ts";
+import type { User } from "../resources/index.ts";
+import { attributesOf, decide, refusal } from "./authorize.ts";
+import { type Wanted, wantedIdentity } from "./impersonation-headers.ts";
+import type { ApiRequest, Attributes, Authorizer, RequestInfo } from "./types.ts";
+import { ANONYMOUS, AUTHENTICATED, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED } from "./users.ts";
 
 // The ways to impersonate, as in Kubernetes 1.36. Four are constrained: they need a permission for the identity (`impersonate:MODE`) and one for the
 // action (`impersonate-on:MODE:VERB`). The last one, `impersonate`, is for every action.

@@ -1,17 +1,17 @@
-export { attributesOf, decide, healthPaths, isPublicHealthPath, masters, refusal } from "./authorize.js";
-export { Deadlines, parseRequestTimeoutMs } from "./deadline.js";
-export { forwardedFor, removeTokenProtocol, TOKEN_PROTOCOL } from "./forwarded.js";
-export { headerLines, keyInHeader } from "./header-lines.js";
-export { accountOf, impersonate } from "./impersonation.js";
-export { isImpersonating } from "./impersonation-headers.js";
-export { endAt, endWhen } from "./lifetime.js";
-export { isLongRunning } from "./long-running.js";
-export { RequestContext } from "./request-context.js";
-export { isTrue, pathSegments, requestInfo } from "./request-info.js";
-export { bytesResponse, errorResponse, JSON_TYPE, jsonText, NO_PAGE, statusResponse, textResponse, wantsPretty } from "./responses.js";
-export { systemRequest } from "./system.js";
-export { Terminated } from "./terminated.js";
-export { tunnel } from "./tunnel.js";
+export { attributesOf, decide, healthPaths, isPublicHealthPath, masters, refusal } from "./authorize.ts";
+export { Deadlines, parseRequestTimeoutMs } from "./deadline.ts";
+export { forwardedFor, removeTokenProtocol, TOKEN_PROTOCOL } from "./forwarded.ts";
+export { headerLines, keyInHeader } from "./header-lines.ts";
+export { accountOf, impersonate } from "./impersonation.ts";
+export { isImpersonating } from "./impersonation-headers.ts";
+export { endAt, endWhen } from "./lifetime.ts";
+export { isLongRunning } from "./long-running.ts";
+export { RequestContext } from "./request-context.ts";
+export { isTrue, pathSegments, requestInfo } from "./request-info.ts";
+export { bytesResponse, errorResponse, JSON_TYPE, jsonText, NO_PAGE, statusResponse, textResponse, wantsPretty } from "./responses.ts";
+export { systemRequest } from "./system.ts";
+export { Terminated } from "./terminated.ts";
+export { tunnel } from "./tunnel.ts";
 export type {
   ApiRequest,
   ApiResponse,
@@ -33,6 +33,6 @@ export type {
   Rules,
   StreamHandlers,
   Upgrade,
-} from "./types.js";
-export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED, userOf } from "./users.js";
-export { discardStream, EndingSink, requestWith, whenEnded } from "./wrapped.js";
+} from "./types.ts";
+export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, SYSTEM_MASTERS_GROUP, UNAUTHENTICATED, userOf } from "./users.ts";
+export { discardStream, EndingSink, requestWith, whenEnded } from "./wrapped.ts";

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { ApiResponse, ByteSink, CloseTrigger, StreamHandlers } from "./types.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import type { ApiResponse, ByteSink, CloseTrigger, StreamHandlers } from "./types.ts";
 
 /** Longest delay of one timer. Ours: Node's timers are limited to 24 days, and the wall clock may be changed meanwhile. */
 const WAIT_MS_MAX = 3_600_000;

@@ -1,4 +1,4 @@
-import type { RequestInfo } from "./types.js";
+import type { RequestInfo } from "./types.ts";
 
 /** Subresources whose requests last as long as their clients like. */
 export const LONG_RUNNING: ReadonlySet<string> = new Set(["attach", "exec", "log", "portforward", "proxy"]);

@@ -1,7 +1,7 @@
-import { type StatusError, timeout } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { Terminated } from "./terminated.js";
-import type { ApiRequest, RequestWork } from "./types.js";
+import { type StatusError, timeout } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { Terminated } from "./terminated.ts";
+import type { ApiRequest, RequestWork } from "./types.ts";
 
 type Client = Pick<ApiRequest, "signal" | "isGone">;
 type MonotonicClock = Pick<Clock, "monotonicMs">;

@@ -1,5 +1,5 @@
-import { lookupTable } from "../../../lib/base/index.js";
-import type { RequestInfo } from "./types.js";
+import { lookupTable } from "../../../lib/base/index.ts";
+import type { RequestInfo } from "./types.ts";
 
 const VERB_OF_METHOD: Readonly<Record<string, string>> = lookupTable({
   POST: "create",

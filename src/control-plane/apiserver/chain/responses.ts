@@ -1,6 +1,6 @@
-import { encodeJson, type Status, type StatusError } from "../../../kube/meta/index.js";
-import { utf8 } from "../../../lib/base/index.js";
-import type { ApiResponse, Headers } from "./types.js";
+import { encodeJson, type Status, type StatusError } from "../../../kube/meta/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { ApiResponse, Headers } from "./types.ts";
 
 export const JSON_TYPE = "application/json";
 

@@ -1,6 +1,6 @@
-import { encodeJson, utf8 } from "../../../lib/base/index.js";
-import type { ApiRequest } from "./types.js";
-import { SYSTEM_MASTERS_GROUP, userOf } from "./users.js";
+import { encodeJson, utf8 } from "../../../lib/base/index.ts";
+import type { ApiRequest } from "./types.ts";
+import { SYSTEM_MASTERS_GROUP, userOf } from "./users.ts";
 
 const SYSTEM = userOf("system:apiserver", [SYSTEM_MASTERS_GROUP]);
 

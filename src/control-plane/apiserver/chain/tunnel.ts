@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
-import type { Bytes } from "../../../lib/base/index.js";
-import { streamed } from "../../../lib/http/index.js";
-import type { ApiResponse, Headers } from "./types.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { streamed } from "../../../lib/http/index.ts";
+import type { ApiResponse, Headers } from "./types.ts";
 
 /** Copies data in both directions between an upgraded client connection and its target. */
 export function tunnel(

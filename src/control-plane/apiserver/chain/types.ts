@@ -1,8 +1,8 @@
-import type { Json, KubeObject, StatusError } from "../../../kube/meta/index.js";
-import type { BytesResponse, ByteSink as HttpSink, IncomingRequest, StreamResponse } from "../../../lib/http/types.js";
-import type { User } from "../resources/index.js";
+import type { Json, KubeObject, StatusError } from "../../../kube/meta/index.ts";
+import type { BytesResponse, ByteSink as HttpSink, IncomingRequest, StreamResponse } from "../../../lib/http/types.ts";
+import type { User } from "../resources/index.ts";
 
-export type { ClientCertificateInfo as ClientCertificate, Headers, RawRequest, StreamHandlers, Upgrade } from "../../../lib/http/types.js";
+export type { ClientCertificateInfo as ClientCertificate, Headers, RawRequest, StreamHandlers, Upgrade } from "../../../lib/http/types.ts";
 
 /** A request in the form that all transports provide: HTTPS, and the loopback of in-process clients. */
 export interface ApiRequest extends IncomingRequest {

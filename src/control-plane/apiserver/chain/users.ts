@@ -1,6 +1,6 @@
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { User } from "../resources/index.js";
-import type { ApiRequest, Authenticated, Authenticator } from "./types.js";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { User } from "../resources/index.ts";
+import type { ApiRequest, Authenticated, Authenticator } from "./types.ts";
 
 export const SYSTEM_MASTERS_GROUP = "system:masters";
 export const AUTHENTICATED = "system:authenticated";

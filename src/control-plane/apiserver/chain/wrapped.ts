@@ -1,4 +1,4 @@
-import type { ApiRequest, ApiResponse, ByteSink } from "./types.js";
+import type { ApiRequest, ApiResponse, ByteSink } from "./types.ts";
 
 type Members = { readonly [K in keyof ApiRequest]?: ApiRequest[K] | undefined };
 /** The request with other members. Transports have their own classes of requests, so it is not copied. */

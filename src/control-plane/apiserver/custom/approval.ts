@@ -1,4 +1,4 @@
-import { isObject, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import { isObject, type Json, type KubeObject } from "../../../kube/meta/index.ts";
 
 export const APPROVAL = "api-approved.kubernetes.io";
 export type Approval = "missing" | "invalid" | "approved" | "bypassed";

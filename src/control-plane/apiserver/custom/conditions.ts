@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
-import { aggregate, equalJson, invalid, type JsonObject, type KubeObject, textOf } from "../../../kube/meta/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { type Approval, approvalOf, isProtected } from "./approval.js";
-import { structuralErrors, unreadable } from "./checks/structural.js";
-import { child, conditionOf, flag, objects, specOf, statusOf, text, texts } from "./read.js";
+import { aggregate, equalJson, invalid, type JsonObject, type KubeObject, textOf } from "../../../kube/meta/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { type Approval, approvalOf, isProtected } from "./approval.ts";
+import { structuralErrors, unreadable } from "./checks/structural.ts";
+import { child, conditionOf, flag, objects, specOf, statusOf, text, texts } from "./read.ts";
 
 /** Names that the other definitions of a group have. */
 interface TakenNames {

@@ -1,10 +1,10 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { ResourceRow, Strategy } from "../resources/index.js";
-import { definitionErrors, definitionStatusErrors, definitionUpdateErrors, schemasOf } from "./checks/definition.js";
-import { someSchema } from "./checks/props.js";
-import { CLEANUP, PENDING, withCondition } from "./conditions.js";
-import { flag, specOf, statusOf, text, texts, versionsOf } from "./read.js";
-import { isKnownFormat } from "./values/formats.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { ResourceRow, Strategy } from "../resources/index.ts";
+import { definitionErrors, definitionStatusErrors, definitionUpdateErrors, schemasOf } from "./checks/definition.ts";
+import { someSchema } from "./checks/props.ts";
+import { CLEANUP, PENDING, withCondition } from "./conditions.ts";
+import { flag, specOf, statusOf, text, texts, versionsOf } from "./read.ts";
+import { isKnownFormat } from "./values/formats.ts";
 
 /** The row of definitions themselves, with what only this room knows of them. */
 export function definitionRow(row: ResourceRow): ResourceRow {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { structuralOf } from "../../../kube/schema/index.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { structuralOf } from "../../../kube/schema/index.ts";
 import {
   type AskConverter,
   type CustomColumn,
@@ -8,8 +8,8 @@ import {
   compareVersions,
   type DefinedVersion,
   type ScalePaths,
-} from "../resources/index.js";
-import { child, flag, isTrue, objects, specOf, statusOf, text, texts, versionsOf } from "./read.js";
+} from "../resources/index.ts";
+import { child, flag, isTrue, objects, specOf, statusOf, text, texts, versionsOf } from "./read.ts";
 
 /** Kinds without columns of their own show their age. */
 const AGE: CustomColumn = { name: "Age", type: "date", format: "", description: "", priority: 0, jsonPath: ".metadata.creationTimestamp" };

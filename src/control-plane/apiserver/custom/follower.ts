@@ -6,12 +6,12 @@ import {
   type KubeObject,
   StatusError,
   secondsText,
-} from "../../../kube/meta/index.js";
-import { ownersAfterUpdate } from "../../../kube/patch/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { deleteObject, getStorageCodec, type Registry, type Target, type Writer } from "../registry/index.js";
-import { type CustomRules, customRow, type ResourceRow, type ResourceTable, Retirement, type ServedVersion } from "../resources/index.js";
-import type { CachedObject, Cacher } from "../storage/index.js";
+} from "../../../kube/meta/index.ts";
+import { ownersAfterUpdate } from "../../../kube/patch/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { deleteObject, getStorageCodec, type Registry, type Target, type Writer } from "../registry/index.ts";
+import { type CustomRules, customRow, type ResourceRow, type ResourceTable, Retirement, type ServedVersion } from "../resources/index.ts";
+import type { CachedObject, Cacher } from "../storage/index.ts";
 import {
   acceptedNames,
   CLEANUP,
@@ -22,11 +22,11 @@ import {
   settledStatus,
   takenNames,
   withCondition,
-} from "./conditions.js";
-import type { ConverterOf } from "./conversion/converter.js";
-import { servedDefinition } from "./definition.js";
-import { REMAINING_POLL_MS, REMAINING_TELL_MS, RETRY_MS, SWEEP_MS } from "./limits.js";
-import { child, flag, isTrue, specOf, statusOf, text, versionsOf } from "./read.js";
+} from "./conditions.ts";
+import type { ConverterOf } from "./conversion/converter.ts";
+import { servedDefinition } from "./definition.ts";
+import { REMAINING_POLL_MS, REMAINING_TELL_MS, RETRY_MS, SWEEP_MS } from "./limits.ts";
+import { child, flag, isTrue, specOf, statusOf, text, versionsOf } from "./read.ts";
 
 export const CRD_RESOURCE = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" } as const satisfies GroupResource;
 const SYSTEM = { name: "system:apiserver", uid: "", groups: ["system:masters"], extra: new Map() } as const;

@@ -1,5 +1,5 @@
-export { webhookConverters } from "./conversion/converter.js";
-export { definitionRow } from "./definition-row.js";
-export { CRD_RESOURCE, CrdTracker } from "./follower.js";
-export { customRules } from "./rules.js";
-export { createTerminatingCrdPlugin } from "./terminating.js";
+export { webhookConverters } from "./conversion/converter.ts";
+export { definitionRow } from "./definition-row.ts";
+export { CRD_RESOURCE, CrdTracker } from "./follower.ts";
+export { customRules } from "./rules.ts";
+export { createTerminatingCrdPlugin } from "./terminating.ts";

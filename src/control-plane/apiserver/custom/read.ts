@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
 
 /** Parts of a definition as it is stored: in its normal form, so types are what they should be where something is there. */
 export const child = (o: JsonObject | undefined, field: string): JsonObject | undefined => {

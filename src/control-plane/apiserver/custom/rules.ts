@@ -6,16 +6,16 @@ import {
   type Json,
   type KubeObject,
   qualifiedNameErrors,
-} from "../../../kube/meta/index.js";
-import type { Structural } from "../../../kube/schema/index.js";
-import type { CustomRules, KindOfVersion, ScalePaths } from "../resources/index.js";
-import { dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../validation/index.js";
-import { hasRules, ruleViolations } from "./expressions/evaluate.js";
-import { Correlated } from "./values/correlation.js";
-import { embeddedErrors } from "./values/embedded.js";
-import { listErrors } from "./values/lists.js";
-import { fieldErrors } from "./values/result.js";
-import { validateValue } from "./values/validator.js";
+} from "../../../kube/meta/index.ts";
+import type { Structural } from "../../../kube/schema/index.ts";
+import type { CustomRules, KindOfVersion, ScalePaths } from "../resources/index.ts";
+import { dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../validation/index.ts";
+import { hasRules, ruleViolations } from "./expressions/evaluate.ts";
+import { Correlated } from "./values/correlation.ts";
+import { embeddedErrors } from "./values/embedded.ts";
+import { listErrors } from "./values/lists.ts";
+import { fieldErrors } from "./values/result.ts";
+import { validateValue } from "./values/validator.ts";
 
 type Errors = readonly FieldError[];
 /** What was there before: none for a new object. */

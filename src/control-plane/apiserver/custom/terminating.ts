@@ -1,6 +1,6 @@
-import { forbidden, notFound } from "../../../kube/meta/index.js";
-import type { AdmissionPlugin } from "../admission/index.js";
-import { CRD_RESOURCE, type CrdTracker } from "./follower.js";
+import { forbidden, notFound } from "../../../kube/meta/index.ts";
+import type { AdmissionPlugin } from "../admission/index.ts";
+import { CRD_RESOURCE, type CrdTracker } from "./follower.ts";
 
 /** An admission plugin that rejects new custom resources while their CRD is terminating or deleted, because nothing would clean them up. */
 export const createTerminatingCrdPlugin = (crds: CrdTracker): AdmissionPlugin => ({

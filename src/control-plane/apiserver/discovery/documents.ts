@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { apiVersionOf } from "../../../kube/meta/index.js";
-import { compareVersions, type ResourceRow, type Subresource } from "../resources/index.js";
+import { apiVersionOf } from "../../../kube/meta/index.ts";
+import { compareVersions, type ResourceRow, type Subresource } from "../resources/index.ts";
 
 const isCustom = ([, of]: readonly [string, readonly ResourceRow[]]): boolean => of.every((r) => r.custom !== undefined);
 /** Built-in groups in the order of their rows, which is their priority, followed by groups of custom kinds by name. */

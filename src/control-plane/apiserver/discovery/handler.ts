@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { failure, serverNotFound } from "../../../kube/meta/index.js";
-import { utf8 } from "../../../lib/base/index.js";
-import { type ApiRequest, type ApiResponse, JSON_TYPE, jsonText, pathSegments, type RequestInfo, wantsPretty } from "../chain/index.js";
-import type { ResourceTable } from "../resources/index.js";
+import { failure, serverNotFound } from "../../../kube/meta/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
+import { type ApiRequest, type ApiResponse, JSON_TYPE, jsonText, pathSegments, type RequestInfo, wantsPretty } from "../chain/index.ts";
+import type { ResourceTable } from "../resources/index.ts";
 import {
   aggregated,
   coreVersions,
@@ -12,7 +12,7 @@ import {
   type RemoteGroup,
   remoteGroupDocument,
   resourceList,
-} from "./documents.js";
+} from "./documents.ts";
 
 type Wanted = { readonly as: "aggregated"; readonly version: "v2" | "v2beta1" } | { readonly as: "legacy" };
 

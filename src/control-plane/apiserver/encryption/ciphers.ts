@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
 
 /** Encrypts values with one key, in Kubernetes' formats. `at`: the value's key in the store. `decrypt` throws for what it cannot read. */
 export interface Cipher {

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject, parseDuration } from "../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../kube/schema/index.js";
-import { CALL_MS } from "./limits.js";
+import { isObject, type Json, type JsonObject, parseDuration } from "../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../kube/schema/index.ts";
+import { CALL_MS } from "./limits.ts";
 
 export interface NamedKey {
   readonly name: string;

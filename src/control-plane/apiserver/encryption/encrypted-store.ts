@@ -1,10 +1,10 @@
-import { utf8Text } from "../../../lib/base/index.js";
-import type { Clock, Log, Soon } from "../../../lib/host/index.js";
-import type { KeyValue, OpResult, RequestOp, WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../../store/etcd/api/index.js";
-import { encryptedBy, type StoreCalls, type StoredKeyValue } from "../storage/index.js";
-import type { Encryption } from "./encryption.js";
-import { KeysAway, WAITS } from "./errors.js";
-import { AWAY_MS, AWAY_TOLD_MS, DECRYPT_AGAIN_MS, UNREADABLE_TOLD_MAX } from "./limits.js";
+import { utf8Text } from "../../../lib/base/index.ts";
+import type { Clock, Log, Soon } from "../../../lib/host/index.ts";
+import type { KeyValue, OpResult, RequestOp, WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../../store/etcd/api/index.ts";
+import { encryptedBy, type StoreCalls, type StoredKeyValue } from "../storage/index.ts";
+import type { Encryption } from "./encryption.ts";
+import { KeysAway, WAITS } from "./errors.ts";
+import { AWAY_MS, AWAY_TOLD_MS, DECRYPT_AGAIN_MS, UNREADABLE_TOLD_MAX } from "./limits.ts";
 
 interface StoreParts {
   readonly etcd: StoreCalls;

@@ -1,11 +1,11 @@
-import type { Bytes, Family } from "../../../lib/base/index.js";
-import type { Clock, Log, Soon } from "../../../lib/host/index.js";
-import type { Rule } from "./config.js";
-import { KeysAway } from "./errors.js";
-import { Keyring } from "./keyring.js";
-import { OLD_KEYS_MS } from "./limits.js";
-import { EncryptionMetrics } from "./metrics.js";
-import type { Plain } from "./providers.js";
+import type { Bytes, Family } from "../../../lib/base/index.ts";
+import type { Clock, Log, Soon } from "../../../lib/host/index.ts";
+import type { Rule } from "./config.ts";
+import { KeysAway } from "./errors.ts";
+import { Keyring } from "./keyring.ts";
+import { OLD_KEYS_MS } from "./limits.ts";
+import { EncryptionMetrics } from "./metrics.ts";
+import type { Plain } from "./providers.ts";
 
 interface EncryptionParts {
   readonly rules: readonly Rule[];

@@ -1,12 +1,12 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { internalError } from "../../../kube/meta/index.js";
-import { type Bytes, NO_BYTES } from "../../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log, type Soon } from "../../../lib/host/index.js";
-import { EncryptedObject, type StatusResponse } from "../../../lib/wire/gen/kms-kms.js";
-import { Reader } from "../../../lib/wire/index.js";
-import { aesGcm, bufferOf, type Cipher } from "./ciphers.js";
-import { KeysAway } from "./errors.js";
-import { KmsPlugin, type KmsProvider } from "./kms-plugin.js";
+import { internalError } from "../../../kube/meta/index.ts";
+import { type Bytes, NO_BYTES } from "../../../lib/base/index.ts";
+import { type Clock, DelayedTask, type Log, type Soon } from "../../../lib/host/index.ts";
+import { EncryptedObject, type StatusResponse } from "../../../lib/wire/gen/kms-kms.ts";
+import { Reader } from "../../../lib/wire/index.ts";
+import { aesGcm, bufferOf, type Cipher } from "./ciphers.ts";
+import { KeysAway } from "./errors.ts";
+import { KmsPlugin, type KmsProvider } from "./kms-plugin.ts";
 import {
   ANNOTATIONS_BYTES_MAX,
   DATA_KEYS_MAX,
@@ -17,9 +17,9 @@ import {
   PROBE_MS,
   UNHEALTHY_FOR_MS,
   WRITE_KEY_MS_MAX,
-} from "./limits.js";
-import { type EncryptionMetrics, hashOf } from "./metrics.js";
-import type { KeyedCipher, Plain } from "./providers.js";
+} from "./limits.ts";
+import { type EncryptionMetrics, hashOf } from "./metrics.ts";
+import type { KeyedCipher, Plain } from "./providers.ts";
 
 const SEED_BYTES = 32;
 /** Random bytes before each value, from which its own key is derived. */

@@ -1,4 +1,4 @@
-import { internalError, StatusError } from "../../../kube/meta/index.js";
+import { internalError, StatusError } from "../../../kube/meta/index.ts";
 
 /** A plugin cannot be reached, so the value may be readable later. Clients get it as Kubernetes' apiservers answer: an internal error. */
 export class KeysAway extends StatusError {

@@ -1,5 +1,5 @@
-export { EncryptionConfigError, parseEncryption, type Rule } from "./config.js";
-export { encryptedStore } from "./encrypted-store.js";
-export { Encryption } from "./encryption.js";
-export { KeysAway, WAITS } from "./errors.js";
-export { hashOf } from "./metrics.js";
+export { EncryptionConfigError, parseEncryption, type Rule } from "./config.ts";
+export { encryptedStore } from "./encrypted-store.ts";
+export { Encryption } from "./encryption.ts";
+export { KeysAway, WAITS } from "./errors.ts";
+export { hashOf } from "./metrics.ts";

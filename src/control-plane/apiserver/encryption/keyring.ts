@@ -1,11 +1,11 @@
-import { type Bytes, utf8Text } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { aesCbc, aesGcm, type Cipher, secretbox } from "./ciphers.js";
-import { nameOf, type Provider, type Rule } from "./config.js";
-import { Envelope } from "./envelope.js";
-import type { EncryptionMetrics } from "./metrics.js";
-import { AS_IT_IS, local, Providers, type Way } from "./providers.js";
-import { resourceAt, ruleFor } from "./resources.js";
+import { type Bytes, utf8Text } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { aesCbc, aesGcm, type Cipher, secretbox } from "./ciphers.ts";
+import { nameOf, type Provider, type Rule } from "./config.ts";
+import { Envelope } from "./envelope.ts";
+import type { EncryptionMetrics } from "./metrics.ts";
+import { AS_IT_IS, local, Providers, type Way } from "./providers.ts";
+import { resourceAt, ruleFor } from "./resources.ts";
 
 interface KeyringParts {
   readonly clock: Clock;

@@ -1,18 +1,18 @@
 import { randomUUID } from "node:crypto";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { shortSocketPath } from "../../../lib/http/index.js";
-import { type ServiceError, SocketCalls, STATUS } from "../../../lib/wire/calls/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { shortSocketPath } from "../../../lib/http/index.ts";
+import { type ServiceError, SocketCalls, STATUS } from "../../../lib/wire/calls/index.ts";
 import {
   type Annotation,
   type EncryptResponse,
   KeyManagementServiceService as SERVICE,
   type StatusResponse,
-} from "../../../lib/wire/gen/kms-kms.js";
-import type { Provider } from "./config.js";
-import { KeysAway } from "./errors.js";
-import { ANSWER_BYTES_MAX } from "./limits.js";
-import type { EncryptionMetrics } from "./metrics.js";
+} from "../../../lib/wire/gen/kms-kms.ts";
+import type { Provider } from "./config.ts";
+import { KeysAway } from "./errors.ts";
+import { ANSWER_BYTES_MAX } from "./limits.ts";
+import type { EncryptionMetrics } from "./metrics.ts";
 
 /** An answer of the plugin that is an error. */
 class CallFailed extends Error {

@@ -9,9 +9,9 @@ import {
   HistogramVec,
   histograms,
   type Labels,
-} from "../../../lib/base/index.js";
-import { statusName } from "../../../lib/wire/calls/index.js";
-import { SERIES_MAX } from "./limits.js";
+} from "../../../lib/base/index.ts";
+import { statusName } from "../../../lib/wire/calls/index.ts";
+import { SERIES_MAX } from "./limits.ts";
 
 export type Direction = "from_storage" | "to_storage";
 export const NOT_GRPC = "unknown-non-grpc";

@@ -1,8 +1,8 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { Clock, Soon } from "../../../lib/host/index.js";
-import { bufferOf, type Cipher } from "./ciphers.js";
-import { KeysAway, Unreadable } from "./errors.js";
-import { type Direction, type EncryptionMetrics, NOT_GRPC } from "./metrics.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { Clock, Soon } from "../../../lib/host/index.ts";
+import { bufferOf, type Cipher } from "./ciphers.ts";
+import { KeysAway, Unreadable } from "./errors.ts";
+import { type Direction, type EncryptionMetrics, NOT_GRPC } from "./metrics.ts";
 
 /** A value as it was before it was encrypted. */
 export interface Plain {

@@ -1,5 +1,5 @@
-import { builtinRows } from "../resources/index.js";
-import { type GroupResource, nameOf } from "./config.js";
+import { builtinRows } from "../resources/index.ts";
+import { type GroupResource, nameOf } from "./config.ts";
 
 const ROOT = "/registry/";
 const BY_PREFIX: ReadonlyMap<string, GroupResource> = new Map(

@@ -1,10 +1,10 @@
-import { COMPETING_WRITER } from "../../../faults/table/index.js";
-import { type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
-import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
-import { decodeAndConvert, getStorageCodec, keyOf, prefixOf } from "../registry/index.js";
-import { type Api, type Exchange, targetOf } from "../verbs/index.js";
-import { isPersisted, resourceTypeOf } from "./subjects.js";
+import { COMPETING_WRITER } from "../../../faults/table/index.ts";
+import { type KubeObject, parseApiVersion } from "../../../kube/meta/index.ts";
+import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import { EtcdError, putRequest } from "../../../store/etcd/api/index.ts";
+import { decodeAndConvert, getStorageCodec, keyOf, prefixOf } from "../registry/index.ts";
+import { type Api, type Exchange, targetOf } from "../verbs/index.ts";
+import { isPersisted, resourceTypeOf } from "./subjects.ts";
 
 // Injects a concurrent write: a simulated competing writer changes an object just before the client under test does. This provokes
 // conflicts, and reveals clients that overwrite the changes of others. An `Exchange` is the client's request, which has been authorized

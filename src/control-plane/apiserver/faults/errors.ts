@@ -1,4 +1,4 @@
-import { StatusError } from "../../../kube/meta/index.js";
+import { StatusError } from "../../../kube/meta/index.ts";
 
 const HTTP_TOO_MANY_REQUESTS = 429;
 const HTTP_SERVER_ERROR = 500;

@@ -1,2 +1,2 @@
-export { FaultInterceptor } from "./interceptor.js";
-export { mapKeyPrefixesToResources, resolveResourceName } from "./subjects.js";
+export { FaultInterceptor } from "./interceptor.ts";
+export { mapKeyPrefixesToResources, resolveResourceName } from "./subjects.ts";

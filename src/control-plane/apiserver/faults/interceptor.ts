@@ -1,10 +1,10 @@
-import type { Injector } from "../../../faults/injector/index.js";
-import { CHECK_INSTANCE, isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.js";
-import { failure } from "../../../kube/meta/index.js";
-import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo } from "../chain/index.js";
-import type { Exchange, Interceptor } from "../verbs/index.js";
-import { isTransientError, isTransientStatus } from "./errors.js";
-import { injectDiscoveryFaults, injectReadFaults, serveGet, serveList } from "./reads.js";
+import type { Injector } from "../../../faults/injector/index.ts";
+import { CHECK_INSTANCE, isDiscoveryPath, type RequestAttributes } from "../../../faults/table/index.ts";
+import { failure } from "../../../kube/meta/index.ts";
+import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo } from "../chain/index.ts";
+import type { Exchange, Interceptor } from "../verbs/index.ts";
+import { isTransientError, isTransientStatus } from "./errors.ts";
+import { injectDiscoveryFaults, injectReadFaults, serveGet, serveList } from "./reads.ts";
 import {
   describeRequiredRule,
   isFromCluster,
@@ -13,9 +13,9 @@ import {
   type Serve,
   toRequestAttributes,
   toWatchSubject,
-} from "./subjects.js";
-import { FaultInjectingSink, tooOldMessage } from "./watch.js";
-import { serveWrite } from "./writes.js";
+} from "./subjects.ts";
+import { FaultInjectingSink, tooOldMessage } from "./watch.ts";
+import { serveWrite } from "./writes.ts";
 
 /**
  * Connects the Kubernetes API server to the fault injector, to test how controllers cope with failures. The injector holds the faults

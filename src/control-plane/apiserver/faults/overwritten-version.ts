@@ -1,10 +1,10 @@
-import { equalJson, type Json } from "../../../kube/meta/index.js";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import { type KeyValue, rangeRequest } from "../../../store/etcd/api/index.js";
-import { getStorageCodec } from "../registry/index.js";
-import type { StoredWrite } from "../storage/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { resourceTypeOf } from "./subjects.js";
+import { equalJson, type Json } from "../../../kube/meta/index.ts";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
+import { type KeyValue, rangeRequest } from "../../../store/etcd/api/index.ts";
+import { getStorageCodec } from "../registry/index.ts";
+import type { StoredWrite } from "../storage/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { resourceTypeOf } from "./subjects.ts";
 
 /** At most this many versions are read to find the revision at which the content first appeared. */
 const VERSIONS_MAX = 16;

@@ -1,12 +1,12 @@
-import { type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
-import { isDiscoveryPath, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
-import { expired, failure, internalError, StatusError } from "../../../kube/meta/index.js";
-import type { ApiResponse, RequestInfo } from "../chain/index.js";
-import { prefixOf } from "../registry/index.js";
-import { RevisionCompacted } from "../storage/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { isTransientError } from "./errors.js";
-import { objectNameFromKey, resourceTypeOf, type Serve, toScope } from "./subjects.js";
+import { type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.ts";
+import { isDiscoveryPath, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.ts";
+import { expired, failure, internalError, StatusError } from "../../../kube/meta/index.ts";
+import type { ApiResponse, RequestInfo } from "../chain/index.ts";
+import { prefixOf } from "../registry/index.ts";
+import { RevisionCompacted } from "../storage/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { isTransientError } from "./errors.ts";
+import { objectNameFromKey, resourceTypeOf, type Serve, toScope } from "./subjects.ts";
 
 // Injects faults into gets, lists and discovery requests, to test how clients cope, and records the object versions that each client
 // was shown. `injector.take(point, attributes)` uses up a matching fault that a test has set for that point of the request, if any.

@@ -1,11 +1,11 @@
-import { AGENT_CHARS_MAX } from "../../../faults/injector/index.js";
-import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
-import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.js";
-import { latin1, nearest, utf8 } from "../../../lib/base/index.js";
-import type { ApiRequest, ApiResponse } from "../chain/index.js";
-import { prefixOf } from "../registry/index.js";
-import type { ResourceRow, ResourceTable } from "../resources/index.js";
-import type { Exchange } from "../verbs/index.js";
+import { AGENT_CHARS_MAX } from "../../../faults/injector/index.ts";
+import { type RequestAttributes, type Scope, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.ts";
+import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.ts";
+import { latin1, nearest, utf8 } from "../../../lib/base/index.ts";
+import type { ApiRequest, ApiResponse } from "../chain/index.ts";
+import { prefixOf } from "../registry/index.ts";
+import type { ResourceRow, ResourceTable } from "../resources/index.ts";
+import type { Exchange } from "../verbs/index.ts";
 
 // Describes API requests for the fault injector, which tests a client by failing or delaying its requests. The injector also handles
 // etcd requests, so it has its own types for both: `RequestAttributes` decide which faults apply to a request, and a `Scope` records

@@ -1,10 +1,10 @@
-import type { Injector, WatchGate } from "../../../faults/injector/index.js";
-import type { ObjectVersion, WatchSubject } from "../../../faults/table/index.js";
-import { expired } from "../../../kube/meta/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { ByteSink } from "../chain/index.js";
-import type { Exchange, InterceptedWatch, InterceptedWatchSink } from "../verbs/index.js";
-import { describeWatchStart, objectNameFromKey, toWatchSubject } from "./subjects.js";
+import type { Injector, WatchGate } from "../../../faults/injector/index.ts";
+import type { ObjectVersion, WatchSubject } from "../../../faults/table/index.ts";
+import { expired } from "../../../kube/meta/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { ByteSink } from "../chain/index.ts";
+import type { Exchange, InterceptedWatch, InterceptedWatchSink } from "../verbs/index.ts";
+import { describeWatchStart, objectNameFromKey, toWatchSubject } from "./subjects.ts";
 
 /** Returns the message with which kube-apiserver rejects a watch whose resourceVersion has been compacted. */
 export const tooOldMessage = ({ after: requestedVersion = 0 }: WatchSubject, revision: number): string =>

@@ -1,15 +1,15 @@
-import { type ActiveFault, digestValue, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.js";
-import { type FaultKind, LEASES, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.js";
-import { encodeJson, internalError, type KubeObject, timeout, tooManyRequests } from "../../../kube/meta/index.js";
-import { omitUndefined, utf8 } from "../../../lib/base/index.js";
-import { type ApiResponse, requestWith } from "../chain/index.js";
-import { getStorageCodec, prefixOf } from "../registry/index.js";
-import type { StoredWrite } from "../storage/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.js";
-import { isTransientError } from "./errors.js";
-import { findOverwrittenVersion } from "./overwritten-version.js";
-import { objectNameFromKey, resourceTypeOf, type Serve } from "./subjects.js";
+import { type ActiveFault, digestValue, type Injector, OBJECTS_PER_EVENT_MAX } from "../../../faults/injector/index.ts";
+import { type FaultKind, LEASES, type ObjectVersion, type RequestAttributes } from "../../../faults/table/index.ts";
+import { encodeJson, internalError, type KubeObject, timeout, tooManyRequests } from "../../../kube/meta/index.ts";
+import { omitUndefined, utf8 } from "../../../lib/base/index.ts";
+import { type ApiResponse, requestWith } from "../chain/index.ts";
+import { getStorageCodec, prefixOf } from "../registry/index.ts";
+import type { StoredWrite } from "../storage/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { includesConcurrentWrite, injectConcurrentWrite, touchObject, touchOwner } from "./concurrent-write.ts";
+import { isTransientError } from "./errors.ts";
+import { findOverwrittenVersion } from "./overwritten-version.ts";
+import { objectNameFromKey, resourceTypeOf, type Serve } from "./subjects.ts";
 
 // Serves a write request of a client under test, and injects faults into it. The `Injector` holds the faults that the test has set, and
 // a journal of the client's requests. An `Exchange` is the request with its context. The steps are:

@@ -1,5 +1,5 @@
-import { allocate } from "./allocation.js";
-import type { Level } from "./level.js";
+import { allocate } from "./allocation.ts";
+import type { Level } from "./level.ts";
 
 /**
  * Gives levels with little to do less, and those with much to do more. A level keeps what it used lately, up to its own part. Source: KEP-1040. Returns the

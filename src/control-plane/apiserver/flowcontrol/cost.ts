@@ -1,6 +1,6 @@
-import type { RequestInfo } from "../chain/index.js";
-import { BYTES_PER_SEAT, LIST_BYTES_MAX, WATCHERS_MS, WATCHERS_PER_SEAT } from "./limits.js";
-import type { Work } from "./queue-set.js";
+import type { RequestInfo } from "../chain/index.ts";
+import { BYTES_PER_SEAT, LIST_BYTES_MAX, WATCHERS_MS, WATCHERS_PER_SEAT } from "./limits.ts";
+import type { Work } from "./queue-set.ts";
 
 const ONE: Work = { seats: 1, finalSeats: 0, lingerMs: 0 };
 const READS: ReadonlySet<string> = new Set(["get", "head", "list", "watch"]);

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
 
 export interface Dangling {
   readonly type: "Dangling";

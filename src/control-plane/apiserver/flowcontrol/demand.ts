@@ -1,4 +1,4 @@
-import { SMOOTHING } from "./limits.js";
+import { SMOOTHING } from "./limits.ts";
 
 /** How many seats a level could use, over time. */
 export class Demand {

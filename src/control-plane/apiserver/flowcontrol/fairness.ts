@@ -1,20 +1,20 @@
-import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.js";
-import { tooManyRequests } from "../../../kube/meta/index.js";
-import type { Family } from "../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { type ApiRequest, isLongRunning, type RequestInfo, Terminated } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { adjustBorrowing } from "./borrowing.js";
-import { type CostFacts, costOf } from "./cost.js";
-import { Counts, type REASONS, SchemaFlows } from "./flow.js";
-import { Level } from "./level.js";
-import { BORROWING_MS, WAIT_MS_MAX } from "./limits.js";
-import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "./mandatory.js";
-import { familiesOf } from "./metrics.js";
-import { widthOf } from "./queue-set.js";
-import { Schemas } from "./schemas.js";
-import type { Asked } from "./ticket.js";
-import { Watchers } from "./watchers.js";
+import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.ts";
+import { tooManyRequests } from "../../../kube/meta/index.ts";
+import type { Family } from "../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { type ApiRequest, isLongRunning, type RequestInfo, Terminated } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { adjustBorrowing } from "./borrowing.ts";
+import { type CostFacts, costOf } from "./cost.ts";
+import { Counts, type REASONS, SchemaFlows } from "./flow.ts";
+import { Level } from "./level.ts";
+import { BORROWING_MS, WAIT_MS_MAX } from "./limits.ts";
+import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "./mandatory.ts";
+import { familiesOf } from "./metrics.ts";
+import { widthOf } from "./queue-set.ts";
+import { Schemas } from "./schemas.ts";
+import type { Asked } from "./ticket.ts";
+import { Watchers } from "./watchers.ts";
 
 /** Ends a request, so that another one can take its seats. */
 export type Leave = () => void;

@@ -1,11 +1,11 @@
-import type { FlowSchema } from "../../../kube/api/index.js";
-import { Histogram } from "../../../lib/base/index.js";
-import type { RequestInfo } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import type { CostFacts } from "./cost.js";
-import { handOf } from "./hand.js";
-import type { Level } from "./level.js";
-import { HANDS_MAX, QUEUE_BUCKETS, SEAT_BUCKETS, WAIT_BUCKETS_SECONDS, WATCHER_BUCKETS } from "./limits.js";
+import type { FlowSchema } from "../../../kube/api/index.ts";
+import { Histogram } from "../../../lib/base/index.ts";
+import type { RequestInfo } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import type { CostFacts } from "./cost.ts";
+import { handOf } from "./hand.ts";
+import type { Level } from "./level.ts";
+import { HANDS_MAX, QUEUE_BUCKETS, SEAT_BUCKETS, WAIT_BUCKETS_SECONDS, WATCHER_BUCKETS } from "./limits.ts";
 
 const NO_HAND: readonly number[] = [];
 

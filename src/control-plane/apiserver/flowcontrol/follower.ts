@@ -1,12 +1,12 @@
-import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.js";
-import { formatTime } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import { type Dangling, danglingOf } from "./dangling.js";
-import type { Fairness } from "./fairness.js";
-import { AGAIN_MS, SETTLE_MS } from "./limits.js";
+import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.ts";
+import { formatTime } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import { type Dangling, danglingOf } from "./dangling.ts";
+import type { Fairness } from "./fairness.ts";
+import { AGAIN_MS, SETTLE_MS } from "./limits.ts";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
 const SCHEMAS = "flowschemas";

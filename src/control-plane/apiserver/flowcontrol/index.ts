@@ -1,5 +1,5 @@
-export { danglingOf } from "./dangling.js";
-export { Fairness } from "./fairness.js";
-export type { SchemaFlows } from "./flow.js";
-export { FlowSchemaStatuses } from "./follower.js";
-export { fairnessPages } from "./pages.js";
+export { danglingOf } from "./dangling.ts";
+export { Fairness } from "./fairness.ts";
+export type { SchemaFlows } from "./flow.ts";
+export { FlowSchemaStatuses } from "./follower.ts";
+export { fairnessPages } from "./pages.ts";

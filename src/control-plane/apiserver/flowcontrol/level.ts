@@ -1,9 +1,9 @@
-import type { PriorityLevelConfiguration } from "../../../kube/api/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { REQUEST_SEATS_MAX, REQUEST_SHARE_MAX, SEATS } from "./limits.js";
-import { QueueSet, type Shape } from "./queue-set.js";
-import { RetryAfter } from "./retry.js";
-import type { Asked } from "./ticket.js";
+import type { PriorityLevelConfiguration } from "../../../kube/api/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { REQUEST_SEATS_MAX, REQUEST_SHARE_MAX, SEATS } from "./limits.ts";
+import { QueueSet, type Shape } from "./queue-set.ts";
+import { RetryAfter } from "./retry.ts";
+import type { Asked } from "./ticket.ts";
 
 const PERCENT = 100;
 const shapeOf = ({ spec }: PriorityLevelConfiguration): Shape => {

@@ -1,4 +1,4 @@
-import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.js";
+import type { FlowSchema, PriorityLevelConfiguration } from "../../../kube/api/index.ts";
 
 const unstored = <K extends string>(kind: K, name: string) => ({
   apiVersion: "flowcontrol.apiserver.k8s.io/v1",

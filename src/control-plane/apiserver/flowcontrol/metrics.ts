@@ -1,6 +1,6 @@
-import { counters, type Family, gauge, type Histogram, histograms, type Labels } from "../../../lib/base/index.js";
-import { type Counts, REASONS } from "./flow.js";
-import type { Level } from "./level.js";
+import { counters, type Family, gauge, type Histogram, histograms, type Labels } from "../../../lib/base/index.ts";
+import { type Counts, REASONS } from "./flow.ts";
+import type { Level } from "./level.ts";
 
 interface Measured {
   readonly levels: readonly Level[];

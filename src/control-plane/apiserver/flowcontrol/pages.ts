@@ -1,9 +1,9 @@
-import { maxOf } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { type ApiResponse, type RequestInfo, textResponse } from "../chain/index.js";
-import type { Fairness } from "./fairness.js";
-import type { Level } from "./level.js";
-import type { Asked } from "./ticket.js";
+import { maxOf } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { type ApiResponse, type RequestInfo, textResponse } from "../chain/index.ts";
+import type { Fairness } from "./fairness.ts";
+import type { Level } from "./level.ts";
+import type { Asked } from "./ticket.ts";
 
 const ROOT = "/debug/api_priority_and_fairness/";
 /** Least width of a column, and the space between two. Source: the tabwriter of Kubernetes' pages. */

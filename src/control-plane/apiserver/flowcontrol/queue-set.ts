@@ -1,7 +1,7 @@
-import { Slots } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { Demand } from "./demand.js";
-import { SERVICE_MS } from "./limits.js";
+import { Slots } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { Demand } from "./demand.ts";
+import { SERVICE_MS } from "./limits.ts";
 
 /** What a request costs. */
 export interface Work {

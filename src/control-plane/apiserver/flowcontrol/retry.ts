@@ -1,4 +1,4 @@
-import { RETRY_SECONDS } from "./limits.js";
+import { RETRY_SECONDS } from "./limits.ts";
 
 /** Refused requests for each second that one is told to wait, from which on the wait doubles. Source: Kubernetes. */
 const MANY = 3;

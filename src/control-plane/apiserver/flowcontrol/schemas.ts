@@ -1,7 +1,7 @@
-import type { FlowSchema } from "../../../kube/api/index.js";
-import type { RequestInfo } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { USERS_MAX } from "./limits.js";
+import type { FlowSchema } from "../../../kube/api/index.ts";
+import type { RequestInfo } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { USERS_MAX } from "./limits.ts";
 
 type PolicyRule = NonNullable<FlowSchema["spec"]["rules"]>[number];
 type Subject = PolicyRule["subjects"][number];

@@ -1,6 +1,6 @@
-import type { RequestInfo } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import type { Ticket } from "./queue-set.js";
+import type { RequestInfo } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import type { Ticket } from "./queue-set.ts";
 
 /** A request with what the debug pages tell of it. */
 export interface Asked extends Ticket {

@@ -1,4 +1,4 @@
-import type { RequestInfo } from "../chain/index.js";
+import type { RequestInfo } from "../chain/index.ts";
 
 /** Selected by a node: each such watch hears of few pods, so it is left out. */
 const ONE_NODE = /(?:^|,)spec\.nodeName==?[^,]/;

@@ -1,2 +1,2 @@
-export { IdentityLease } from "./keeper.js";
-export { type ApiServerIdentity, isExpired, leaseNameOf } from "./lease.js";
+export { IdentityLease } from "./keeper.ts";
+export { type ApiServerIdentity, isExpired, leaseNameOf } from "./lease.ts";

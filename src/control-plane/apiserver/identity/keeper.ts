@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import type { Lease } from "../../../kube/api/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import { type ApiServerIdentity, COMPONENT, IDENTITY_LABEL, isExpired, leaseNameOf, renewalOf } from "./lease.js";
-import { AGAIN_MS, COLLECT_MS, FAREWELL_MS, RENEW_MS } from "./limits.js";
+import type { Lease } from "../../../kube/api/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import { type ApiServerIdentity, COMPONENT, IDENTITY_LABEL, isExpired, leaseNameOf, renewalOf } from "./lease.ts";
+import { AGAIN_MS, COLLECT_MS, FAREWELL_MS, RENEW_MS } from "./limits.ts";
 
 const NAMESPACE = "kube-system";
 const GROUP = "coordination.k8s.io";

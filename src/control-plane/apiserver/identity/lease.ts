@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { Lease } from "../../../kube/api/index.js";
-import { formatTime } from "../../../kube/meta/index.js";
-import { LEASE_SECONDS } from "./limits.js";
+import type { Lease } from "../../../kube/api/index.ts";
+import { formatTime } from "../../../kube/meta/index.ts";
+import { LEASE_SECONDS } from "./limits.ts";
 
 export const COMPONENT = "kube-apiserver";
 export const IDENTITY_LABEL = "apiserver.kubernetes.io/identity";

@@ -1,3 +1,3 @@
-export type { ListenAt, Listener } from "../../../lib/http/index.js";
-export { type ListenerOptions, listen } from "./listener.js";
-export type { AllowedPages } from "./pages.js";
+export type { ListenAt, Listener } from "../../../lib/http/index.ts";
+export { type ListenerOptions, listen } from "./listener.ts";
+export type { AllowedPages } from "./pages.ts";

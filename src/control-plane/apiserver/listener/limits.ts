@@ -1,6 +1,6 @@
-import type { ListenerLimits } from "../../../lib/http/types.js";
-import { CONNECTIONS_BYTES_MAX } from "../../../lib/wire/socket/index.js";
-import { BODY_BYTES_MAX, GZIP_BYTES_MIN } from "../verbs/index.js";
+import type { ListenerLimits } from "../../../lib/http/types.ts";
+import { CONNECTIONS_BYTES_MAX } from "../../../lib/wire/socket/index.ts";
+import { BODY_BYTES_MAX, GZIP_BYTES_MIN } from "../verbs/index.ts";
 
 export const LIMITS: ListenerLimits = {
   connectionsMax: 16_384,

@@ -1,11 +1,11 @@
-import { failure } from "../../../kube/meta/index.js";
-import { type ListenerOptions as HttpOptions, type ListenAt, type Listener, listen as listenHttp } from "../../../lib/http/index.js";
-import type { BodyErrors, Handle as HttpHandle } from "../../../lib/http/types.js";
-import { BODY_BYTES_MAX } from "../verbs/index.js";
-import { LIMITS } from "./limits.js";
-import { type AllowedPages, guardPages } from "./pages.js";
-import type { Handle } from "./types.js";
-import { withWatchSockets } from "./watch-socket.js";
+import { failure } from "../../../kube/meta/index.ts";
+import { type ListenerOptions as HttpOptions, type ListenAt, type Listener, listen as listenHttp } from "../../../lib/http/index.ts";
+import type { BodyErrors, Handle as HttpHandle } from "../../../lib/http/types.ts";
+import { BODY_BYTES_MAX } from "../verbs/index.ts";
+import { LIMITS } from "./limits.ts";
+import { type AllowedPages, guardPages } from "./pages.ts";
+import type { Handle } from "./types.ts";
+import { withWatchSockets } from "./watch-socket.ts";
 
 export interface ListenerOptions extends Pick<HttpOptions, "tls" | "clock"> {
   readonly handle: Handle;

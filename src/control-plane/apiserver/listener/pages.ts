@@ -1,7 +1,7 @@
-import { StatusError } from "../../../kube/meta/index.js";
-import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.js";
-import { type ApiRequest, type ApiResponse, errorResponse, type Headers } from "../chain/index.js";
-import type { Handle } from "./types.js";
+import { StatusError } from "../../../kube/meta/index.ts";
+import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.ts";
+import { type ApiRequest, type ApiResponse, errorResponse, type Headers } from "../chain/index.ts";
+import type { Handle } from "./types.ts";
 
 /** Host names and origins that browsers may use, besides IP addresses, our own names, and pages that this machine serves. */
 export type AllowedPages = Pick<PagePolicy, "hosts" | "origins">;

@@ -1,5 +1,5 @@
-import { type Bytes, concatBytes } from "../../../lib/base/index.js";
-import { EVENT_BYTES_MAX } from "./limits.js";
+import { type Bytes, concatBytes } from "../../../lib/base/index.ts";
+import { EVENT_BYTES_MAX } from "./limits.ts";
 
 /** How a watch's stream separates events: JSON has one per line, protobuf puts four bytes of length before each. */
 export type Framing = "lines" | "lengths";

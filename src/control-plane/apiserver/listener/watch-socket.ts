@@ -1,4 +1,4 @@
-import { buildHandshakeHeaders, CLOSE, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import { buildHandshakeHeaders, CLOSE, isWebSocket, reportBufferedBytes, WebSocketStream } from "../../../lib/wire/socket/index.ts";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -8,10 +8,10 @@ import {
   type StreamHandlers,
   textResponse,
   type Upgrade,
-} from "../chain/index.js";
-import { WATCH_SOCKET_LINGER_MS } from "./limits.js";
-import type { Handle } from "./types.js";
-import { type Framing, WatchEventSplitter } from "./watch-events.js";
+} from "../chain/index.ts";
+import { WATCH_SOCKET_LINGER_MS } from "./limits.ts";
+import type { Handle } from "./types.ts";
+import { type Framing, WatchEventSplitter } from "./watch-events.ts";
 
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 

@@ -1,2 +1,2 @@
-export { type Answered, RecentAnswers, type RecentRequest, type RecentRequests, type RecentRow } from "./recent.js";
-export { RequestMetrics } from "./requests.js";
+export { type Answered, RecentAnswers, type RecentRequest, type RecentRequests, type RecentRow } from "./recent.ts";
+export { RequestMetrics } from "./requests.ts";

@@ -1,7 +1,7 @@
-import { withoutSecretQuery } from "../../../kube/secrets/index.js";
-import type { ApiRequest, RequestInfo } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { REFUSED_KEPT, SLOW_KEPT, SLOW_MS_MAX_AGE, TIMES_KEPT, VERBS_MAX } from "./limits.js";
+import { withoutSecretQuery } from "../../../kube/secrets/index.ts";
+import type { ApiRequest, RequestInfo } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { REFUSED_KEPT, SLOW_KEPT, SLOW_MS_MAX_AGE, TIMES_KEPT, VERBS_MAX } from "./limits.ts";
 
 export interface Answered {
   readonly request: ApiRequest;

@@ -1,8 +1,8 @@
-import { CounterVec, type Family, gauge, Histogram, HistogramVec, histograms, type Labels } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, isTrue, type RequestInfo, whenEnded } from "../chain/index.js";
-import type { ResourceTable } from "../resources/index.js";
-import { DURATION_BUCKETS_SECONDS, EXPIRATION_BUCKETS_SECONDS, SERIES_MAX } from "./limits.js";
+import { CounterVec, type Family, gauge, Histogram, HistogramVec, histograms, type Labels } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, isTrue, type RequestInfo, whenEnded } from "../chain/index.ts";
+import type { ResourceTable } from "../resources/index.ts";
+import { DURATION_BUCKETS_SECONDS, EXPIRATION_BUCKETS_SECONDS, SERIES_MAX } from "./limits.ts";
 
 type RequestLabels = Readonly<Record<"component" | "group" | "resource" | "scope" | "subresource" | "verb" | "version", string>>;
 const keyOf = (l: RequestLabels): string => `${l.verb} ${l.group}/${l.version}/${l.resource}/${l.subresource} ${l.scope}`;

@@ -1,9 +1,9 @@
-import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from "../../../kube/api/index.js";
-import { volumeInPod, volumeOfDriver } from "../../../kube/csi/translation/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { AdmissionRequest } from "../admission/index.js";
-import type { ObjectReader, User } from "../resources/index.js";
-import { claimOf } from "./references.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from "../../../kube/api/index.ts";
+import { volumeInPod, volumeOfDriver } from "../../../kube/csi/translation/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { AdmissionRequest } from "../admission/index.ts";
+import type { ObjectReader, User } from "../resources/index.ts";
+import { claimOf } from "./references.ts";
 
 /** Whether RBAC lets a node request tokens of an account for an audience that the pod does not name. */
 export type RequestsAudience = (

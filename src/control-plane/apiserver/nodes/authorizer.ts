@@ -1,11 +1,11 @@
-import type { Ingress, Pod } from "../../../kube/api/index.js";
-import { CA_BUNDLE_CONFIG_MAP, hasTrimastIngressClass, parseFieldSelector } from "../../../kube/meta/index.js";
-import type { Attributes, Authorizer, Decision } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { BoundPodsLookup } from "./bound-pods.js";
-import { nodeOf } from "./identity.js";
-import { readObject } from "./read-object.js";
-import { type ReferencedResource, referencesOf, secretsOfVolume } from "./references.js";
+import type { Ingress, Pod } from "../../../kube/api/index.ts";
+import { CA_BUNDLE_CONFIG_MAP, hasTrimastIngressClass, parseFieldSelector } from "../../../kube/meta/index.ts";
+import type { Attributes, Authorizer, Decision } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { BoundPodsLookup } from "./bound-pods.ts";
+import { nodeOf } from "./identity.ts";
+import { readObject } from "./read-object.ts";
+import { type ReferencedResource, referencesOf, secretsOfVolume } from "./references.ts";
 
 interface NodeAuthorizerParts {
   readonly podsOf: BoundPodsLookup;

@@ -1,5 +1,5 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { type Cacher, type DecodeStored, matchNodeName } from "../storage/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { type Cacher, type DecodeStored, matchNodeName } from "../storage/index.ts";
 
 const PODS_PREFIX = "/registry/pods/";
 

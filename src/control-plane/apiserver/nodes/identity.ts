@@ -1,4 +1,4 @@
-import type { User } from "../resources/index.js";
+import type { User } from "../resources/index.ts";
 
 const NODES_GROUP = "system:nodes";
 const USER_PREFIX = "system:node:";

@@ -1,4 +1,4 @@
-export { nodeAuthorizer } from "./authorizer.js";
-export { createBoundPodsLookup } from "./bound-pods.js";
-export { rejectRemovedNodes } from "./removed.js";
-export { nodeRestriction } from "./restriction.js";
+export { nodeAuthorizer } from "./authorizer.ts";
+export { createBoundPodsLookup } from "./bound-pods.ts";
+export { rejectRemovedNodes } from "./removed.ts";
+export { nodeRestriction } from "./restriction.ts";

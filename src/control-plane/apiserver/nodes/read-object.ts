@@ -4,8 +4,8 @@ import {
   RESOURCES,
   type ResourceSlice,
   type VolumeAttachment,
-} from "../../../kube/api/index.js";
-import type { ObjectReader } from "../resources/index.js";
+} from "../../../kube/api/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
 
 interface ObjectTypes {
   readonly persistentVolumes: PersistentVolume;

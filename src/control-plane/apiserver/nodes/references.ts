@@ -1,6 +1,6 @@
-import type { Container, EphemeralContainer, PersistentVolume, Pod, Volume } from "../../../kube/api/index.js";
-import { isObject, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { secretsOfPod } from "../admission/index.js";
+import type { Container, EphemeralContainer, PersistentVolume, Pod, Volume } from "../../../kube/api/index.ts";
+import { isObject, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { secretsOfPod } from "../admission/index.ts";
 
 /** Kinds of objects that a node may read because a pod of its refers to them. */
 export type ReferencedResource = "secrets" | "configmaps" | "persistentvolumeclaims" | "resourceclaims" | "serviceaccounts";

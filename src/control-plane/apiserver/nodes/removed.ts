@@ -1,9 +1,9 @@
-import { bindingName, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { Authenticated, Authenticator, CloseTrigger } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import { nodeOf } from "./identity.js";
+import { bindingName, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { Authenticated, Authenticator, CloseTrigger } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import { nodeOf } from "./identity.ts";
 
 // Revokes the client certificates of removed nodes. Each node name has a ConfigMap, called its binding. The binding lists the hashes of
 // the public keys that may use the name, and records whether a node of that name was removed. After such a removal, every certificate for

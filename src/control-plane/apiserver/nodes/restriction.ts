@@ -1,12 +1,12 @@
-import type { CertificateSigningRequest, Node, Pod, ResourceSlice } from "../../../kube/api/index.js";
-import { equalJson, forbidden, type Json, type JsonObject, notFound } from "../../../kube/meta/index.js";
-import { parseRequest, requestedNames } from "../../../lib/pki/codec/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import { audienceFault, type RequestsAudience } from "./audiences.js";
-import { nodeOf, userNameOf } from "./identity.js";
-import { forbiddenLabels } from "./labels.js";
-import { apiObjectIn, isMirror } from "./references.js";
+import type { CertificateSigningRequest, Node, Pod, ResourceSlice } from "../../../kube/api/index.ts";
+import { equalJson, forbidden, type Json, type JsonObject, notFound } from "../../../kube/meta/index.ts";
+import { parseRequest, requestedNames } from "../../../lib/pki/codec/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import { audienceFault, type RequestsAudience } from "./audiences.ts";
+import { nodeOf, userNameOf } from "./identity.ts";
+import { forbiddenLabels } from "./labels.ts";
+import { apiObjectIn, isMirror } from "./references.ts";
 
 interface RestrictionParts {
   readonly reader: ObjectReader;

@@ -1,7 +1,7 @@
-import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import type { ResourceRow, ServedVersion } from "../resources/index.js";
-import { listTypeOf, META, typeNameOf } from "./routes.js";
-import type { Dialect } from "./well-known.js";
+import { isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import type { ResourceRow, ServedVersion } from "../resources/index.ts";
+import { listTypeOf, META, typeNameOf } from "./routes.ts";
+import type { Dialect } from "./well-known.ts";
 
 /** A custom kind, or the list of one. */
 export interface CustomType {

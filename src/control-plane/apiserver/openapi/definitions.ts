@@ -1,7 +1,7 @@
-import { encodeJson, type GroupVersionKind, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { type FieldSchema, type ObjectSchema, type Schema, schemaOf, unionsOf } from "../../../kube/schema/index.js";
-import { describeField, describeType } from "./descriptions.js";
-import { type Dialect, NAMED_SCALARS, plainScalar, rawType, specialType, ZERO_OF } from "./well-known.js";
+import { encodeJson, type GroupVersionKind, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { type FieldSchema, type ObjectSchema, type Schema, schemaOf, unionsOf } from "../../../kube/schema/index.ts";
+import { describeField, describeType } from "./descriptions.ts";
+import { type Dialect, NAMED_SCALARS, plainScalar, rawType, specialType, ZERO_OF } from "./well-known.ts";
 
 export interface Definitions {
   readonly dialect: Dialect;

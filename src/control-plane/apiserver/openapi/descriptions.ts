@@ -1,8 +1,8 @@
-import { apiVersionOf, encodeJson, type GroupVersionKind, type Json } from "../../../kube/meta/index.js";
-import type { FieldSchema, ScalarType, Schema } from "../../../kube/schema/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { FIELD_TEXTS } from "./field-texts.js";
-import { KIND_TEXTS } from "./kind-texts.js";
+import { apiVersionOf, encodeJson, type GroupVersionKind, type Json } from "../../../kube/meta/index.ts";
+import type { FieldSchema, ScalarType, Schema } from "../../../kube/schema/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { FIELD_TEXTS } from "./field-texts.ts";
+import { KIND_TEXTS } from "./kind-texts.ts";
 
 /** "PodSpec" of "io.k8s.api.core.v1.PodSpec". */
 const shortName = (typeName: string): string => typeName.slice(typeName.lastIndexOf(".") + 1);

@@ -1,13 +1,13 @@
-import { encodeJson, type GroupVersionKind, type Json, type JsonObject, KUBERNETES_VERSION, parseJson } from "../../../kube/meta/index.js";
-import type { ResourceRow, ServedVersion } from "../resources/index.js";
-import { type CustomType, customDocument, customTypes } from "./custom.js";
-import { type Definitions, definitionsOf } from "./definitions.js";
-import { byName, DRY_RUN, FIELD_VALIDATION } from "./parameters.js";
-import { groupsOf } from "./paths.js";
-import type { RemoteDocument } from "./remote.js";
-import { META } from "./routes.js";
-import type { Content, Operation, Parameter, Route, RouteGroup } from "./types.js";
-import type { Dialect } from "./well-known.js";
+import { encodeJson, type GroupVersionKind, type Json, type JsonObject, KUBERNETES_VERSION, parseJson } from "../../../kube/meta/index.ts";
+import type { ResourceRow, ServedVersion } from "../resources/index.ts";
+import { type CustomType, customDocument, customTypes } from "./custom.ts";
+import { type Definitions, definitionsOf } from "./definitions.ts";
+import { byName, DRY_RUN, FIELD_VALIDATION } from "./parameters.ts";
+import { groupsOf } from "./paths.ts";
+import type { RemoteDocument } from "./remote.ts";
+import { META } from "./routes.ts";
+import type { Content, Operation, Parameter, Route, RouteGroup } from "./types.ts";
+import type { Dialect } from "./well-known.ts";
 
 const INFO: JsonObject = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const SECURITY_NAME = "BearerToken";

@@ -1,15 +1,15 @@
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.js";
-import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
-import { type ApiRequest, type ApiResponse, JSON_TYPE, type RequestInfo } from "../chain/index.js";
-import { builtinRows, type ResourceRow, type ResourceTable } from "../resources/index.js";
-import { textV2, textV3 } from "./documents.js";
-import { etagOf, hashOfGroup } from "./hashes.js";
-import { EXPIRES_MS, GZIP_LEVEL } from "./limits.js";
-import { groupNames, groupOf } from "./paths.js";
-import { encodeDocument } from "./protobuf.js";
-import type { RemoteDocument, RemoteDocuments } from "./remote.js";
+import { encodeJson, type JsonObject, parseJson } from "../../../kube/meta/index.ts";
+import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.ts";
+import { type ApiRequest, type ApiResponse, JSON_TYPE, type RequestInfo } from "../chain/index.ts";
+import { builtinRows, type ResourceRow, type ResourceTable } from "../resources/index.ts";
+import { textV2, textV3 } from "./documents.ts";
+import { etagOf, hashOfGroup } from "./hashes.ts";
+import { EXPIRES_MS, GZIP_LEVEL } from "./limits.ts";
+import { groupNames, groupOf } from "./paths.ts";
+import { encodeDocument } from "./protobuf.ts";
+import type { RemoteDocument, RemoteDocuments } from "./remote.ts";
 
 const compress = promisify(gzip);
 const expand = promisify(gunzip);

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { ResourceRow } from "../resources/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { ResourceRow } from "../resources/index.ts";
 
 /**
  * Stands for the code and the tables that write the documents of version 3. Clients keep a document for a year, so each change to its

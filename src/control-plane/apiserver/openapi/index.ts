@@ -1,5 +1,5 @@
-export { documentV2, documentV3 } from "./documents.js";
-export { OpenApi } from "./handler.js";
-export { groupOf } from "./paths.js";
-export { encodeDocument } from "./protobuf.js";
-export { type RemoteDocument, type RemoteDocuments, remoteDocument, urlIn } from "./remote.js";
+export { documentV2, documentV3 } from "./documents.ts";
+export { OpenApi } from "./handler.ts";
+export { groupOf } from "./paths.ts";
+export { encodeDocument } from "./protobuf.ts";
+export { type RemoteDocument, type RemoteDocuments, remoteDocument, urlIn } from "./remote.ts";

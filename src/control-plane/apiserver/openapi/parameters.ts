@@ -1,6 +1,6 @@
-import type { Schema } from "../../../kube/schema/index.js";
-import { schemaOf } from "../../../kube/schema/index.js";
-import type { Parameter } from "./types.js";
+import type { Schema } from "../../../kube/schema/index.ts";
+import { schemaOf } from "../../../kube/schema/index.ts";
+import type { Parameter } from "./types.ts";
 
 const query = (name: string, type: Parameter["type"], description: string): Parameter => ({ name, in: "query", type, description });
 const path = (name: string, description: string): Parameter => ({ name, in: "path", type: "string", description });

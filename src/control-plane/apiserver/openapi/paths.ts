@@ -1,6 +1,6 @@
-import type { ResourceRow } from "../resources/index.js";
-import { groupWord, META, OBJECT_TYPES, routesOf, tagOf } from "./routes.js";
-import type { Content, Operation, Route, RouteGroup } from "./types.js";
+import type { ResourceRow } from "../resources/index.ts";
+import { groupWord, META, OBJECT_TYPES, routesOf, tagOf } from "./routes.ts";
+import type { Content, Operation, Route, RouteGroup } from "./types.ts";
 
 /** A path that answers one document. */
 function plain(

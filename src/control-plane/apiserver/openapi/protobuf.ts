@@ -1,5 +1,5 @@
-import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { Writer } from "../../../lib/wire/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { Writer } from "../../../lib/wire/index.ts";
 
 /**
  * Writes both versions' documents as protobuf (gnostic's openapi.v2 and openapi.v3 Document), from the JSON form with tables. A message

@@ -1,4 +1,4 @@
-import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject, parseJson } from "../../../kube/meta/index.ts";
 
 /** What another server says of a group-version that it serves. */
 export interface RemoteDocument {

@@ -1,8 +1,8 @@
-import { apiVersionOf, type GroupVersionKind } from "../../../kube/meta/index.js";
-import { type KindSchema, kindSchema } from "../../../kube/schema/index.js";
-import type { ConnectSubresource, ResourceRow, ServedVersion, Subresource, Verb } from "../resources/index.js";
-import { byName, DELETE, DELETE_COLLECTION, LIST, NAMESPACE, nameOf, optionsOf, PATCH, PATH, PRETTY, WRITE } from "./parameters.js";
-import type { Content, Method, Operation, Parameter, Route } from "./types.js";
+import { apiVersionOf, type GroupVersionKind } from "../../../kube/meta/index.ts";
+import { type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
+import type { ConnectSubresource, ResourceRow, ServedVersion, Subresource, Verb } from "../resources/index.ts";
+import { byName, DELETE, DELETE_COLLECTION, LIST, NAMESPACE, nameOf, optionsOf, PATCH, PATH, PRETTY, WRITE } from "./parameters.ts";
+import type { Content, Method, Operation, Parameter, Route } from "./types.ts";
 
 export const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 export const OBJECT_TYPES = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"] as const;

@@ -1,4 +1,4 @@
-import type { GroupVersionKind } from "../../../kube/meta/index.js";
+import type { GroupVersionKind } from "../../../kube/meta/index.ts";
 
 /** What both versions of OpenAPI say of a path, before either one's notation. */
 export type Method = "get" | "put" | "post" | "delete" | "options" | "head" | "patch";

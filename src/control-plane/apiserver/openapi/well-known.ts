@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from "../../../kube/meta/index.js";
-import type { ScalarType } from "../../../kube/schema/index.js";
+import type { Json, JsonObject } from "../../../kube/meta/index.ts";
+import type { ScalarType } from "../../../kube/schema/index.ts";
 
 /** Which notation a document is in: 2 is Swagger's, 3 OpenAPI's. */
 export type Dialect = 2 | 3;

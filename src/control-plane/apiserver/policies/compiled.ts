@@ -1,7 +1,7 @@
-import { type Expression, ExpressionCompiler, RETURNS, type Scope } from "../../../kube/expressions/index.js";
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { Variable } from "./evaluation.js";
-import { objectAt, objectsAt, specOf, textAt } from "./read.js";
+import { type Expression, ExpressionCompiler, RETURNS, type Scope } from "../../../kube/expressions/index.ts";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { Variable } from "./evaluation.ts";
+import { objectAt, objectsAt, specOf, textAt } from "./read.ts";
 
 export interface Condition {
   readonly name: string;

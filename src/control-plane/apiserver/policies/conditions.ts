@@ -1,8 +1,8 @@
-import type { Authorize } from "../../../kube/cel/index.js";
-import type { TimeSlicer } from "../../../lib/host/index.js";
-import type { Condition } from "./compiled.js";
-import { Evaluation, type Subject, type Variable } from "./evaluation.js";
-import { CONDITIONS_COST_MAX } from "./limits.js";
+import type { Authorize } from "../../../kube/cel/index.ts";
+import type { TimeSlicer } from "../../../lib/host/index.ts";
+import type { Condition } from "./compiled.ts";
+import { Evaluation, type Subject, type Variable } from "./evaluation.ts";
+import { CONDITIONS_COST_MAX } from "./limits.ts";
 
 type ConditionsMet = { readonly kind: "met" | "not met" } | { readonly kind: "error"; readonly why: string };
 

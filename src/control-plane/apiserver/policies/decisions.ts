@@ -1,8 +1,8 @@
-import type { AuthorizationDecision, AuthorizationQuestion, Authorize } from "../../../kube/cel/index.js";
-import { encodeJson, internalError } from "../../../kube/meta/index.js";
-import { type Attributes, type Authorizer, decide } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { AUTHORIZATION_ROUNDS_MAX } from "./limits.js";
+import type { AuthorizationDecision, AuthorizationQuestion, Authorize } from "../../../kube/cel/index.ts";
+import { encodeJson, internalError } from "../../../kube/meta/index.ts";
+import { type Attributes, type Authorizer, decide } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { AUTHORIZATION_ROUNDS_MAX } from "./limits.ts";
 
 const UNKNOWN: AuthorizationDecision = { allowed: false, reason: "" };
 

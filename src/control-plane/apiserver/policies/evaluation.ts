@@ -8,10 +8,10 @@ import {
   fromJson,
   lazyMap,
   requestResourceValue,
-} from "../../../kube/cel/index.js";
-import type { Expression } from "../../../kube/expressions/index.js";
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { GroupVersionResource } from "./matching.js";
+} from "../../../kube/cel/index.ts";
+import type { Expression } from "../../../kube/expressions/index.ts";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { GroupVersionResource } from "./matching.ts";
 
 /** The values of the variables in a policy's expressions. undefined objects become null. */
 export interface Subject {

@@ -1,9 +1,9 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { AdmissionReader, AdmissionRequest } from "../admission/index.js";
-import type { Authorizer } from "../chain/index.js";
-import type { ResourceRow, ResourceTable } from "../resources/index.js";
-import { GROUP, nameOf, specOf, textAt } from "./read.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { AdmissionReader, AdmissionRequest } from "../admission/index.ts";
+import type { Authorizer } from "../chain/index.ts";
+import type { ResourceRow, ResourceTable } from "../resources/index.ts";
+import { GROUP, nameOf, specOf, textAt } from "./read.ts";
 
 export interface PolicyParts {
   readonly reader: AdmissionReader;

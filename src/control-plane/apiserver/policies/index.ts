@@ -1,16 +1,16 @@
-import type { AdmissionPlugin } from "../admission/index.js";
-import type { PolicyParts } from "./hooks.js";
-import { mutatingAdmissionPolicy } from "./mutating.js";
-import { validatingAdmissionPolicy } from "./validating.js";
+import type { AdmissionPlugin } from "../admission/index.ts";
+import type { PolicyParts } from "./hooks.ts";
+import { mutatingAdmissionPolicy } from "./mutating.ts";
+import { validatingAdmissionPolicy } from "./validating.ts";
 
-export { type Condition, compileConditions } from "./compiled.js";
-export { conditionsMet } from "./conditions.js";
-export { Decisions } from "./decisions.js";
-export type { PolicyParts } from "./hooks.js";
-export { type MatchParts, namespaceMatches, objectMatches, ruleFor, type Seen } from "./matching.js";
-export { GROUP, nameOf, objectAt, objectsAt, textAt } from "./read.js";
-export { Rounds } from "./rounds.js";
-export { inVersion, matchParts, putBack, requestVariable, schemaOf, subjectOf } from "./subject.js";
+export { type Condition, compileConditions } from "./compiled.ts";
+export { conditionsMet } from "./conditions.ts";
+export { Decisions } from "./decisions.ts";
+export type { PolicyParts } from "./hooks.ts";
+export { type MatchParts, namespaceMatches, objectMatches, ruleFor, type Seen } from "./matching.ts";
+export { GROUP, nameOf, objectAt, objectsAt, textAt } from "./read.ts";
+export { Rounds } from "./rounds.ts";
+export { inVersion, matchParts, putBack, requestVariable, schemaOf, subjectOf } from "./subject.ts";
 
 /** Mutating policies come before mutating webhooks, validating ones before validating webhooks. */
 export const policyPlugins = (parts: PolicyParts): { readonly mutating: AdmissionPlugin; readonly validating: AdmissionPlugin } => ({

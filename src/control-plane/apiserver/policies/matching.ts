@@ -5,9 +5,9 @@ import {
   type KubeObject,
   matchesLabels,
   StatusError,
-} from "../../../kube/meta/index.js";
-import type { AdmissionRequest } from "../admission/index.js";
-import { objectAt, objectsAt, textAt, textsAt } from "./read.js";
+} from "../../../kube/meta/index.ts";
+import type { AdmissionRequest } from "../admission/index.ts";
+import { objectAt, objectsAt, textAt, textsAt } from "./read.ts";
 
 export interface GroupVersionResource {
   readonly group: string;

@@ -1,19 +1,19 @@
-import { equalJson, forbidden, type Json, type KubeObject, StatusError } from "../../../kube/meta/index.js";
-import type { KindSchema } from "../../../kube/schema/index.js";
-import { TimeSlicer } from "../../../lib/host/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.js";
-import { type MutatingPolicy, type Mutation, mutatingPolicy } from "./compiled.js";
-import { conditionsMet } from "./conditions.js";
-import { Decisions } from "./decisions.js";
-import { Evaluation, type Subject } from "./evaluation.js";
-import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.js";
-import { POLICY_COST_MAX } from "./limits.js";
-import type { Seen } from "./matching.js";
-import { patched, untyped } from "./patches.js";
-import { nameOf, specOf } from "./read.js";
-import { invocationKey, Rounds } from "./rounds.js";
-import { Selection } from "./selection.js";
-import { inVersion, matchParts, namespaceOf, putBack, schemaOf, subjectOf } from "./subject.js";
+import { equalJson, forbidden, type Json, type KubeObject, StatusError } from "../../../kube/meta/index.ts";
+import type { KindSchema } from "../../../kube/schema/index.ts";
+import { TimeSlicer } from "../../../lib/host/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
+import { type MutatingPolicy, type Mutation, mutatingPolicy } from "./compiled.ts";
+import { conditionsMet } from "./conditions.ts";
+import { Decisions } from "./decisions.ts";
+import { Evaluation, type Subject } from "./evaluation.ts";
+import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.ts";
+import { POLICY_COST_MAX } from "./limits.ts";
+import type { Seen } from "./matching.ts";
+import { patched, untyped } from "./patches.ts";
+import { nameOf, specOf } from "./read.ts";
+import { invocationKey, Rounds } from "./rounds.ts";
+import { Selection } from "./selection.ts";
+import { inVersion, matchParts, namespaceOf, putBack, schemaOf, subjectOf } from "./subject.ts";
 
 interface Invocation {
   readonly policy: KubeObject;

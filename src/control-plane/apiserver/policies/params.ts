@@ -5,11 +5,11 @@ import {
   type KubeObject,
   matchesLabels,
   parseApiVersion,
-} from "../../../kube/meta/index.js";
-import type { AdmissionReader } from "../admission/index.js";
-import type { Found, ResourceTable } from "../resources/index.js";
-import { objectAt, textAt } from "./read.js";
-import { objectsIn } from "./subject.js";
+} from "../../../kube/meta/index.ts";
+import type { AdmissionReader } from "../admission/index.ts";
+import type { Found, ResourceTable } from "../resources/index.ts";
+import { objectAt, textAt } from "./read.ts";
+import { objectsIn } from "./subject.ts";
 
 /** The source of a policy's parameters: none, a served resource, or an unknown kind. */
 export type ParamSource =

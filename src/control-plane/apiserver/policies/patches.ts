@@ -1,4 +1,4 @@
-import { CelList, CelMap, type CelValue, ConstructedObject, elements, type Result, toJson } from "../../../kube/cel/index.js";
+import { CelList, CelMap, type CelValue, ConstructedObject, elements, type Result, toJson } from "../../../kube/cel/index.ts";
 import {
   apiVersionOf,
   type GroupVersionKind,
@@ -7,7 +7,7 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 import {
   applyJsonPatch,
   ConfigurationProblem,
@@ -15,8 +15,8 @@ import {
   PatchTestFailed,
   strategicMismatch,
   withConfiguration,
-} from "../../../kube/patch/index.js";
-import { applyDefaults, DecodeError, type KindSchema, toNormalForm } from "../../../kube/schema/index.js";
+} from "../../../kube/patch/index.ts";
+import { applyDefaults, DecodeError, type KindSchema, toNormalForm } from "../../../kube/schema/index.ts";
 
 type Patched = { readonly kind: "object"; readonly object: KubeObject } | { readonly kind: "error"; readonly why: string };
 const failed = (why: string): Patched => ({ kind: "error", why });

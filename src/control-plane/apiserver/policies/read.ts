@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
 
 /** Reads of configuration objects, which are stored in their normal form with defaults. */
 export const GROUP = "admissionregistration.k8s.io";

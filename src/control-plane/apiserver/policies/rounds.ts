@@ -1,5 +1,5 @@
-import { copyJson, equalJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
-import { nameOf } from "./read.js";
+import { copyJson, equalJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
+import { nameOf } from "./read.ts";
 
 export function invocationKey(policy: KubeObject, binding: KubeObject, param: KubeObject | undefined): string {
   return JSON.stringify([nameOf(policy), nameOf(binding), param?.metadata.namespace ?? "", param === undefined ? "" : nameOf(param)]);

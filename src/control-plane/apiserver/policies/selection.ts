@@ -1,10 +1,10 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { AdmissionRequest } from "../admission/index.js";
-import type { Hook, PolicyParts } from "./hooks.js";
-import { type MatchParts, matches, type Seen } from "./matching.js";
-import { type ParamSource, paramSource, paramsOf } from "./params.js";
-import { objectAt, specOf } from "./read.js";
-import { matchParts } from "./subject.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { AdmissionRequest } from "../admission/index.ts";
+import type { Hook, PolicyParts } from "./hooks.ts";
+import { type MatchParts, matches, type Seen } from "./matching.ts";
+import { type ParamSource, paramSource, paramsOf } from "./params.ts";
+import { objectAt, specOf } from "./read.ts";
+import { matchParts } from "./subject.ts";
 
 /** A binding that applies to the request, with its parameters. */
 export interface Bound {

@@ -5,13 +5,13 @@ import {
   type JsonObject,
   type KubeObject,
   notFound,
-} from "../../../kube/meta/index.js";
-import { type KindSchema, kindSchema } from "../../../kube/schema/index.js";
-import type { AdmissionReader, AdmissionRequest } from "../admission/index.js";
-import { fromStored, toStored } from "../registry/index.js";
-import type { Abortable, Found, ResourceTable } from "../resources/index.js";
-import type { Subject } from "./evaluation.js";
-import { type MatchParts, type Seen, seenAs } from "./matching.js";
+} from "../../../kube/meta/index.ts";
+import { type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
+import type { AdmissionReader, AdmissionRequest } from "../admission/index.ts";
+import { fromStored, toStored } from "../registry/index.ts";
+import type { Abortable, Found, ResourceTable } from "../resources/index.ts";
+import type { Subject } from "./evaluation.ts";
+import { type MatchParts, type Seen, seenAs } from "./matching.ts";
 
 /** Objects as clients write them: not yet created is no time. */
 function shown(object: KubeObject | undefined): KubeObject | undefined {

@@ -1,9 +1,9 @@
-import type { Authorize, CelValue } from "../../../kube/cel/index.js";
-import type { TimeSlicer } from "../../../lib/host/index.js";
-import type { ValidatingPolicy, Validation } from "./compiled.js";
-import { conditionsMet } from "./conditions.js";
-import { Evaluation, type Outcome, type Subject } from "./evaluation.js";
-import { MESSAGE_BYTES_MAX, POLICY_COST_MAX } from "./limits.js";
+import type { Authorize, CelValue } from "../../../kube/cel/index.ts";
+import type { TimeSlicer } from "../../../lib/host/index.ts";
+import type { ValidatingPolicy, Validation } from "./compiled.ts";
+import { conditionsMet } from "./conditions.ts";
+import { Evaluation, type Outcome, type Subject } from "./evaluation.ts";
+import { MESSAGE_BYTES_MAX, POLICY_COST_MAX } from "./limits.ts";
 
 export type Decision =
   | { readonly kind: "admit" }

@@ -6,18 +6,18 @@ import {
   STATUS_CODES,
   StatusError,
   type StatusReason,
-} from "../../../kube/meta/index.js";
-import { TimeSlicer } from "../../../lib/host/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.js";
-import { validatingPolicy } from "./compiled.js";
-import { Decisions } from "./decisions.js";
-import type { Subject } from "./evaluation.js";
-import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.js";
-import { ANNOTATION_BYTES_MAX } from "./limits.js";
-import { nameOf, specOf, textsAt } from "./read.js";
-import { type Bound, type Misconfigured, Selection } from "./selection.js";
-import { exposedNamespace, inVersion, namespaceOf, subjectOf } from "./subject.js";
-import { type Decision, type Verdict, validate } from "./validate.js";
+} from "../../../kube/meta/index.ts";
+import { TimeSlicer } from "../../../lib/host/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
+import { validatingPolicy } from "./compiled.ts";
+import { Decisions } from "./decisions.ts";
+import type { Subject } from "./evaluation.ts";
+import { type Hook, Hooks, ignoresErrors, isExempt, type PolicyParts, refusedName } from "./hooks.ts";
+import { ANNOTATION_BYTES_MAX } from "./limits.ts";
+import { nameOf, specOf, textsAt } from "./read.ts";
+import { type Bound, type Misconfigured, Selection } from "./selection.ts";
+import { exposedNamespace, inVersion, namespaceOf, subjectOf } from "./subject.ts";
+import { type Decision, type Verdict, validate } from "./validate.ts";
 
 interface Denial {
   readonly policy: KubeObject;

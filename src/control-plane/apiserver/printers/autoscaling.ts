@@ -1,8 +1,8 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
-import { at, int, list, NONE, text, UNKNOWN, UNSET } from "./cells.js";
-import { AGE, NAME, string, table } from "./columns.js";
-import type { Printer } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { lookupTable } from "../../../lib/base/index.ts";
+import { at, int, list, NONE, text, UNKNOWN, UNSET } from "./cells.ts";
+import { AGE, NAME, string, table } from "./columns.ts";
+import type { Printer } from "./types.ts";
 
 const SHOWN = 2;
 const isThere = (value: Json | undefined): boolean => value !== undefined && value !== null;

@@ -1,4 +1,4 @@
-import { fromLabelSelector, isObject, type Json, type JsonObject, labelSelectorText } from "../../../kube/meta/index.js";
+import { fromLabelSelector, isObject, type Json, type JsonObject, labelSelectorText } from "../../../kube/meta/index.ts";
 
 export const NONE = "<none>";
 export const UNSET = "<unset>";

@@ -1,8 +1,8 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { accessModes, at, count, int, list, NONE, ofType, text, UNKNOWN, UNSET } from "./cells.js";
-import { AGE, boolean, integer, NAME, NAME_AND_AGE, named, nameOf, string, table, wide, wideName } from "./columns.js";
-import { ageOf } from "./duration.js";
-import type { Printer } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { accessModes, at, count, int, list, NONE, ofType, text, UNKNOWN, UNSET } from "./cells.ts";
+import { AGE, boolean, integer, NAME, NAME_AND_AGE, named, nameOf, string, table, wide, wideName } from "./columns.ts";
+import { ageOf } from "./duration.ts";
+import type { Printer } from "./types.ts";
 
 function nodeStatus(o: KubeObject): string {
   // The last of a type counts here.

@@ -1,7 +1,7 @@
-import type { Json, KubeObject } from "../../../kube/meta/index.js";
-import { at, list, text } from "./cells.js";
-import { ageOf } from "./duration.js";
-import type { Column, Printer } from "./types.js";
+import type { Json, KubeObject } from "../../../kube/meta/index.ts";
+import { at, list, text } from "./cells.ts";
+import { ageOf } from "./duration.ts";
+import type { Column, Printer } from "./types.ts";
 
 type Cell = (object: KubeObject, nowMs: number) => Json;
 interface CellColumn {

@@ -1,9 +1,9 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { at, count, int, list, NONE, ofType, text, UNSET } from "./cells.js";
-import { AGE, boolean, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide } from "./columns.js";
-import { humanDuration } from "./duration.js";
-import type { Printer } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { at, count, int, list, NONE, ofType, text, UNSET } from "./cells.ts";
+import { AGE, boolean, integer, NAME, NAME_AND_AGE, nameOf, PLAIN_NAME, string, table, wide } from "./columns.ts";
+import { humanDuration } from "./duration.ts";
+import type { Printer } from "./types.ts";
 
 const orNotApplicable = (value: Json | undefined): string => (value === undefined || value === null ? "N/A" : String(value));
 

@@ -1,9 +1,9 @@
-import { type Json, type KubeObject, sortedJson } from "../../../kube/meta/index.js";
-import type { CustomColumn } from "../resources/index.js";
-import { NAME } from "./columns.js";
-import { ageOf } from "./duration.js";
-import { findAll, type JsonPath, parseJsonPath } from "./json-path.js";
-import type { Printer } from "./types.js";
+import { type Json, type KubeObject, sortedJson } from "../../../kube/meta/index.ts";
+import type { CustomColumn } from "../resources/index.ts";
+import { NAME } from "./columns.ts";
+import { ageOf } from "./duration.ts";
+import { findAll, type JsonPath, parseJsonPath } from "./json-path.ts";
+import type { Printer } from "./types.ts";
 
 const PRINTERS = new WeakMap<readonly CustomColumn[], Printer>();
 /** The name, and what the definition asks for. */

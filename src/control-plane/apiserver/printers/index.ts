@@ -1,18 +1,18 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { ResourceRow, ServedVersion } from "../resources/index.js";
-import { AUTOSCALING } from "./autoscaling.js";
-import { CLUSTER, EVENT } from "./cluster.js";
-import { DEFAULT } from "./columns.js";
-import { CONTROL } from "./control.js";
-import { customPrinter } from "./custom.js";
-import { NETWORK } from "./network.js";
-import { POD } from "./pods.js";
-import type { Printer } from "./types.js";
-import { WORKLOADS } from "./workloads.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { ResourceRow, ServedVersion } from "../resources/index.ts";
+import { AUTOSCALING } from "./autoscaling.ts";
+import { CLUSTER, EVENT } from "./cluster.ts";
+import { DEFAULT } from "./columns.ts";
+import { CONTROL } from "./control.ts";
+import { customPrinter } from "./custom.ts";
+import { NETWORK } from "./network.ts";
+import { POD } from "./pods.ts";
+import type { Printer } from "./types.ts";
+import { WORKLOADS } from "./workloads.ts";
 
-export { SCALE } from "./control.js";
-export { humanDuration } from "./duration.js";
-export type { Printer } from "./types.js";
+export { SCALE } from "./control.ts";
+export { humanDuration } from "./duration.ts";
+export type { Printer } from "./types.ts";
 
 /** By "group/Kind": all versions of a kind have the same columns. */
 const PRINTERS: Readonly<Record<string, Printer>> = {

@@ -1,5 +1,5 @@
-import { equalJson, isObject, type Json } from "../../../kube/meta/index.js";
-import { pushAll } from "../../../lib/base/index.js";
+import { equalJson, isObject, type Json } from "../../../kube/meta/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
 
 /**
  * The JSON path of printer columns: fields, indexes and slices, wildcards, recursive descent, unions and filters, as kubectl's -o jsonpath

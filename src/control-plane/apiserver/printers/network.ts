@@ -1,8 +1,8 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { groupResourceText } from "../../../kube/meta/index.js";
-import { at, balancerAddresses, few, labels, list, NONE, selector, strings, text, UNSET } from "./cells.js";
-import { AGE, NAME, named, nameOf, string, table, wide } from "./columns.js";
-import type { Printer } from "./types.js";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { groupResourceText } from "../../../kube/meta/index.ts";
+import { at, balancerAddresses, few, labels, list, NONE, selector, strings, text, UNSET } from "./cells.ts";
+import { AGE, NAME, named, nameOf, string, table, wide } from "./columns.ts";
+import type { Printer } from "./types.ts";
 
 function externalIp(o: KubeObject): string {
   const own = strings(at(o, "spec", "externalIPs"));

@@ -1,9 +1,9 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
-import { at, count, list, NONE, ofType, text } from "./cells.js";
-import { AGE, NAME, nameOf, string, table, wide } from "./columns.js";
-import { ageOf } from "./duration.js";
-import type { Printer, RowCondition } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { lookupTable } from "../../../lib/base/index.ts";
+import { at, count, list, NONE, ofType, text } from "./cells.ts";
+import { AGE, NAME, nameOf, string, table, wide } from "./columns.ts";
+import { ageOf } from "./duration.ts";
+import type { Printer, RowCondition } from "./types.ts";
 
 /** What a pod's containers come to. */
 interface Summary {

@@ -1,4 +1,4 @@
-import type { Json, KubeObject } from "../../../kube/meta/index.js";
+import type { Json, KubeObject } from "../../../kube/meta/index.ts";
 
 /** metav1.TableColumnDefinition. */
 export interface Column {

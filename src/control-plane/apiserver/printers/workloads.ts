@@ -1,9 +1,9 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { parseApiVersion } from "../../../kube/meta/index.js";
-import { at, count, int, labels, list, NONE, ofType, selector, selectorText, text, UNSET } from "./cells.js";
-import { AGE, boolean, containers, imagesOf, integer, NAME, namesOf, string, table, wide } from "./columns.js";
-import { ageOf, humanDuration } from "./duration.js";
-import type { Printer } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { parseApiVersion } from "../../../kube/meta/index.ts";
+import { at, count, int, labels, list, NONE, ofType, selector, selectorText, text, UNSET } from "./cells.ts";
+import { AGE, boolean, containers, imagesOf, integer, NAME, namesOf, string, table, wide } from "./columns.ts";
+import { ageOf, humanDuration } from "./duration.ts";
+import type { Printer } from "./types.ts";
 
 const TEMPLATE = ["spec", "template"] as const;
 const ready = (o: KubeObject): string => `${int(at(o, "status", "readyReplicas"))}/${int(at(o, "spec", "replicas"))}`;

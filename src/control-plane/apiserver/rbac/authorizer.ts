@@ -1,8 +1,8 @@
-import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { listKey } from "../../../lib/base/index.js";
-import type { Attributes, Authorizer, Decision, NonResourceRule, ResourceRule, Rules } from "../chain/index.js";
-import type { ObjectReader, User } from "../resources/index.js";
-import { allowsPath, allowsResource, effectiveRules, type PolicyRule } from "./rules.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { listKey } from "../../../lib/base/index.ts";
+import type { Attributes, Authorizer, Decision, NonResourceRule, ResourceRule, Rules } from "../chain/index.ts";
+import type { ObjectReader, User } from "../resources/index.ts";
+import { allowsPath, allowsResource, effectiveRules, type PolicyRule } from "./rules.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 

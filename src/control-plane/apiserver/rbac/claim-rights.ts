@@ -8,10 +8,10 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from "../../../kube/meta/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.js";
-import { type Attributes, type Authorizer, accountOf, decide, refusal } from "../chain/index.js";
-import type { User } from "../resources/index.js";
+} from "../../../kube/meta/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../admission/index.ts";
+import { type Attributes, type Authorizer, accountOf, decide, refusal } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
 
 const GROUP = "resource.k8s.io";
 const RESOURCE = "resourceclaims";

@@ -1,6 +1,6 @@
-import { listKey } from "../../../lib/base/index.js";
-import { LACKING_CHARACTERS_MAX } from "./limits.js";
-import type { PolicyRule } from "./rules.js";
+import { listKey } from "../../../lib/base/index.ts";
+import { LACKING_CHARACTERS_MAX } from "./limits.ts";
+import type { PolicyRule } from "./rules.ts";
 
 /**
  * The permissions of `wanted` that no rule of `held` grants, as rules that differ in more than their verbs. A rule stands for each

@@ -1,9 +1,9 @@
-import { equalJson, forbidden, type Json, type JsonObject, type KubeObject, notFound } from "../../../kube/meta/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../admission/types.js";
-import { type Authorizer, decide, SYSTEM_MASTERS_GROUP } from "../chain/index.js";
-import type { RbacAuthorizer } from "./authorizer.js";
-import { lackingRules } from "./coverage.js";
-import { effectiveRules, type PolicyRule } from "./rules.js";
+import { equalJson, forbidden, type Json, type JsonObject, type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../admission/types.ts";
+import { type Authorizer, decide, SYSTEM_MASTERS_GROUP } from "../chain/index.ts";
+import type { RbacAuthorizer } from "./authorizer.ts";
+import { lackingRules } from "./coverage.ts";
+import { effectiveRules, type PolicyRule } from "./rules.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 

@@ -1,4 +1,4 @@
-export { RbacAuthorizer } from "./authorizer.js";
-export { claimRights } from "./claim-rights.js";
-export { escalationCheck } from "./escalation.js";
-export { allowsPath, allowsResource, rulesIn } from "./rules.js";
+export { RbacAuthorizer } from "./authorizer.ts";
+export { claimRights } from "./claim-rights.ts";
+export { escalationCheck } from "./escalation.ts";
+export { allowsPath, allowsResource, rulesIn } from "./rules.ts";

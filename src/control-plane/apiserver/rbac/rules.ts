@@ -1,5 +1,5 @@
-import { fromLabelSelector, type JsonObject, type KubeObject, matchesLabels } from "../../../kube/meta/index.js";
-import { pushAll, trimEndOf } from "../../../lib/base/index.js";
+import { fromLabelSelector, type JsonObject, type KubeObject, matchesLabels } from "../../../kube/meta/index.ts";
+import { pushAll, trimEndOf } from "../../../lib/base/index.ts";
 
 /** rbac.authorization.k8s.io/v1 PolicyRule. */
 export interface PolicyRule {

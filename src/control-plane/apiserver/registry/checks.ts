@@ -1,7 +1,7 @@
-import type { FieldError, Json, KubeObject } from "../../../kube/meta/index.js";
-import { areCommonOwners, withFormerTimes } from "../../../kube/patch/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import type { Strategy } from "../resources/index.js";
+import type { FieldError, Json, KubeObject } from "../../../kube/meta/index.ts";
+import { areCommonOwners, withFormerTimes } from "../../../kube/patch/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import type { Strategy } from "../resources/index.ts";
 import {
   dnsSubdomainErrors,
   finalizerNameErrors,
@@ -9,10 +9,10 @@ import {
   metaUpdateErrors,
   nameErrors,
   pathSegmentErrors,
-} from "../validation/index.js";
-import { keepText } from "./joined-text.js";
-import { refuse } from "./refusals.js";
-import type { Target, Writer } from "./types.js";
+} from "../validation/index.ts";
+import { keepText } from "./joined-text.ts";
+import { refuse } from "./refusals.ts";
+import type { Target, Writer } from "./types.ts";
 
 /** Refuses what is invalid, warns, and gives the rest its canonical form. Changes `object`. */
 export function checkNew(target: Target, object: KubeObject, writer: Writer): void {

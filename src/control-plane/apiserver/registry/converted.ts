@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { AskedConversion } from "../resources/index.js";
-import { CachedObject, type Stored } from "../storage/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { AskedConversion } from "../resources/index.ts";
+import { CachedObject, type Stored } from "../storage/index.ts";
 
 /** Stored already in the version that a row shows: read from its bytes. */
 const AS_STORED = "as stored";

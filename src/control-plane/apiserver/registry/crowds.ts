@@ -1,7 +1,7 @@
-import { isObject, type Json, type JsonObject, type KubeObject, type ManagedFieldsEntry } from "../../../kube/meta/index.js";
-import { deepFreeze } from "../storage/index.js";
-import { keepText } from "./joined-text.js";
-import { CROWDS_MAX } from "./limits.js";
+import { isObject, type Json, type JsonObject, type KubeObject, type ManagedFieldsEntry } from "../../../kube/meta/index.ts";
+import { deepFreeze } from "../storage/index.ts";
+import { keepText } from "./joined-text.ts";
+import { CROWDS_MAX } from "./limits.ts";
 
 /**
  * Shares equal parts of objects. Thousands of objects are created from one template; their equal parts become one frozen value. It is

@@ -1,13 +1,13 @@
-import { type KubeObject, notFound } from "../../../kube/meta/index.js";
-import type { DeleteOptions } from "../resources/index.js";
-import { atRevision, type Stored } from "../storage/index.js";
-import { planDeletion } from "./deletion.js";
-import { decodeAndConvert, getStorageCodec, writeOptions } from "./objects.js";
-import { groupResource } from "./refusals.js";
-import type { Registry } from "./registry.js";
-import type { Deleted, Lost, Target, Writer } from "./types.js";
-import type { Admit } from "./write.js";
-import { withWriteTally } from "./write-tally.js";
+import { type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import type { DeleteOptions } from "../resources/index.ts";
+import { atRevision, type Stored } from "../storage/index.ts";
+import { planDeletion } from "./deletion.ts";
+import { decodeAndConvert, getStorageCodec, writeOptions } from "./objects.ts";
+import { groupResource } from "./refusals.ts";
+import type { Registry } from "./registry.ts";
+import type { Deleted, Lost, Target, Writer } from "./types.ts";
+import type { Admit } from "./write.ts";
+import { withWriteTally } from "./write-tally.ts";
 
 /** Deletes an object, or marks it as being deleted; repeated if it was changed in between. */
 export async function deleteObject(registry: Registry, target: Target, options: DeleteOptions, by: Writer, admit: Admit): Promise<Deleted> {

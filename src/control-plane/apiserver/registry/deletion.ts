@@ -1,7 +1,7 @@
-import { conflict, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import type { DeleteOptions } from "../resources/index.js";
-import { storedKind } from "./refusals.js";
-import type { Target } from "./types.js";
+import { conflict, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import type { DeleteOptions } from "../resources/index.ts";
+import { storedKind } from "./refusals.ts";
+import type { Target } from "./types.ts";
 
 const ORPHAN = "orphan";
 const FOREGROUND = "foregroundDeletion";

@@ -1,7 +1,7 @@
-export { deleteObject } from "./delete.js";
-export { checkPreconditions } from "./deletion.js";
-export { keyOf, prefixOf } from "./keys.js";
-export { randomSuffix, SYSTEM_IDENTIFIERS } from "./names.js";
+export { deleteObject } from "./delete.ts";
+export { checkPreconditions } from "./deletion.ts";
+export { keyOf, prefixOf } from "./keys.ts";
+export { randomSuffix, SYSTEM_IDENTIFIERS } from "./names.ts";
 export {
   canServeStoredBytes,
   convertedAhead,
@@ -11,11 +11,11 @@ export {
   ordered,
   storedObject,
   toStored,
-} from "./objects.js";
-export { unknownVersion } from "./other-versions.js";
-export { quotaCharger } from "./quota.js";
-export { cachedReader } from "./reader.js";
-export { groupResource } from "./refusals.js";
-export { type NewObject, Registry } from "./registry.js";
-export type { Deleted, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
-export type { Admit, Change } from "./write.js";
+} from "./objects.ts";
+export { unknownVersion } from "./other-versions.ts";
+export { quotaCharger } from "./quota.ts";
+export { cachedReader } from "./reader.ts";
+export { groupResource } from "./refusals.ts";
+export { type NewObject, Registry } from "./registry.ts";
+export type { Deleted, Reservation, RowHooks, Saved, Target, Writer } from "./types.ts";
+export type { Admit, Change } from "./write.ts";

@@ -1,5 +1,5 @@
-import { encodeJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { KEY_TEXTS_MAX } from "./limits.js";
+import { encodeJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { KEY_TEXTS_MAX } from "./limits.ts";
 
 /** Cached JSON of parts that many objects share; "" until it is first needed. Freed together with the part. */
 const texts = new WeakMap<object, string>();

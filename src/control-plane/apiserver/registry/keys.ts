@@ -1,6 +1,6 @@
-import { failure } from "../../../kube/meta/index.js";
-import { check } from "../../../lib/base/index.js";
-import type { Target } from "./types.js";
+import { failure } from "../../../kube/meta/index.ts";
+import { check } from "../../../lib/base/index.ts";
+import type { Target } from "./types.ts";
 
 /** "/registry/pods/ns/name". A name with a slash would be another key. */
 export function keyOf(target: Target, name = target.name): string {

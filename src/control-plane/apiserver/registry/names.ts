@@ -1,6 +1,6 @@
 import { randomInt, randomUUID } from "node:crypto";
-import type { Identifiers } from "../../../lib/host/index.js";
-import { GENERATE_NAME_BASE_MAX, GENERATED_CHARACTERS } from "./limits.js";
+import type { Identifiers } from "../../../lib/host/index.ts";
+import { GENERATE_NAME_BASE_MAX, GENERATED_CHARACTERS } from "./limits.ts";
 
 /** Kubernetes' alphabet: no vowels, so that no words come out; none that are mistaken for others. */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";

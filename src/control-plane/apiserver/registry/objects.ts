@@ -7,11 +7,11 @@ import {
   type KubeObject,
   type ObjectMeta,
   setKey,
-} from "../../../kube/meta/index.js";
-import { decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.js";
-import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.js";
+} from "../../../kube/meta/index.ts";
+import { decodeStoredJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.ts";
+import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.ts";
 import {
   CachedObject,
   COMPLETE,
@@ -23,11 +23,11 @@ import {
   type Stored,
   type WriteOptions,
   withoutRevision,
-} from "../storage/index.js";
-import { ConvertedObjects } from "./converted.js";
-import { joinedJson } from "./joined-text.js";
-import { readOther } from "./other-versions.js";
-import type { Target, Writer } from "./types.js";
+} from "../storage/index.ts";
+import { ConvertedObjects } from "./converted.ts";
+import { joinedJson } from "./joined-text.ts";
+import { readOther } from "./other-versions.ts";
+import type { Target, Writer } from "./types.ts";
 
 /** Bytes of the store to and from objects of the stored version. */
 class StoredObjects {

@@ -1,4 +1,4 @@
-import { apiVersionOf, internalError, type Json, KUBERNETES_RELEASE, type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
+import { apiVersionOf, internalError, type Json, KUBERNETES_RELEASE, type KubeObject, parseApiVersion } from "../../../kube/meta/index.ts";
 import {
   allKinds,
   applyDefaults,
@@ -8,10 +8,10 @@ import {
   kindSchema,
   protobufKind,
   toNormalForm,
-} from "../../../kube/schema/index.js";
-import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.js";
-import { renewVersion } from "../resources/index.js";
-import { formatOf, isComplete } from "../storage/index.js";
+} from "../../../kube/schema/index.ts";
+import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.ts";
+import { renewVersion } from "../resources/index.ts";
+import { formatOf, isComplete } from "../storage/index.ts";
 
 const LENIENT = { fieldValidation: "ignore" } as const;
 

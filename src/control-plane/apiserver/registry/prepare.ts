@@ -1,10 +1,10 @@
-import { equalJson, type Json, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import type { Identifiers } from "../../../lib/host/index.js";
-import type { Strategy, WriteContext } from "../resources/index.js";
-import type { SharedParts } from "./crowds.js";
-import { generatedName } from "./names.js";
-import { getStorageCodec } from "./objects.js";
-import type { Target, Writer } from "./types.js";
+import { equalJson, type Json, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import type { Identifiers } from "../../../lib/host/index.ts";
+import type { Strategy, WriteContext } from "../resources/index.ts";
+import type { SharedParts } from "./crowds.ts";
+import { generatedName } from "./names.ts";
+import { getStorageCodec } from "./objects.ts";
+import type { Target, Writer } from "./types.ts";
 
 function contextOf(target: Target, writer: Writer, ids: Identifiers): WriteContext {
   const { user, dryRun, nowMs, warn } = writer;

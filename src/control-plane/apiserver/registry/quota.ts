@@ -1,8 +1,8 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { ChargeQuota } from "../admission/index.js";
-import type { ResourceTable, ServedVersion } from "../resources/index.js";
-import type { Registry } from "./registry.js";
-import type { Writer } from "./types.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { ChargeQuota } from "../admission/index.ts";
+import type { ResourceTable, ServedVersion } from "../resources/index.ts";
+import type { Registry } from "./registry.ts";
+import type { Writer } from "./types.ts";
 
 const SYSTEM = { name: "system:apiserver", uid: "", groups: ["system:masters"], extra: new Map() } as const;
 

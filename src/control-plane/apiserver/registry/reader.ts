@@ -1,8 +1,8 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { AdmissionReader } from "../admission/types.js";
-import type { ResourceTable } from "../resources/index.js";
-import type { Cacher, ObjectStore } from "../storage/index.js";
-import { convertedAhead, decodeAndConvert, getStorageCodec } from "./objects.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { AdmissionReader } from "../admission/types.ts";
+import type { ResourceTable } from "../resources/index.ts";
+import type { Cacher, ObjectStore } from "../storage/index.ts";
+import { convertedAhead, decodeAndConvert, getStorageCodec } from "./objects.ts";
 
 /**
  * Reads for plugins and authorizers. If an object is not in the cache, the store is asked, because another master may have created it a

@@ -10,8 +10,8 @@ import {
   MODIFIED,
   parseApiVersion,
   StatusError,
-} from "../../../kube/meta/index.js";
-import type { Target } from "./types.js";
+} from "../../../kube/meta/index.ts";
+import type { Target } from "./types.ts";
 
 export const groupResource = (target: Target): GroupResource => ({ group: target.row.group, resource: target.row.resource });
 

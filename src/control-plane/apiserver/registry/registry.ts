@@ -1,18 +1,18 @@
-import { conflict, type KubeObject, MODIFIED, notFound, StatusError } from "../../../kube/meta/index.js";
-import type { Identifiers } from "../../../lib/host/index.js";
-import { isUnavailable } from "../../../store/etcd/api/index.js";
-import type { CachedObject, ObjectStore, Stored } from "../storage/index.js";
-import { SharedParts } from "./crowds.js";
-import { keyOf } from "./keys.js";
-import { GENERATE_NAME_ATTEMPTS_MAX, UPDATE_ATTEMPTS_MAX, UPDATE_MS_MAX } from "./limits.js";
-import { SYSTEM_IDENTIFIERS } from "./names.js";
-import { decodeAndConvert, getStorageCodec, storedObject } from "./objects.js";
-import { prepareNew } from "./prepare.js";
-import { groupResource, taken } from "./refusals.js";
-import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
-import { attempt, type Change, Write, type WriteParts } from "./write.js";
-import { WriteQueues } from "./write-queues.js";
-import type { TalliedWriter } from "./write-tally.js";
+import { conflict, type KubeObject, MODIFIED, notFound, StatusError } from "../../../kube/meta/index.ts";
+import type { Identifiers } from "../../../lib/host/index.ts";
+import { isUnavailable } from "../../../store/etcd/api/index.ts";
+import type { CachedObject, ObjectStore, Stored } from "../storage/index.ts";
+import { SharedParts } from "./crowds.ts";
+import { keyOf } from "./keys.ts";
+import { GENERATE_NAME_ATTEMPTS_MAX, UPDATE_ATTEMPTS_MAX, UPDATE_MS_MAX } from "./limits.ts";
+import { SYSTEM_IDENTIFIERS } from "./names.ts";
+import { decodeAndConvert, getStorageCodec, storedObject } from "./objects.ts";
+import { prepareNew } from "./prepare.ts";
+import { groupResource, taken } from "./refusals.ts";
+import type { Lost, RowHooks, Saved, Target, Writer } from "./types.ts";
+import { attempt, type Change, Write, type WriteParts } from "./write.ts";
+import { WriteQueues } from "./write-queues.ts";
+import type { TalliedWriter } from "./write-tally.ts";
 
 type Recent = (key: string) => CachedObject | undefined;
 interface Outcome {

@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { DeleteOptions, PartSubresource, ResourceRow, ServedVersion, User } from "../resources/index.js";
-import type { CachedObject, Stored, StoredWrite, WriteFence, WriteTally, WriteWork } from "../storage/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { DeleteOptions, PartSubresource, ResourceRow, ServedVersion, User } from "../resources/index.ts";
+import type { CachedObject, Stored, StoredWrite, WriteFence, WriteTally, WriteWork } from "../storage/index.ts";
 
 /** What a request is about: a row in the version that was asked for, and where. */
 export interface Target {

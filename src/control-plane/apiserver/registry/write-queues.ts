@@ -1,5 +1,5 @@
-import { type Clock, unlessAborted } from "../../../lib/host/index.js";
-import { TURN_MS_MAX } from "./limits.js";
+import { type Clock, unlessAborted } from "../../../lib/host/index.ts";
+import { TURN_MS_MAX } from "./limits.ts";
 
 /**
  * Queues competing writes to one object, so that they take turns. Without a queue, n concurrent writers would need about n * n / 2

@@ -1,5 +1,5 @@
-import type { WriteTally } from "../storage/index.js";
-import type { Writer } from "./types.js";
+import type { WriteTally } from "../storage/index.ts";
+import type { Writer } from "./types.ts";
 
 /**
  * Counts the store transactions for one object that were sent and are not known to have failed. After an error, that

@@ -1,14 +1,14 @@
-import { copyFields, copyJson, equalJson, internalError, type Json, type KubeObject, notFound } from "../../../kube/meta/index.js";
-import { type Soon, stage, whenAvailable } from "../../../lib/host/index.js";
-import type { AdmissionRequest } from "../admission/types.js";
-import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.js";
-import { checkChanged, checkNew } from "./checks.js";
-import { keyOf } from "./keys.js";
-import { decodeAndConvert, fromStored, getStorageCodec, parseStored, reusable, toStored, writeOptions } from "./objects.js";
-import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.js";
-import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.js";
-import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
-import { type TalliedWriter, withWriteTally } from "./write-tally.js";
+import { copyFields, copyJson, equalJson, internalError, type Json, type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import { type Soon, stage, whenAvailable } from "../../../lib/host/index.ts";
+import type { AdmissionRequest } from "../admission/types.ts";
+import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.ts";
+import { checkChanged, checkNew } from "./checks.ts";
+import { keyOf } from "./keys.ts";
+import { decodeAndConvert, fromStored, getStorageCodec, parseStored, reusable, toStored, writeOptions } from "./objects.ts";
+import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.ts";
+import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.ts";
+import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.ts";
+import { type TalliedWriter, withWriteTally } from "./write-tally.ts";
 
 /** Validating admission, called with the complete object; throws a StatusError to refuse it. */
 export type Admit = (request: Pick<AdmissionRequest, "operation" | "object" | "old">) => Soon<void>;

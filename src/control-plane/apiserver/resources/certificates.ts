@@ -7,12 +7,12 @@ import {
   type KubeObject,
   pathSegmentErrors,
   secondsText,
-} from "../../../kube/meta/index.js";
-import { parseRequest } from "../../../lib/pki/codec/index.js";
-import { type SignatureFault, signatureFault } from "../../../lib/pki/index.js";
-import { rulesOf } from "../validation/index.js";
-import { keep, objectsIn, part, spec, withStatus } from "./strategies.js";
-import type { PartSubresource, Strategy, User, WriteContext } from "./types.js";
+} from "../../../kube/meta/index.ts";
+import { parseRequest } from "../../../lib/pki/codec/index.ts";
+import { type SignatureFault, signatureFault } from "../../../lib/pki/index.ts";
+import { rulesOf } from "../validation/index.ts";
+import { keep, objectsIn, part, spec, withStatus } from "./strategies.ts";
+import type { PartSubresource, Strategy, User, WriteContext } from "./types.ts";
 
 function signatureErrors(o: KubeObject): readonly FieldError[] {
   const base64 = spec(o)["request"];

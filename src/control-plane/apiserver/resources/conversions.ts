@@ -1,6 +1,6 @@
-import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../../kube/meta/index.js";
-import { behaviorFrom, behaviorToText, metricsFrom, metricsToText } from "./hpa-annotations.js";
-import type { Conversion } from "./types.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, parseJson } from "../../../kube/meta/index.ts";
+import { behaviorFrom, behaviorToText, metricsFrom, metricsToText } from "./hpa-annotations.ts";
+import type { Conversion } from "./types.ts";
 
 type One = (object: KubeObject) => KubeObject;
 const conversion = (to: One, from: One): Conversion => ({ toStored: (os) => os.map(to), fromStored: (os) => os.map(from) });

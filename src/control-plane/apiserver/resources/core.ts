@@ -1,14 +1,14 @@
-import { RESOURCES, UNSTORED } from "../../../kube/api/index.js";
-import type { Json, KubeObject } from "../../../kube/meta/index.js";
-import { NAMESPACE_LABELS, namespaceFinalize, namespaceStatus, namespaceStrategy } from "./namespaces.js";
-import { podEphemeralContainers, podResize, podStatus, podStrategy } from "./pods.js";
-import { at, builtin } from "./row.js";
-import { secretStrategy } from "./secrets.js";
-import { serviceStrategy } from "./services.js";
-import { persistentVolume, persistentVolumeClaim, persistentVolumeStatus } from "./storage-core.js";
-import { connect, keep, scale, spec, status, withStatus } from "./strategies.js";
-import type { ActionSubresource, ResourceRow, Strategy } from "./types.js";
-import { podTemplate, workload } from "./workloads.js";
+import { RESOURCES, UNSTORED } from "../../../kube/api/index.ts";
+import type { Json, KubeObject } from "../../../kube/meta/index.ts";
+import { NAMESPACE_LABELS, namespaceFinalize, namespaceStatus, namespaceStrategy } from "./namespaces.ts";
+import { podEphemeralContainers, podResize, podStatus, podStrategy } from "./pods.ts";
+import { at, builtin } from "./row.ts";
+import { secretStrategy } from "./secrets.ts";
+import { serviceStrategy } from "./services.ts";
+import { persistentVolume, persistentVolumeClaim, persistentVolumeStatus } from "./storage-core.ts";
+import { connect, keep, scale, spec, status, withStatus } from "./strategies.ts";
+import type { ActionSubresource, ResourceRow, Strategy } from "./types.ts";
+import { podTemplate, workload } from "./workloads.ts";
 
 /** Kubernetes --event-ttl. */
 export const EVENT_TTL_SECONDS = 3_600;

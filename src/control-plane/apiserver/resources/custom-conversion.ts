@@ -1,7 +1,7 @@
-import { apiVersionOf, copyJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { asVersion, type CustomKind, inKeyOrder, settleStored } from "../../../kube/schema/index.js";
-import { toStorageWithoutWebhook, withHiddenFields } from "./hollow-conversion.js";
-import type { Abortable, AskConverter, AskedConversion, StoredAs } from "./types.js";
+import { apiVersionOf, copyJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { asVersion, type CustomKind, inKeyOrder, settleStored } from "../../../kube/schema/index.ts";
+import { toStorageWithoutWebhook, withHiddenFields } from "./hollow-conversion.ts";
+import type { Abortable, AskConverter, AskedConversion, StoredAs } from "./types.ts";
 
 /** The versions of a custom kind, by name. */
 export type Kinds = ReadonlyMap<string, CustomKind>;

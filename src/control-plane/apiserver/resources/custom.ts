@@ -1,9 +1,9 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { CustomKind, type KindSchema, type Structural } from "../../../kube/schema/index.js";
-import { conversionOf, type Kinds } from "./custom-conversion.js";
-import { fieldLabels } from "./field-labels.js";
-import type { Retirement } from "./retirement.js";
-import { keep } from "./strategies.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { CustomKind, type KindSchema, type Structural } from "../../../kube/schema/index.ts";
+import { conversionOf, type Kinds } from "./custom-conversion.ts";
+import { fieldLabels } from "./field-labels.ts";
+import type { Retirement } from "./retirement.ts";
+import { keep } from "./strategies.ts";
 import type {
   AskConverter,
   CustomColumn,
@@ -15,7 +15,7 @@ import type {
   Strategy,
   Subresource,
   Verb,
-} from "./types.js";
+} from "./types.ts";
 
 /** A custom resource definition as the API serves it: a summary, without the schemas. */
 export interface CustomDefinition {

@@ -1,6 +1,6 @@
-import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { objectsIn, ofField, spec, status, withStatus } from "./strategies.js";
-import type { Strategy, WriteContext } from "./types.js";
+import { encodeJson, isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { objectsIn, ofField, spec, status, withStatus } from "./strategies.ts";
+import type { Strategy, WriteContext } from "./types.ts";
 
 // ---------------------------------------------------------------- slices
 

@@ -1,6 +1,6 @@
-import { dnsSubdomainErrors, equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { objectsIn } from "./strategies.js";
-import type { Strategy } from "./types.js";
+import { dnsSubdomainErrors, equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { objectsIn } from "./strategies.ts";
+import type { Strategy } from "./types.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
 
 /** What field selectors may name: the label and where its value is. `only` leaves out metadata.namespace. */
 export interface FieldLabels {

@@ -1,7 +1,7 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
-import { EVENT_CONVERSION, HPA_V1_CONVERSION } from "./conversions.js";
-import type { Conversion } from "./types.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { lookupTable } from "../../../lib/base/index.ts";
+import { EVENT_CONVERSION, HPA_V1_CONVERSION } from "./conversions.ts";
+import type { Conversion } from "./types.ts";
 
 /** Changes an object of an earlier version into what the stored version has; kind and apiVersion are set by the caller. */
 type Renew = (object: JsonObject) => JsonObject;

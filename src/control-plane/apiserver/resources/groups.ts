@@ -1,14 +1,14 @@
-import { RESOURCES, type Resource, UNSTORED } from "../../../kube/api/index.js";
-import { equalJson, type KubeObject, pathSegmentErrors, secondsText } from "../../../kube/meta/index.js";
-import { signingRequest, signingRequestParts } from "./certificates.js";
-import { EVENT_CONVERSION, HPA_V1_CONVERSION } from "./conversions.js";
-import { EVENT_LABELS, EVENT_TTL_SECONDS, eventStrategy } from "./core.js";
-import { resourceClaim, resourceClaimStatus, resourceSlice } from "./devices.js";
-import { endpointSlice } from "./endpoint-slices.js";
-import { at, builtin } from "./row.js";
-import { ofField, scale, spec, status, withStatus } from "./strategies.js";
-import type { ResourceRow, Strategy } from "./types.js";
-import { cronJob, daemonSet, job, statefulSet, workload } from "./workloads.js";
+import { RESOURCES, type Resource, UNSTORED } from "../../../kube/api/index.ts";
+import { equalJson, type KubeObject, pathSegmentErrors, secondsText } from "../../../kube/meta/index.ts";
+import { signingRequest, signingRequestParts } from "./certificates.ts";
+import { EVENT_CONVERSION, HPA_V1_CONVERSION } from "./conversions.ts";
+import { EVENT_LABELS, EVENT_TTL_SECONDS, eventStrategy } from "./core.ts";
+import { resourceClaim, resourceClaimStatus, resourceSlice } from "./devices.ts";
+import { endpointSlice } from "./endpoint-slices.ts";
+import { at, builtin } from "./row.ts";
+import { ofField, scale, spec, status, withStatus } from "./strategies.ts";
+import type { ResourceRow, Strategy } from "./types.ts";
+import { cronJob, daemonSet, job, statefulSet, workload } from "./workloads.ts";
 
 const review = (of: Resource): ResourceRow => builtin(of, { prefix: "none", verbs: ["create"] });
 const conditional: Strategy = { conditionalUpdate: true };

@@ -8,8 +8,8 @@ import {
   type JsonObject,
   type KubeObject,
   setKey,
-} from "../../../kube/meta/index.js";
-import { asVersion, type CustomKind, settleStored } from "../../../kube/schema/index.js";
+} from "../../../kube/meta/index.ts";
+import { asVersion, type CustomKind, settleStored } from "../../../kube/schema/index.ts";
 
 // While a conversion webhook's pods are hollow, only `apiVersion` is converted, and each version shows the fields that its schema has.
 // A write must then lose neither the fields that it brings nor the stored ones that its version cannot show.

@@ -1,5 +1,5 @@
-import { HOLLOW, isHollowNode, isHollowRange } from "../../../kube/meta/index.js";
-import type { ObjectReader } from "./types.js";
+import { HOLLOW, isHollowNode, isHollowRange } from "../../../kube/meta/index.ts";
+import type { ObjectReader } from "./types.ts";
 
 /** The addresses of hollow pods are invented. On the machine's network they may belong to other hosts, so nothing may be sent there. */
 

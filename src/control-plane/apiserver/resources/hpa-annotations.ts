@@ -1,4 +1,4 @@
-import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
 
 /** What autoscaling/v1 cannot say stands in annotations: metrics in a form of its own, behavior as Kubernetes' internal type is written. */
 

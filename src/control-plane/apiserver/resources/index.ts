@@ -1,9 +1,9 @@
-export { builtinRows } from "./builtin.js";
-export { type CustomDefinition, type CustomRules, customRow, type DefinedVersion, type KindOfVersion } from "./custom.js";
-export { renewVersion } from "./former-versions.js";
-export { type EndpointOrigin, hollowText, isHollowPod, isMadeUp } from "./hollow.js";
-export { Retirement } from "./retirement.js";
-export { type Found, ResourceTable } from "./table.js";
+export { builtinRows } from "./builtin.ts";
+export { type CustomDefinition, type CustomRules, customRow, type DefinedVersion, type KindOfVersion } from "./custom.ts";
+export { renewVersion } from "./former-versions.ts";
+export { type EndpointOrigin, hollowText, isHollowPod, isMadeUp } from "./hollow.ts";
+export { Retirement } from "./retirement.ts";
+export { type Found, ResourceTable } from "./table.ts";
 export type {
   Abortable,
   AskConverter,
@@ -23,5 +23,5 @@ export type {
   User,
   Verb,
   WriteContext,
-} from "./types.js";
-export { compareVersions } from "./versions.js";
+} from "./types.ts";
+export { compareVersions } from "./versions.ts";

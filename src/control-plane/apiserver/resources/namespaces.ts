@@ -1,7 +1,7 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { at } from "./row.js";
-import { keep, part, spec, status } from "./strategies.js";
-import type { Strategy } from "./types.js";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { at } from "./row.ts";
+import { keep, part, spec, status } from "./strategies.ts";
+import type { Strategy } from "./types.ts";
 
 const FINALIZER = "kubernetes";
 const NAME_LABEL = "kubernetes.io/metadata.name";

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { appArmorField, appArmorKey } from "../validation/index.js";
-import { objectsIn } from "./strategies.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { appArmorField, appArmorKey } from "../validation/index.ts";
+import { objectsIn } from "./strategies.ts";
 
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 const containers = (spec: JsonObject): readonly JsonObject[] => LISTS.flatMap((l) => objectsIn(spec, l));

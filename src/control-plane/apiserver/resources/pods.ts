@@ -1,9 +1,9 @@
-import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { qosClass } from "../validation/index.js";
-import { appArmorFromAnnotations, dropGatedFields, keepObservedGenerations, mergeLabelKeys } from "./pod-fields.js";
-import { at } from "./row.js";
-import { keep, keepMeta, META_OF_STATUS, objectsIn, part, spec, status } from "./strategies.js";
-import type { DeleteOptions, Grace, Strategy } from "./types.js";
+import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { qosClass } from "../validation/index.ts";
+import { appArmorFromAnnotations, dropGatedFields, keepObservedGenerations, mergeLabelKeys } from "./pod-fields.ts";
+import { at } from "./row.ts";
+import { keep, keepMeta, META_OF_STATUS, objectsIn, part, spec, status } from "./strategies.ts";
+import type { DeleteOptions, Grace, Strategy } from "./types.ts";
 
 export { qosClass };
 

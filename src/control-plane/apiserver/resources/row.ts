@@ -1,11 +1,11 @@
-import type { Resource } from "../../../kube/api/index.js";
-import type { GroupVersionKind, KubeObject } from "../../../kube/meta/index.js";
-import { type KindSchema, kindSchema } from "../../../kube/schema/index.js";
-import { check } from "../../../lib/base/index.js";
-import { type KindRules, rulesOf } from "../validation/index.js";
-import { type FieldLabels, fieldLabels } from "./field-labels.js";
-import type { Conversion, PartSubresource, ResourceRow, ServedVersion, Strategy, Subresource, Verb } from "./types.js";
-import { VERBS } from "./types.js";
+import type { Resource } from "../../../kube/api/index.ts";
+import type { GroupVersionKind, KubeObject } from "../../../kube/meta/index.ts";
+import { type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
+import { check } from "../../../lib/base/index.ts";
+import { type KindRules, rulesOf } from "../validation/index.ts";
+import { type FieldLabels, fieldLabels } from "./field-labels.ts";
+import type { Conversion, PartSubresource, ResourceRow, ServedVersion, Strategy, Subresource, Verb } from "./types.ts";
+import { VERBS } from "./types.ts";
 
 /** Looked up at the first question: several are asked in each request. */
 function once<T>(make: () => T): () => T {

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { keep } from "./strategies.js";
-import type { Strategy } from "./types.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { keep } from "./strategies.ts";
+import type { Strategy } from "./types.ts";
 
 /** stringData is write-only: it is merged into data and then removed. */
 function withoutPlain(object: KubeObject): KubeObject {

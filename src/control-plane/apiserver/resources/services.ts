@@ -1,6 +1,6 @@
-import { equalJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { objectsIn, spec, withStatus } from "./strategies.js";
-import type { Strategy } from "./types.js";
+import { equalJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { objectsIn, spec, withStatus } from "./strategies.ts";
+import type { Strategy } from "./types.ts";
 
 const isBalancer = (s: JsonObject): boolean => s["type"] === "LoadBalancer";
 const usesNodePorts = (s: JsonObject): boolean => s["type"] === "NodePort" || isBalancer(s);

@@ -1,6 +1,6 @@
-import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { at } from "./row.js";
-import { spec, status, withStatus } from "./strategies.js";
+import { isObject, type Json, type JsonObject, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { at } from "./row.ts";
+import { spec, status, withStatus } from "./strategies.ts";
 
 const PHASE_TIME = "lastPhaseTransitionTime";
 const sourceOf = (s: JsonObject, field: string): JsonObject | undefined => (isObject(s[field]) ? (s[field] as JsonObject) : undefined);

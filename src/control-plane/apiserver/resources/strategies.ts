@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import type { ConnectSubresource, PartSubresource, ScaleSubresource, Strategy, Verb, WriteContext } from "./types.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import type { ConnectSubresource, PartSubresource, ScaleSubresource, Strategy, Verb, WriteContext } from "./types.ts";
 
 const PART_VERBS: readonly Verb[] = ["get", "patch", "update"];
 

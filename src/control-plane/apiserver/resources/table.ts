@@ -1,4 +1,4 @@
-import type { ResourceRow, ServedVersion } from "./types.js";
+import type { ResourceRow, ServedVersion } from "./types.ts";
 
 export interface Found {
   readonly row: ResourceRow;

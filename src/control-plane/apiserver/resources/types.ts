@@ -1,5 +1,5 @@
-import type { FieldError, GroupVersionKind, Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { KindSchema } from "../../../kube/schema/index.js";
+import type { FieldError, GroupVersionKind, Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { KindSchema } from "../../../kube/schema/index.ts";
 
 export const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"] as const;
 export type Verb = (typeof VERBS)[number];

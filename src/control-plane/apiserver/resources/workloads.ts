@@ -1,7 +1,7 @@
-import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import { dropGatedFields } from "./pod-fields.js";
-import { ofField, spec, withStatus } from "./strategies.js";
-import type { Strategy } from "./types.js";
+import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import { dropGatedFields } from "./pod-fields.ts";
+import { ofField, spec, withStatus } from "./strategies.ts";
+import type { Strategy } from "./types.ts";
 
 const inner = (o: JsonObject | undefined, ...path: readonly string[]): JsonObject | undefined =>
   path.reduce<JsonObject | undefined>((here, name) => (isObject(here?.[name]) ? (here[name] as JsonObject) : undefined), o);

@@ -1,11 +1,11 @@
-import type { IPAddress } from "../../../kube/api/index.js";
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { getStorageCodec } from "../registry/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { CacheChange, Cacher, Stored } from "../storage/index.js";
-import { type Claims, canonical, PORTS } from "./claims.js";
-import { heldBy } from "./hooks.js";
+import type { IPAddress } from "../../../kube/api/index.ts";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { getStorageCodec } from "../registry/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { CacheChange, Cacher, Stored } from "../storage/index.ts";
+import { type Claims, canonical, PORTS } from "./claims.ts";
+import { heldBy } from "./hooks.ts";
 
 const GROUP = "networking.k8s.io";
 const ADDRESSES = "ipaddresses";

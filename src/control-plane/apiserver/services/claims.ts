@@ -1,9 +1,9 @@
-import { encodeJson, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import { formatIp, parseIp } from "../../../lib/base/ip/index.js";
-import type { Clock, Identifiers } from "../../../lib/host/index.js";
-import type { ObjectStore, Stored, WriteTally } from "../storage/index.js";
-import { apiAddressIn, candidateIps, candidatePorts, NODE_PORTS, type PortRange, type ServiceRange } from "./ranges.js";
+import { encodeJson, internalError, type KubeObject, secondsText } from "../../../kube/meta/index.ts";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
+import { formatIp, parseIp } from "../../../lib/base/ip/index.ts";
+import type { Clock, Identifiers } from "../../../lib/host/index.ts";
+import type { ObjectStore, Stored, WriteTally } from "../storage/index.ts";
+import { apiAddressIn, candidateIps, candidatePorts, NODE_PORTS, type PortRange, type ServiceRange } from "./ranges.ts";
 
 /** Random tries before all are gone through in order. */
 const RANDOM_TRIES = 32;

@@ -1,7 +1,7 @@
-import { type KubeObject, StatusError } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { deleteObject, type Registry, type Target } from "../registry/index.js";
-import type { ResourceTable } from "../resources/index.js";
+import { type KubeObject, StatusError } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { deleteObject, type Registry, type Target } from "../registry/index.ts";
+import type { ResourceTable } from "../resources/index.ts";
 
 const SYSTEM = { name: "system:apiserver", uid: "", groups: ["system:masters"], extra: new Map() } as const;
 

@@ -1,6 +1,6 @@
-import { type FieldError, invalid, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { clusterIpErrors } from "../validation/index.js";
-import type { Family } from "./ranges.js";
+import { type FieldError, invalid, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { clusterIpErrors } from "../validation/index.ts";
+import type { Family } from "./ranges.ts";
 
 const texts = (spec: JsonObject, field: string): string[] => (Array.isArray(spec[field]) ? [...(spec[field] as string[])] : []);
 export const clusterIps = (spec: JsonObject): string[] => texts(spec, "clusterIPs");

@@ -1,8 +1,8 @@
-import { type FieldError, invalid, invalidObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
-import type { Reservation, RowHooks, Writer } from "../registry/index.js";
-import type { Claims, Owner } from "./claims.js";
-import { clusterIps, families, initFamilies, isExternalName, isHeadless } from "./families.js";
-import { dryRunIp, dryRunPort, outside, type ServiceRange } from "./ranges.js";
+import { type FieldError, invalid, invalidObject, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.ts";
+import type { Reservation, RowHooks, Writer } from "../registry/index.ts";
+import type { Claims, Owner } from "./claims.ts";
+import { clusterIps, families, initFamilies, isExternalName, isHeadless } from "./families.ts";
+import { dryRunIp, dryRunPort, outside, type ServiceRange } from "./ranges.ts";
 
 const KIND = { group: "", kind: "Service" } as const;
 const specOf = (object: KubeObject): JsonObject => {

@@ -1,5 +1,5 @@
-export { AddressKeeper } from "./address-keeper.js";
-export { Claims } from "./claims.js";
-export { endpointsRemover } from "./endpoints.js";
-export { serviceHooks } from "./hooks.js";
-export { apiAddressIn, clusterRanges, type PortRange } from "./ranges.js";
+export { AddressKeeper } from "./address-keeper.ts";
+export { Claims } from "./claims.ts";
+export { endpointsRemover } from "./endpoints.ts";
+export { serviceHooks } from "./hooks.ts";
+export { apiAddressIn, clusterRanges, type PortRange } from "./ranges.ts";

@@ -1,8 +1,8 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { maxOf } from "../../../lib/base/index.js";
-import { type Cidr, contains, formatIp, isV6, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.js";
-import type { Identifiers } from "../../../lib/host/index.js";
-import { SYSTEM_IDENTIFIERS } from "../registry/index.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { maxOf } from "../../../lib/base/index.ts";
+import { type Cidr, contains, formatIp, isV6, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.ts";
+import type { Identifiers } from "../../../lib/host/index.ts";
+import { SYSTEM_IDENTIFIERS } from "../registry/index.ts";
 
 export type Family = "IPv4" | "IPv6";
 /** A block of addresses for services. */

@@ -1,12 +1,12 @@
-import { asRead, equalJson, isObject, type Json, type JsonObject, type KubeObject, sharing } from "../../../kube/meta/index.js";
-import { asBuffer, asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../../lib/base/index.js";
-import { formatOf, isComplete, itemPieces, itemText, textWithRevision, withRevision } from "./codec.js";
-import type { Sought } from "./differences.js";
-import { deepFreeze, type Encoded } from "./handover.js";
-import type { LargeObjects } from "./large-objects.js";
-import { TEXT_BYTES_MAX } from "./limits.js";
-import type { Packed, Packer } from "./packed.js";
-import type { Stored } from "./types.js";
+import { asRead, equalJson, isObject, type Json, type JsonObject, type KubeObject, sharing } from "../../../kube/meta/index.ts";
+import { asBuffer, asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../../lib/base/index.ts";
+import { formatOf, isComplete, itemPieces, itemText, textWithRevision, withRevision } from "./codec.ts";
+import type { Sought } from "./differences.ts";
+import { deepFreeze, type Encoded } from "./handover.ts";
+import type { LargeObjects } from "./large-objects.ts";
+import { TEXT_BYTES_MAX } from "./limits.ts";
+import type { Packed, Packer } from "./packed.ts";
+import type { Stored } from "./types.ts";
 
 /** Reads stored bytes: our JSON, and what another apiserver or an earlier release wrote. */
 export interface DecodeStored {

@@ -1,6 +1,6 @@
-import { utf8, utf8Text } from "../../../lib/base/index.js";
-import type { CachedObject } from "./cached-object.js";
-import { type FieldValue, type IndexedField, UNKNOWN } from "./indexed-fields.js";
+import { utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { CachedObject } from "./cached-object.ts";
+import { type FieldValue, type IndexedField, UNKNOWN } from "./indexed-fields.ts";
 
 interface Change {
   readonly object: CachedObject | undefined;

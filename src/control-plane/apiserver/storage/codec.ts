@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.js";
-import { decodeFirstBytes, metadataStart, uidEnd } from "./head.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.ts";
+import { decodeFirstBytes, metadataStart, uidEnd } from "./head.ts";
 
 /**
  * The stored value is the JSON of the storage version's normal form, without its resourceVersion, which is the store's revision. The first

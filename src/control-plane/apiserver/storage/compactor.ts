@@ -1,8 +1,8 @@
-import { NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import { EtcdError, putRequest, type RangeResult, rangeRequest } from "../../../store/etcd/api/index.js";
-import { COMPACT_EVERY_MS } from "./limits.js";
-import type { ObjectStore } from "./store.js";
+import { NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import { EtcdError, putRequest, type RangeResult, rangeRequest } from "../../../store/etcd/api/index.ts";
+import { COMPACT_EVERY_MS } from "./limits.ts";
+import type { ObjectStore } from "./store.ts";
 
 /** Kubernetes' own key, so that its apiservers and ours can take turns on the same store. */
 const KEY = utf8("compact_rev_key");

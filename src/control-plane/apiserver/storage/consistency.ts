@@ -1,10 +1,10 @@
-import { CounterVec, type Family } from "../../../lib/base/index.js";
-import { type Clock, type Log, pause, type Timer } from "../../../lib/host/index.js";
-import type { Cacher, CacheState } from "./cacher.js";
-import { ROOT, resourceOf, spanOf } from "./keys.js";
-import { CONSISTENCY_EVERY_MS, CONSISTENCY_FIRST_MS, CONSISTENCY_PAGE_PAUSE_MS, REQUEST_SERIES_MAX } from "./limits.js";
-import { readPages } from "./pages.js";
-import type { ObjectStore } from "./store.js";
+import { CounterVec, type Family } from "../../../lib/base/index.ts";
+import { type Clock, type Log, pause, type Timer } from "../../../lib/host/index.ts";
+import type { Cacher, CacheState } from "./cacher.ts";
+import { ROOT, resourceOf, spanOf } from "./keys.ts";
+import { CONSISTENCY_EVERY_MS, CONSISTENCY_FIRST_MS, CONSISTENCY_PAGE_PAUSE_MS, REQUEST_SERIES_MAX } from "./limits.ts";
+import { readPages } from "./pages.ts";
+import type { ObjectStore } from "./store.ts";
 
 export interface StoredResource {
   readonly group: string;

@@ -1,5 +1,5 @@
-import { type Clock, TimeSlicer } from "../../../lib/host/index.js";
-import type { CachedObject, DecodeStored } from "./cached-object.js";
+import { type Clock, TimeSlicer } from "../../../lib/host/index.ts";
+import type { CachedObject, DecodeStored } from "./cached-object.ts";
 
 /**
  * Decodes objects in small steps after a start, before they are needed. Decoding thousands at once would block the process so long that the

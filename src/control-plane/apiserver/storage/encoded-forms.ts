@@ -1,7 +1,7 @@
-import { type Bytes, keptBytes } from "../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { CachedObject, DecodeStored } from "./cached-object.js";
-import { ENCODED_BYTES_MAX, ENCODED_MS } from "./limits.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import type { CachedObject, DecodeStored } from "./cached-object.ts";
+import { ENCODED_BYTES_MAX, ENCODED_MS } from "./limits.ts";
 
 /** The objects of one kind in one encoding. */
 export interface EncodedForm {

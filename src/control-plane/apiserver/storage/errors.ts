@@ -1,4 +1,4 @@
-import { EtcdError, GRPC, RemoteError } from "../../../store/etcd/api/index.js";
+import { EtcdError, GRPC, RemoteError } from "../../../store/etcd/api/index.ts";
 
 /** History at that revision is gone. */
 export class RevisionCompacted extends Error {

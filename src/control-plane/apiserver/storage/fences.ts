@@ -1,8 +1,8 @@
-import { conflict } from "../../../kube/meta/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import { CachedObject } from "./cached-object.js";
-import type { Stored, WriteFence, Written } from "./types.js";
+import { conflict } from "../../../kube/meta/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import { CachedObject } from "./cached-object.ts";
+import type { Stored, WriteFence, Written } from "./types.ts";
 
 type ReadLease = () => Promise<{ readonly found: Stored | undefined }>;
 

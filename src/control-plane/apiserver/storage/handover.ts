@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { type Bytes, equalBytes } from "../../../lib/base/index.js";
-import type { DecodeStored } from "./cached-object.js";
-import { HANDOVER_OBJECTS_MAX } from "./limits.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { type Bytes, equalBytes } from "../../../lib/base/index.ts";
+import type { DecodeStored } from "./cached-object.ts";
+import { HANDOVER_OBJECTS_MAX } from "./limits.ts";
 
 /** Bytes with the object that they were made of. */
 export interface Encoded {

@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
 
 // Finds the UID and the labels in the first bytes of a stored JSON object, so that the watch cache need not parse it.
 // The patterns match field by field from the first character, so that a field of the same name elsewhere is never

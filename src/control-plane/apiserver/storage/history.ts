@@ -1,8 +1,8 @@
-import type { CachedObject } from "./cached-object.js";
-import { ChangeIndex } from "./change-index.js";
-import type { FieldMatch } from "./indexed-fields.js";
-import { HISTORY_BYTES_MAX, HISTORY_CHANGES_MAX, HISTORY_INDEXES_MAX, NEWS_CHANGES_MAX, NEWS_MS_MIN } from "./limits.js";
-import { Packer } from "./packed.js";
+import type { CachedObject } from "./cached-object.ts";
+import { ChangeIndex } from "./change-index.ts";
+import type { FieldMatch } from "./indexed-fields.ts";
+import { HISTORY_BYTES_MAX, HISTORY_CHANGES_MAX, HISTORY_INDEXES_MAX, NEWS_CHANGES_MAX, NEWS_MS_MIN } from "./limits.ts";
+import { Packer } from "./packed.ts";
 
 /** A change as watchers get it. */
 export interface CacheChange {

@@ -1,5 +1,5 @@
-import type { CachedObject } from "./cached-object.js";
-import { decodeFirstBytes, extractLabelsJson } from "./head.js";
+import type { CachedObject } from "./cached-object.ts";
+import { decodeFirstBytes, extractLabelsJson } from "./head.ts";
 
 // Lets the watch cache index objects by key, node name or label without parsing their JSON. The values are found by string search in an
 // object's raw JSON. If an object is stored in another form, its node name and labels are reported as UNKNOWN.

@@ -1,10 +1,10 @@
-import { utf8, utf8Text } from "../../../lib/base/index.js";
-import { type Clock, TimeSlicer } from "../../../lib/host/index.js";
-import type { CachedObject } from "./cached-object.js";
-import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
-import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "./limits.js";
-import { EMPTY, type Snapshot, union } from "./snapshot.js";
-import { SortedObjects } from "./sorted-objects.js";
+import { utf8, utf8Text } from "../../../lib/base/index.ts";
+import { type Clock, TimeSlicer } from "../../../lib/host/index.ts";
+import type { CachedObject } from "./cached-object.ts";
+import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.ts";
+import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "./limits.ts";
+import { EMPTY, type Snapshot, union } from "./snapshot.ts";
+import { SortedObjects } from "./sorted-objects.ts";
 
 // Secondary indexes of the watch cache, which speed up lists with selectors. Each index covers one field,
 // such as one label or `spec.nodeName`, which can usually be read without decoding the object. If it cannot, the value

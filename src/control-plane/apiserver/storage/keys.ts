@@ -1,4 +1,4 @@
-import { compareBytes, utf8 } from "../../../lib/base/index.js";
+import { compareBytes, utf8 } from "../../../lib/base/index.ts";
 
 /** What the keys of all objects begin with. */
 export const ROOT = "/registry/";

@@ -1,5 +1,5 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { DECODED_BYTES_KEPT, LARGE_DECODED_MS } from "./limits.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { DECODED_BYTES_KEPT, LARGE_DECODED_MS } from "./limits.ts";
 
 interface Decoded {
   readonly size: number;

@@ -1,8 +1,8 @@
-import { copyBytes } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import type { WatchEvent } from "../../../store/etcd/api/index.js";
-import { LATE_CHANGES_MAX, READ_AGAIN_MS } from "./limits.js";
+import { copyBytes } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import type { WatchEvent } from "../../../store/etcd/api/index.ts";
+import { LATE_CHANGES_MAX, READ_AGAIN_MS } from "./limits.ts";
 
 /** What a late load needs of the cache, for its one resource. */
 export interface LateParts {

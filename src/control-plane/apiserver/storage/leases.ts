@@ -1,7 +1,7 @@
-import { type LeaseId, NO_LEASE } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { LEASE_OBJECTS_MAX, LEASE_REUSE_SECONDS } from "./limits.js";
-import type { StoreCalls } from "./types.js";
+import { type LeaseId, NO_LEASE } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { LEASE_OBJECTS_MAX, LEASE_REUSE_SECONDS } from "./limits.ts";
+import type { StoreCalls } from "./types.ts";
 
 interface Shared {
   readonly id: Promise<LeaseId>;

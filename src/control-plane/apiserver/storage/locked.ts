@@ -1,10 +1,10 @@
-import { nextBackoffMs } from "../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { CachedObject } from "./cached-object.js";
-import { formatOf } from "./codec.js";
-import { READ_AGAIN_KEYS, READ_AGAIN_MS, READ_AGAIN_MS_MAX } from "./limits.js";
-import type { ObjectStore } from "./store.js";
-import type { Stored } from "./types.js";
+import { nextBackoffMs } from "../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import type { CachedObject } from "./cached-object.ts";
+import { formatOf } from "./codec.ts";
+import { READ_AGAIN_KEYS, READ_AGAIN_MS, READ_AGAIN_MS_MAX } from "./limits.ts";
+import type { ObjectStore } from "./store.ts";
+import type { Stored } from "./types.ts";
 
 interface LockedParts {
   readonly store: Pick<ObjectStore, "get">;

@@ -1,4 +1,4 @@
-import { countPieces, Differences, differences, mayBeAmong, type Sought } from "./differences.js";
+import { countPieces, Differences, differences, mayBeAmong, type Sought } from "./differences.ts";
 
 /** Longer texts are few, and to compare them would take its time. */
 const PIECES_MAX = 1_000;

@@ -1,8 +1,8 @@
-import { isDeadlineExceeded } from "./errors.js";
-import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.js";
-import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_RETRY_TIMEOUT_FACTOR } from "./limits.js";
-import type { ObjectStore } from "./store.js";
-import type { Page, Stored } from "./types.js";
+import { isDeadlineExceeded } from "./errors.ts";
+import { prefixRangeEnd, ROOT, resourceOf, type Span } from "./keys.ts";
+import { PAGE_BYTES_MAX, PAGE_BYTES_MIN, PAGE_GROWTH, PAGE_KEYS_FIRST, PAGE_KEYS_MAX, PAGE_RETRY_TIMEOUT_FACTOR } from "./limits.ts";
+import type { ObjectStore } from "./store.ts";
+import type { Page, Stored } from "./types.ts";
 
 // Reads a large key range from the store in pages, for example to fill the watch cache.
 //

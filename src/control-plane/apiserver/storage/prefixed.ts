@@ -1,6 +1,6 @@
-import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import type { KeyValue, OpResult, RequestOp, TxnRequest, WatchResponse } from "../../../store/etcd/api/index.js";
-import type { StoreCalls } from "./types.js";
+import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { KeyValue, OpResult, RequestOp, TxnRequest, WatchResponse } from "../../../store/etcd/api/index.ts";
+import type { StoreCalls } from "./types.ts";
 
 const DEFAULT_PREFIX = "/registry";
 

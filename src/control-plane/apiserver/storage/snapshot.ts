@@ -1,5 +1,5 @@
-import type { CachedObject } from "./cached-object.js";
-import type { CacheChange } from "./history.js";
+import type { CachedObject } from "./cached-object.ts";
+import type { CacheChange } from "./history.ts";
 
 /** Holds objects in key order, and can be iterated only once. Later changes do not affect it. */
 export interface Snapshot {

@@ -1,7 +1,7 @@
-import type { CachedObject } from "./cached-object.js";
-import { prefixRangeEnd } from "./keys.js";
-import { SORTED_RUN_MAX } from "./limits.js";
-import type { Snapshot } from "./snapshot.js";
+import type { CachedObject } from "./cached-object.ts";
+import { prefixRangeEnd } from "./keys.ts";
+import { SORTED_RUN_MAX } from "./limits.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 type Run = CachedObject[];
 /** A snapshot may still read these runs, so they are copied on write. */

@@ -1,6 +1,6 @@
-import { failure } from "../../../kube/meta/index.js";
-import { type Bytes, NO_BYTES, NO_LEASE, utf8, utf8Text } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { failure } from "../../../kube/meta/index.ts";
+import { type Bytes, NO_BYTES, NO_LEASE, utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 import {
   type CallContext,
   type Compare,
@@ -13,14 +13,14 @@ import {
   type TxnRequest,
   type TxnResult,
   type WithHeader,
-} from "../../../store/etcd/api/index.js";
-import { RevisionCompacted, RevisionInFuture } from "./errors.js";
-import { LeaseFences } from "./fences.js";
-import { type Encoded, Handover } from "./handover.js";
-import { LeasePool } from "./leases.js";
-import { FENCE_TRIES_MAX, PARENT_CHANGES_MS_MAX, storeCallMs } from "./limits.js";
-import { StoreTimes } from "./times.js";
-import type { Page, Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, WriteTally, WriteWork, Written } from "./types.js";
+} from "../../../store/etcd/api/index.ts";
+import { RevisionCompacted, RevisionInFuture } from "./errors.ts";
+import { LeaseFences } from "./fences.ts";
+import { type Encoded, Handover } from "./handover.ts";
+import { LeasePool } from "./leases.ts";
+import { FENCE_TRIES_MAX, PARENT_CHANGES_MS_MAX, storeCallMs } from "./limits.ts";
+import { StoreTimes } from "./times.ts";
+import type { Page, Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, WriteTally, WriteWork, Written } from "./types.ts";
 
 const stored = (kv: StoredKeyValue): Stored => {
   const found = { key: utf8Text(kv.key), value: kv.value, revision: kv.modRevision };

@@ -1,6 +1,6 @@
-import { Bug } from "../../../lib/base/index.js";
-import type { CacheChange } from "./history.js";
-import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.js";
+import { Bug } from "../../../lib/base/index.ts";
+import type { CacheChange } from "./history.ts";
+import { type FieldMatch, type IndexedField, UNKNOWN } from "./indexed-fields.ts";
 
 /** Receives the changes of a resource in revision order. The methods are called from the store's watch. */
 export interface Subscriber {

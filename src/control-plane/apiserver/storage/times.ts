@@ -1,5 +1,5 @@
-import { type Family, HistogramVec, histograms, type Labels } from "../../../lib/base/index.js";
-import { REQUEST_BUCKETS_SECONDS, REQUEST_SERIES_MAX } from "./limits.js";
+import { type Family, HistogramVec, histograms, type Labels } from "../../../lib/base/index.ts";
+import { REQUEST_BUCKETS_SECONDS, REQUEST_SERIES_MAX } from "./limits.ts";
 
 const ROOT = "/registry/";
 /** Services and endpoints share a folder; custom kinds have one for their group, whose name has a dot. */

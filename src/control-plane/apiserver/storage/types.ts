@@ -1,7 +1,7 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { EtcdApi, KeyValue } from "../../../store/etcd/api/index.js";
-import type { CachedObject } from "./cached-object.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { EtcdApi, KeyValue } from "../../../store/etcd/api/index.ts";
+import type { CachedObject } from "./cached-object.ts";
 
 /** What is asked of the store. */
 export type StoreCalls = Pick<EtcdApi, "range" | "put" | "txn" | "watch" | "compact" | "leaseGrant" | "leaseKeepAlive" | "leaseRevoke">;

@@ -1,7 +1,7 @@
-import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { ConnectSubresource } from "../resources/index.js";
-import { admitMutating, type Exchange, validating } from "../verbs/index.js";
-import { flag } from "./options.js";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { ConnectSubresource } from "../resources/index.ts";
+import { admitMutating, type Exchange, validating } from "../verbs/index.ts";
+import { flag } from "./options.ts";
 
 /**
  * Passes the request's options to admission as an object, so that policies and webhooks can restrict exec, attach and port-forward by

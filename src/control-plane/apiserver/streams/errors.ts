@@ -1,4 +1,4 @@
-import { type GroupResource, StatusError, unstructuredRefusal } from "../../../kube/meta/index.js";
+import { type GroupResource, StatusError, unstructuredRefusal } from "../../../kube/meta/index.ts";
 
 /** An error without a reason: Kubernetes returns its text unchanged. */
 export const unnamed = (message: string): StatusError =>

@@ -1,5 +1,5 @@
 import { Tokenizer, type TokenizerCallbacks } from "htmlparser2";
-import { lookupTable } from "../../../lib/base/index.js";
+import { lookupTable } from "../../../lib/base/index.ts";
 
 /** Attributes that are links, by their tags. Source: HTML 4.01 and HTML 5's index of attributes. */
 const LINKS: Readonly<Record<string, readonly string[]>> = lookupTable({

@@ -1,15 +1,15 @@
-import { badRequest, failure } from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { admitConnect } from "./admission.js";
-import { logAction } from "./log.js";
-import type { StreamParts } from "./parts.js";
-import { proxied, proxyAction } from "./proxy.js";
-import { tunnelAction } from "./upgrade.js";
+import { badRequest, failure } from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { admitConnect } from "./admission.ts";
+import { logAction } from "./log.ts";
+import type { StreamParts } from "./parts.ts";
+import { proxied, proxyAction } from "./proxy.ts";
+import { tunnelAction } from "./upgrade.ts";
 
-export { flag } from "./options.js";
-export { type NodeTls, Outgoings } from "./outgoing.js";
-export type { StreamParts } from "./parts.js";
+export { flag } from "./options.ts";
+export { type NodeTls, Outgoings } from "./outgoing.ts";
+export type { StreamParts } from "./parts.ts";
 
 const PROXIED = new Set(["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"]);
 

@@ -1,9 +1,9 @@
 import { BlockList, isIP, isIPv6 } from "node:net";
-import { badRequest, failure, isHollowNode, notFound } from "../../../kube/meta/index.js";
-import { lookupAll } from "../../../lib/host/lookup/index.js";
-import { hollowText, isHollowPod, type ObjectReader } from "../resources/index.js";
-import { unnamed } from "./errors.js";
-import { KUBELET_PORT } from "./limits.js";
+import { badRequest, failure, isHollowNode, notFound } from "../../../kube/meta/index.ts";
+import { lookupAll } from "../../../lib/host/lookup/index.ts";
+import { hollowText, isHollowPod, type ObjectReader } from "../resources/index.ts";
+import { unnamed } from "./errors.ts";
+import { KUBELET_PORT } from "./limits.ts";
 
 /** What is read of pods, nodes, services and endpoints. Objects in the store are checked: what must be there is. */
 interface Container {

@@ -1,14 +1,14 @@
 import type { IncomingMessage } from "node:http";
-import { badRequest, internalError } from "../../../kube/meta/index.js";
-import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { buildHandshakeHeaders, dialText, hostPort, isWebSocket, protocolOf, streamed, WebSocketStream } from "../../../lib/http/index.js";
-import { type ApiRequest, type ApiResponse, type StreamHandlers, textResponse, type Upgrade } from "../chain/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { refusedBy, unnamed } from "./errors.js";
-import { REFUSAL_BYTES_MAX } from "./limits.js";
-import { containerOf, nodePlace, podOf } from "./location.js";
-import { logQuery } from "./options.js";
-import type { StreamParts } from "./parts.js";
+import { badRequest, internalError } from "../../../kube/meta/index.ts";
+import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { buildHandshakeHeaders, dialText, hostPort, isWebSocket, protocolOf, streamed, WebSocketStream } from "../../../lib/http/index.ts";
+import { type ApiRequest, type ApiResponse, type StreamHandlers, textResponse, type Upgrade } from "../chain/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { refusedBy, unnamed } from "./errors.ts";
+import { REFUSAL_BYTES_MAX } from "./limits.ts";
+import { containerOf, nodePlace, podOf } from "./location.ts";
+import { logQuery } from "./options.ts";
+import type { StreamParts } from "./parts.ts";
 
 /** GET pods/x/log: what the node's endpoint has of it, as text, or in messages of a WebSocket. */
 export async function logAction(x: Exchange, { reader, outgoings }: StreamParts): Promise<ApiResponse> {

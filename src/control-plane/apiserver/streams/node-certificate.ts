@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
-import { findIssuer } from "../../../lib/pki/index.js";
-import type { NodeIdentity } from "./location.js";
+import { findIssuer } from "../../../lib/pki/index.ts";
+import type { NodeIdentity } from "./location.ts";
 
 export interface Expected {
   readonly authorities: readonly X509Certificate[];

@@ -1,5 +1,5 @@
-import { badRequest, type FieldError, forbiddenField, invalid, invalidObject, notSupported } from "../../../kube/meta/index.js";
-import { PORTS_MAX } from "./limits.js";
+import { badRequest, type FieldError, forbiddenField, invalid, invalidObject, notSupported } from "../../../kube/meta/index.ts";
+import { PORTS_MAX } from "./limits.ts";
 
 /** Query of a log, as a node understands it; `container`: "" when none is named. */
 export interface LogQuery {

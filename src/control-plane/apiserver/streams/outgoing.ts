@@ -1,11 +1,11 @@
 import type { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { type Answered, type ClientTls, type HttpClient, hopByHop, type OutgoingRequest } from "../../../lib/http/index.js";
-import { readBundle } from "../../../lib/pki/index.js";
-import { type ApiRequest, forwardedFor, type Headers, removeTokenProtocol } from "../chain/index.js";
-import { DIAL_MS_MAX } from "./limits.js";
-import type { Place } from "./location.js";
-import { nodeCertificateFault } from "./node-certificate.js";
+import { type Answered, type ClientTls, type HttpClient, hopByHop, type OutgoingRequest } from "../../../lib/http/index.ts";
+import { readBundle } from "../../../lib/pki/index.ts";
+import { type ApiRequest, forwardedFor, type Headers, removeTokenProtocol } from "../chain/index.ts";
+import { DIAL_MS_MAX } from "./limits.ts";
+import type { Place } from "./location.ts";
+import { nodeCertificateFault } from "./node-certificate.ts";
 
 export interface NodeTls {
   /** PEMs: the client certificate that the apiserver shows to nodes. */

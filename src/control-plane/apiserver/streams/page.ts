@@ -1,11 +1,11 @@
 import type { IncomingMessage } from "node:http";
 import { promisify } from "node:util";
 import { deflateRaw, gunzip, gzip, inflateRaw } from "node:zlib";
-import { asBuffer, type Bytes, concatBytes, fromLatin1, latin1 } from "../../../lib/base/index.js";
-import { streamed } from "../../../lib/http/index.js";
-import type { ApiResponse, Headers } from "../chain/index.js";
-import { withLinks } from "./html.js";
-import { HTML_BYTES_MAX } from "./limits.js";
+import { asBuffer, type Bytes, concatBytes, fromLatin1, latin1 } from "../../../lib/base/index.ts";
+import { streamed } from "../../../lib/http/index.ts";
+import type { ApiResponse, Headers } from "../chain/index.ts";
+import { withLinks } from "./html.ts";
+import { HTML_BYTES_MAX } from "./limits.ts";
 
 const CODINGS = {
   "": { decode: async (bytes: Bytes): Promise<Bytes> => bytes, encode: async (bytes: Bytes): Promise<Bytes> => bytes },

@@ -1,6 +1,6 @@
-import type { Authorizer } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { Outgoings } from "./outgoing.js";
+import type { Authorizer } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { Outgoings } from "./outgoing.ts";
 
 /** What streams need of the server. */
 export interface StreamParts {

@@ -1,14 +1,14 @@
 import type { IncomingMessage } from "node:http";
 import { posix } from "node:path";
-import { failure, serverNotFound } from "../../../kube/meta/index.js";
-import { dialText, hostPort, streamed } from "../../../lib/http/index.js";
-import { type ApiRequest, type ApiResponse, pathSegments, type RequestInfo, requestInfo } from "../chain/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { nodeProxyPlace, type Place, podProxyPlace, serviceProxyPlace } from "./location.js";
-import { bodyOf, forwarded, headerMap, headersWithout, withoutHops } from "./outgoing.js";
-import { asPage } from "./page.js";
-import type { StreamParts } from "./parts.js";
-import { isUpgrade, passUpgrade } from "./upgrade.js";
+import { failure, serverNotFound } from "../../../kube/meta/index.ts";
+import { dialText, hostPort, streamed } from "../../../lib/http/index.ts";
+import { type ApiRequest, type ApiResponse, pathSegments, type RequestInfo, requestInfo } from "../chain/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { nodeProxyPlace, type Place, podProxyPlace, serviceProxyPlace } from "./location.ts";
+import { bodyOf, forwarded, headerMap, headersWithout, withoutHops } from "./outgoing.ts";
+import { asPage } from "./page.ts";
+import type { StreamParts } from "./parts.ts";
+import { isUpgrade, passUpgrade } from "./upgrade.ts";
 
 /** pods/x/proxy, services/x/proxy, nodes/x/proxy: any request goes on to it, and its answer comes back. */
 export async function proxyAction(x: Exchange, parts: StreamParts): Promise<ApiResponse> {

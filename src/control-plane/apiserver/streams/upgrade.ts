@@ -1,13 +1,13 @@
-import { badRequest, failure, forbidden } from "../../../kube/meta/index.js";
-import { dialText, streamed } from "../../../lib/http/index.js";
-import { type ApiRequest, type ApiResponse, attributesOf, decide, tunnel } from "../chain/index.js";
-import type { Exchange } from "../verbs/index.js";
-import { unnamed } from "./errors.js";
-import { REFUSED_UPGRADE_MS_MAX } from "./limits.js";
-import { containerOf, nodePlace, type Place, podOf } from "./location.js";
-import { commandQuery, portQuery } from "./options.js";
-import { forwarded, headerMap, withoutHops } from "./outgoing.js";
-import type { StreamParts } from "./parts.js";
+import { badRequest, failure, forbidden } from "../../../kube/meta/index.ts";
+import { dialText, streamed } from "../../../lib/http/index.ts";
+import { type ApiRequest, type ApiResponse, attributesOf, decide, tunnel } from "../chain/index.ts";
+import type { Exchange } from "../verbs/index.ts";
+import { unnamed } from "./errors.ts";
+import { REFUSED_UPGRADE_MS_MAX } from "./limits.ts";
+import { containerOf, nodePlace, type Place, podOf } from "./location.ts";
+import { commandQuery, portQuery } from "./options.ts";
+import { forwarded, headerMap, withoutHops } from "./outgoing.ts";
+import type { StreamParts } from "./parts.ts";
 
 type Kind = "exec" | "attach" | "portforward";
 

@@ -1,11 +1,11 @@
 import type { KeyObject } from "node:crypto";
-import type { Family } from "../../../lib/base/index.js";
-import type { ApiRequest, CredentialNotes } from "../chain/index.js";
-import { TOKEN_PROTOCOL, userOf } from "../chain/index.js";
-import type { ObjectReader, User } from "../resources/index.js";
-import { bindingFault } from "./bindings.js";
-import { isOfSecret, type SecretTokenClaims, type TokenClaims, type TokenKey } from "./jwt.js";
-import { type MarkUsed, partsOf, SecretTokens } from "./secret-tokens.js";
+import type { Family } from "../../../lib/base/index.ts";
+import type { ApiRequest, CredentialNotes } from "../chain/index.ts";
+import { TOKEN_PROTOCOL, userOf } from "../chain/index.ts";
+import type { ObjectReader, User } from "../resources/index.ts";
+import { bindingFault } from "./bindings.ts";
+import { isOfSecret, type SecretTokenClaims, type TokenClaims, type TokenKey } from "./jwt.ts";
+import { type MarkUsed, partsOf, SecretTokens } from "./secret-tokens.ts";
 
 export const ISSUER = "https://kubernetes.default.svc.cluster.local";
 

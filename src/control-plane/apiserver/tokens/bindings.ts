@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { TokenClaims } from "./jwt.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { TokenClaims } from "./jwt.ts";
 
 /** A token stays valid this long after the object it is bound to was deleted, because clocks differ. Source: Kubernetes' leeway. */
 const DELETED_MS = 60_000;

@@ -1,9 +1,9 @@
 import { timingSafeEqual } from "node:crypto";
 
-import { parseTimeMs } from "../../../kube/meta/index.js";
-import { userOf } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import { forApiServerAudience, type TokenSource } from "./sources.js";
+import { parseTimeMs } from "../../../kube/meta/index.ts";
+import { userOf } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import { forApiServerAudience, type TokenSource } from "./sources.ts";
 
 const TOKEN = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 const NAMESPACE = "kube-system";

@@ -6,9 +6,9 @@ export {
   type TokenAnswer,
   type TokenSettings,
   USUAL_TERMS,
-} from "./authenticator.js";
-export { bootstrapTokens } from "./bootstrap-tokens.js";
-export { type TokenClaims, TokenKey, tokenAlgorithmOf } from "./jwt.js";
-export { forApiServerAudience, type Identified, type TokenSource, TokenSources } from "./sources.js";
-export { type StaticToken, staticTokens } from "./static-tokens.js";
-export { TokenTracking, usesMarker } from "./tracking.js";
+} from "./authenticator.ts";
+export { bootstrapTokens } from "./bootstrap-tokens.ts";
+export { type TokenClaims, TokenKey, tokenAlgorithmOf } from "./jwt.ts";
+export { forApiServerAudience, type Identified, type TokenSource, TokenSources } from "./sources.ts";
+export { type StaticToken, staticTokens } from "./static-tokens.ts";
+export { TokenTracking, usesMarker } from "./tracking.ts";

@@ -1,6 +1,6 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
-import { type JwtPart, jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.js";
-import { type JwtSigner, jwtSignerOf, privateKeyPems } from "../../../lib/pki/index.js";
+import { type JwtPart, jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.ts";
+import { type JwtSigner, jwtSignerOf, privateKeyPems } from "../../../lib/pki/index.ts";
 
 /** Claims of a service account's token (RFC 7519, and Kubernetes' private ones). Times in seconds since 1970. */
 export interface TokenClaims {

@@ -1,8 +1,8 @@
-import { type KubeObject, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.js";
-import { counter, type Family } from "../../../lib/base/index.js";
-import type { CredentialNotes } from "../chain/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import type { SecretTokenClaims } from "./jwt.js";
+import { type KubeObject, OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.ts";
+import { counter, type Family } from "../../../lib/base/index.ts";
+import type { CredentialNotes } from "../chain/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import type { SecretTokenClaims } from "./jwt.ts";
 
 export const LAST_USED = "kubernetes.io/legacy-token-last-used";
 const INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";

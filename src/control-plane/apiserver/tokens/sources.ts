@@ -1,6 +1,6 @@
-import type { ApiRequest, Authenticated, Authenticator, CredentialNotes } from "../chain/index.js";
-import type { User } from "../resources/index.js";
-import { bearerToken, ISSUER, type TokenAnswer } from "./authenticator.js";
+import type { ApiRequest, Authenticated, Authenticator, CredentialNotes } from "../chain/index.ts";
+import type { User } from "../resources/index.ts";
+import { bearerToken, ISSUER, type TokenAnswer } from "./authenticator.ts";
 
 /** One way to validate tokens. `own` holds the API's audiences. `check` resolves to undefined if this source does not recognize the token. */
 export interface TokenSource {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { userOf } from "../chain/index.js";
-import { forApiServerAudience, type TokenSource } from "./sources.js";
+import { userOf } from "../chain/index.ts";
+import { forApiServerAudience, type TokenSource } from "./sources.ts";
 
 /** A line of kube-apiserver's --token-auth-file. */
 export interface StaticToken {

@@ -1,9 +1,9 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
-import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { Cacher } from "../storage/index.js";
-import { dateText, isDate, LAST_USED, type MarkUsed } from "./secret-tokens.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.ts";
+import type { ObjectReader, ResourceTable } from "../resources/index.ts";
+import type { Cacher } from "../storage/index.ts";
+import { dateText, isDate, LAST_USED, type MarkUsed } from "./secret-tokens.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "kube-apiserver-legacy-service-account-token-tracking";

@@ -1,5 +1,5 @@
-import { encodeJson, isObject, type Json } from "../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../kube/schema/index.js";
+import { encodeJson, isObject, type Json } from "../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../kube/schema/index.ts";
 
 export interface TracingConfig {
   /** Takes spans by gRPC (OTLP), without TLS. */

@@ -1,2 +1,2 @@
-export { parseTracing, type TracingConfig } from "./config.js";
-export { Tracer } from "./tracer.js";
+export { parseTracing, type TracingConfig } from "./config.ts";
+export { Tracer } from "./tracer.ts";

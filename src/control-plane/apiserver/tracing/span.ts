@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { withoutSecretQuery } from "../../../kube/secrets/index.js";
-import type { KeyValueInit, SpanInit } from "../../../lib/wire/gen/otlp-trace.js";
-import type { Answered } from "../metrics/index.js";
-import { TEXT_LENGTH_MAX } from "./limits.js";
+import { withoutSecretQuery } from "../../../kube/secrets/index.ts";
+import type { KeyValueInit, SpanInit } from "../../../lib/wire/gen/otlp-trace.ts";
+import type { Answered } from "../metrics/index.ts";
+import { TEXT_LENGTH_MAX } from "./limits.ts";
 
 interface Parent {
   readonly traceId: Buffer;

@@ -1,11 +1,11 @@
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import { hostPort } from "../../../lib/http/index.js";
-import { SocketCalls } from "../../../lib/wire/calls/index.js";
-import { type ResourceInit, TraceServiceService as SERVICE, type SpanInit } from "../../../lib/wire/gen/otlp-trace.js";
-import type { Answered } from "../metrics/index.js";
-import type { TracingConfig } from "./config.js";
-import { ANSWER_BYTES_MAX, BATCH_MAX, CLOSING_MS_MAX, SEND_MS_MAX, WAIT_MS, WAITING_MAX, WARN_EVERY_MS } from "./limits.js";
-import { spanOf } from "./span.js";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import { hostPort } from "../../../lib/http/index.ts";
+import { SocketCalls } from "../../../lib/wire/calls/index.ts";
+import { type ResourceInit, TraceServiceService as SERVICE, type SpanInit } from "../../../lib/wire/gen/otlp-trace.ts";
+import type { Answered } from "../metrics/index.ts";
+import type { TracingConfig } from "./config.ts";
+import { ANSWER_BYTES_MAX, BATCH_MAX, CLOSING_MS_MAX, SEND_MS_MAX, WAIT_MS, WAITING_MAX, WARN_EVERY_MS } from "./limits.ts";
+import { spanOf } from "./span.ts";
 
 interface TracerParts {
   readonly config: TracingConfig;

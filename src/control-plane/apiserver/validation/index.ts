@@ -1,31 +1,31 @@
-import { ADMISSION } from "./admission/table.js";
-import { APIREGISTRATION } from "./apiregistration/table.js";
-import { AUTHORIZATION } from "./authorization/table.js";
-import { AUTOSCALING } from "./autoscaling/table.js";
-import { CERTIFICATES } from "./certificates/table.js";
-import { CORE } from "./core/table.js";
-import { DISCOVERY } from "./discovery/table.js";
-import { EVENTS } from "./events/table.js";
-import { FLOWCONTROL } from "./flowcontrol/table.js";
-import { NETWORKING } from "./networking/table.js";
-import { PODS } from "./pods/table.js";
-import { POLICY } from "./policy/table.js";
-import { RBAC } from "./rbac/table.js";
-import { RESOURCE } from "./resource/table.js";
-import { SMALL } from "./small/table.js";
-import { STORAGE } from "./storage/table.js";
-import type { KindRules, RulesTable } from "./types.js";
-import { WORKLOADS } from "./workloads/table.js";
+import { ADMISSION } from "./admission/table.ts";
+import { APIREGISTRATION } from "./apiregistration/table.ts";
+import { AUTHORIZATION } from "./authorization/table.ts";
+import { AUTOSCALING } from "./autoscaling/table.ts";
+import { CERTIFICATES } from "./certificates/table.ts";
+import { CORE } from "./core/table.ts";
+import { DISCOVERY } from "./discovery/table.ts";
+import { EVENTS } from "./events/table.ts";
+import { FLOWCONTROL } from "./flowcontrol/table.ts";
+import { NETWORKING } from "./networking/table.ts";
+import { PODS } from "./pods/table.ts";
+import { POLICY } from "./policy/table.ts";
+import { RBAC } from "./rbac/table.ts";
+import { RESOURCE } from "./resource/table.ts";
+import { SMALL } from "./small/table.ts";
+import { STORAGE } from "./storage/table.ts";
+import type { KindRules, RulesTable } from "./types.ts";
+import { WORKLOADS } from "./workloads/table.ts";
 
-export { dnsSubdomainErrors, pathSegmentErrors } from "../../../kube/meta/index.js";
-export { serviceErrors as webhookServiceErrors, urlErrors as webhookUrlErrors } from "./admission/client-config.js";
-export { clusterIpErrors } from "./core/service-ips.js";
-export { dns1035Label as dns1035LabelErrors } from "./formats/names.js";
-export { finalizerNameErrors, metaErrors, metaUpdateErrors, nameErrors } from "./meta.js";
-export { appArmorField, appArmorKey } from "./pods/annotations.js";
-export { qosClass } from "./pods/qos.js";
-export { annotationErrors, labelErrors } from "./shared/labels.js";
-export type { KindRules } from "./types.js";
+export { dnsSubdomainErrors, pathSegmentErrors } from "../../../kube/meta/index.ts";
+export { serviceErrors as webhookServiceErrors, urlErrors as webhookUrlErrors } from "./admission/client-config.ts";
+export { clusterIpErrors } from "./core/service-ips.ts";
+export { dns1035Label as dns1035LabelErrors } from "./formats/names.ts";
+export { finalizerNameErrors, metaErrors, metaUpdateErrors, nameErrors } from "./meta.ts";
+export { appArmorField, appArmorKey } from "./pods/annotations.ts";
+export { qosClass } from "./pods/qos.ts";
+export { annotationErrors, labelErrors } from "./shared/labels.ts";
+export type { KindRules } from "./types.ts";
 
 const TABLES: readonly RulesTable[] = [
   ADMISSION,

@@ -11,12 +11,12 @@ import {
   qualifiedNameErrors,
   required,
   tooLong,
-} from "../../../kube/meta/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { byteLength } from "./formats/text.js";
-import { MANAGER_BYTES_MAX, SUBRESOURCE_BYTES_MAX } from "./limits.js";
-import { annotationErrors, labelErrors } from "./shared/labels.js";
-import { type Errors, immutable, NONE, nonNegative } from "./shared/rules.js";
+} from "../../../kube/meta/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { byteLength } from "./formats/text.ts";
+import { MANAGER_BYTES_MAX, SUBRESOURCE_BYTES_MAX } from "./limits.ts";
+import { annotationErrors, labelErrors } from "./shared/labels.ts";
+import { type Errors, immutable, NONE, nonNegative } from "./shared/rules.ts";
 
 export interface MetaRules {
   readonly namespaced: boolean;

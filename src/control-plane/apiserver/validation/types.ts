@@ -1,4 +1,4 @@
-import type { FieldError, KubeObject } from "../../../kube/meta/index.js";
+import type { FieldError, KubeObject } from "../../../kube/meta/index.ts";
 
 /**
  * The rules of one kind beyond its metadata, which the registry checks first for all kinds alike (`meta.ts`). Objects are in the

@@ -1,10 +1,10 @@
-import type { GroupVersionKind, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import { inTurn, type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { AdmissionRequest, MutationRounds, ParentObject } from "../admission/types.js";
-import type { Admit } from "../registry/index.js";
-import type { DeleteOptions } from "../resources/index.js";
-import type { Exchange } from "./exchange.js";
-import { isLarge, pause } from "./pieces.js";
+import type { GroupVersionKind, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import { inTurn, type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { AdmissionRequest, MutationRounds, ParentObject } from "../admission/types.ts";
+import type { Admit } from "../registry/index.ts";
+import type { DeleteOptions } from "../resources/index.ts";
+import type { Exchange } from "./exchange.ts";
+import { isLarge, pause } from "./pieces.ts";
 
 interface About {
   readonly operation: AdmissionRequest["operation"];

@@ -1,7 +1,7 @@
-import { unlessAborted } from "../../../lib/host/index.js";
-import { convertedAhead, getStorageCodec } from "../registry/index.js";
-import { type CachedObject, decodeAhead, type FieldMatch } from "../storage/index.js";
-import { type Exchange, hasSelectedName } from "./exchange.js";
+import { unlessAborted } from "../../../lib/host/index.ts";
+import { convertedAhead, getStorageCodec } from "../registry/index.ts";
+import { type CachedObject, decodeAhead, type FieldMatch } from "../storage/index.ts";
+import { type Exchange, hasSelectedName } from "./exchange.ts";
 
 /** A webhook converts the objects of this kind. */
 export const isConverted = ({ found }: Exchange): boolean => found.row.stored?.convert?.asked !== undefined;

@@ -8,7 +8,7 @@ import {
   type KubeObject,
   parseApiVersion,
   StatusError,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 import {
   type Applied,
   ApplyConflicts,
@@ -17,7 +17,7 @@ import {
   namedObject,
   strategicMismatch,
   type Write,
-} from "../../../kube/patch/index.js";
+} from "../../../kube/patch/index.ts";
 import {
   applyDefaults,
   DecodeError,
@@ -26,18 +26,18 @@ import {
   parseJsonText,
   toNormalForm,
   withoutExact,
-} from "../../../kube/schema/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { groupResource } from "../registry/index.js";
-import { type Exchange, targetOf } from "./exchange.js";
-import type { WriteOptions } from "./options.js";
-import { withOwnersOf, writeOf } from "./ownership.js";
-import { isLarge, noteBodySize, pause } from "./pieces.js";
-import type { outputOf } from "./respond.js";
-import { authorizeCreation, checkName, checkNamespace, saved, write } from "./write.js";
-import { parseYamlWithoutBlocking } from "./yaml-body.js";
+} from "../../../kube/schema/index.ts";
+import { utf8Text } from "../../../lib/base/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { groupResource } from "../registry/index.ts";
+import { type Exchange, targetOf } from "./exchange.ts";
+import type { WriteOptions } from "./options.ts";
+import { withOwnersOf, writeOf } from "./ownership.ts";
+import { isLarge, noteBodySize, pause } from "./pieces.ts";
+import type { outputOf } from "./respond.ts";
+import { authorizeCreation, checkName, checkNamespace, saved, write } from "./write.ts";
+import { parseYamlWithoutBlocking } from "./yaml-body.ts";
 
 interface Given {
   readonly value: JsonObject;

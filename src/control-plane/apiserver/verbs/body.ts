@@ -10,7 +10,7 @@ import {
   type KubeObject,
   parseApiVersion,
   type StatusError,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 import {
   applyDefaults,
   type Body,
@@ -22,13 +22,13 @@ import {
   parsedYamlBody,
   readBody,
   valueBody,
-} from "../../../kube/schema/index.js";
-import { type Bytes, utf8Text } from "../../../lib/base/index.js";
-import { noteEmptied } from "./emptied.js";
-import type { Exchange } from "./exchange.js";
-import { bodyFormat, type Format } from "./negotiation.js";
-import { isLarge, noteBodySize, pause } from "./pieces.js";
-import { parseYamlWithoutBlocking } from "./yaml-body.js";
+} from "../../../kube/schema/index.ts";
+import { type Bytes, utf8Text } from "../../../lib/base/index.ts";
+import { noteEmptied } from "./emptied.ts";
+import type { Exchange } from "./exchange.ts";
+import { bodyFormat, type Format } from "./negotiation.ts";
+import { isLarge, noteBodySize, pause } from "./pieces.ts";
+import { parseYamlWithoutBlocking } from "./yaml-body.ts";
 
 /** The body as an object of `kind` with its defaults; warnings or a 400 for what is not in the schema. */
 export async function bodyObject(

@@ -1,5 +1,5 @@
-import { badRequest, encodeJson, parseJson } from "../../../kube/meta/index.js";
-import { CONTINUE_TOKEN_BYTES_MAX } from "./limits.js";
+import { badRequest, encodeJson, parseJson } from "../../../kube/meta/index.ts";
+import { CONTINUE_TOKEN_BYTES_MAX } from "./limits.ts";
 
 /** Where a list goes on: at the revision of its first page (-1: whatever is there now), from a key below the prefix. */
 interface ContinueAt {

@@ -1,6 +1,6 @@
-import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
-import type { Emptied } from "../../../kube/schema/index.js";
-import type { Exchange } from "./exchange.js";
+import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.ts";
+import type { Emptied } from "../../../kube/schema/index.ts";
+import type { Exchange } from "./exchange.ts";
 
 /** Of the body that a request sent last, or of what its patch made. */
 const sent = new WeakMap<Exchange, readonly Emptied[]>();

@@ -1,12 +1,12 @@
-import type { KubeObject } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { AdmissionChain } from "../admission/index.js";
-import type { ApiRequest, RequestInfo, RequestWork } from "../chain/index.js";
-import type { Registry, Target, Writer } from "../registry/index.js";
-import type { Found, PartSubresource, ResourceTable, User } from "../resources/index.js";
-import type { CachedObject, Cacher, StoredWrite } from "../storage/index.js";
-import { fenceOf } from "./fence.js";
-import type { Interceptor } from "./interceptor.js";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { AdmissionChain } from "../admission/index.ts";
+import type { ApiRequest, RequestInfo, RequestWork } from "../chain/index.ts";
+import type { Registry, Target, Writer } from "../registry/index.ts";
+import type { Found, PartSubresource, ResourceTable, User } from "../resources/index.ts";
+import type { CachedObject, Cacher, StoredWrite } from "../storage/index.ts";
+import { fenceOf } from "./fence.ts";
+import type { Interceptor } from "./interceptor.ts";
 
 /** What every verb works with. */
 export interface Api {

@@ -1,8 +1,8 @@
-import { badRequest, isObject, type Json } from "../../../kube/meta/index.js";
-import { getStorageCodec, keyOf } from "../registry/index.js";
-import type { ServedVersion } from "../resources/index.js";
-import type { WriteFence } from "../storage/index.js";
-import type { Exchange } from "./exchange.js";
+import { badRequest, isObject, type Json } from "../../../kube/meta/index.ts";
+import { getStorageCodec, keyOf } from "../registry/index.ts";
+import type { ServedVersion } from "../resources/index.ts";
+import type { WriteFence } from "../storage/index.ts";
+import type { Exchange } from "./exchange.ts";
 
 /** "NAMESPACE/NAME;UID/TRANSITIONS/HOLDER": the Lease and the acquisition under which a loop writes. */
 const HEADER = "trimast-fence";

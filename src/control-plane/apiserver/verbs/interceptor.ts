@@ -1,7 +1,7 @@
-import type { StatusError } from "../../../kube/meta/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
-import type { ApiRequest, ApiResponse, ByteSink } from "../chain/index.js";
-import type { Exchange } from "./exchange.js";
+import type { StatusError } from "../../../kube/meta/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { ApiRequest, ApiResponse, ByteSink } from "../chain/index.ts";
+import type { Exchange } from "./exchange.ts";
 
 /**
  * The hook through which fault injection intercepts API traffic. It sits between authorization and the handlers of the

@@ -1,11 +1,11 @@
-import type { Json, KubeObject } from "../../../kube/meta/index.js";
-import { createListItemEncoder, encodeListFrame, encodeYaml, type KindSchema } from "../../../kube/schema/index.js";
-import { type Bytes, concatBytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import { wantsPretty } from "../chain/index.js";
-import type { Exchange } from "./exchange.js";
-import { LIST_CHUNK_BYTES } from "./limits.js";
-import type { Output } from "./negotiation.js";
-import { encodeResponseJson, findKindSchema } from "./respond.js";
+import type { Json, KubeObject } from "../../../kube/meta/index.ts";
+import { createListItemEncoder, encodeListFrame, encodeYaml, type KindSchema } from "../../../kube/schema/index.ts";
+import { type Bytes, concatBytes, NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import { wantsPretty } from "../chain/index.ts";
+import type { Exchange } from "./exchange.ts";
+import { LIST_CHUNK_BYTES } from "./limits.ts";
+import type { Output } from "./negotiation.ts";
+import { encodeResponseJson, findKindSchema } from "./respond.ts";
 
 // Encodes a list response as JSON, YAML or protobuf in chunks, so that a large list neither blocks the event loop nor
 // is held in memory at once.

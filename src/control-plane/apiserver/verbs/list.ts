@@ -1,8 +1,8 @@
-import { apiVersionOf, expired, failure, type Json, type KubeObject } from "../../../kube/meta/index.js";
-import { TimeSlicer } from "../../../lib/host/index.js";
-import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
-import { printerOf } from "../printers/index.js";
-import { canServeStoredBytes, convertedAhead, fromStored, getStorageCodec, prefixOf } from "../registry/index.js";
+import { apiVersionOf, expired, failure, type Json, type KubeObject } from "../../../kube/meta/index.ts";
+import { TimeSlicer } from "../../../lib/host/index.ts";
+import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.ts";
+import { printerOf } from "../printers/index.ts";
+import { canServeStoredBytes, convertedAhead, fromStored, getStorageCodec, prefixOf } from "../registry/index.ts";
 import {
   CachedObject,
   decodeAhead,
@@ -12,14 +12,14 @@ import {
   type Snapshot,
   type Stored,
   spanOf,
-} from "../storage/index.js";
-import { convertAhead, isConverted } from "./ahead.js";
-import { decodeContinue, encodeContinue } from "./continue-token.js";
-import { type Exchange, targetOf } from "./exchange.js";
-import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
-import { encodeListInChunks, type LazyList } from "./list-chunks.js";
-import { MEDIA_TYPES, type Output } from "./negotiation.js";
-import { type ListOptions, listOptions } from "./options.js";
+} from "../storage/index.ts";
+import { convertAhead, isConverted } from "./ahead.ts";
+import { decodeContinue, encodeContinue } from "./continue-token.ts";
+import { type Exchange, targetOf } from "./exchange.ts";
+import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.ts";
+import { encodeListInChunks, type LazyList } from "./list-chunks.ts";
+import { MEDIA_TYPES, type Output } from "./negotiation.ts";
+import { type ListOptions, listOptions } from "./options.ts";
 import {
   encodeValue,
   findEncodedForm,
@@ -29,9 +29,9 @@ import {
   tableRow,
   toPartialObjectMetadata,
   warningHeaders,
-} from "./respond.js";
-import { badRevision, tooLarge } from "./revisions.js";
-import { type Filter, filterOf } from "./selection.js";
+} from "./respond.ts";
+import { badRevision, tooLarge } from "./revisions.ts";
+import { type Filter, filterOf } from "./selection.ts";
 
 /** Items of a list, all of one revision. */
 interface Listed {

@@ -1,5 +1,5 @@
-import { failure, type StatusError } from "../../../kube/meta/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
+import { failure, type StatusError } from "../../../kube/meta/index.ts";
+import { lookupTable } from "../../../lib/base/index.ts";
 
 export type Format = "json" | "yaml" | "protobuf";
 const TYPES: readonly { readonly type: string; readonly format: Format }[] = [

@@ -1,8 +1,8 @@
-import { badRequest, type FieldError, forbiddenField, invalid, invalidObject, notSupported, tooLong } from "../../../kube/meta/index.js";
-import type { FieldValidation } from "../../../kube/schema/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import type { DeleteOptions } from "../resources/index.js";
-import { FIELD_MANAGER_CHARACTERS_MAX } from "./limits.js";
+import { badRequest, type FieldError, forbiddenField, invalid, invalidObject, notSupported, tooLong } from "../../../kube/meta/index.ts";
+import type { FieldValidation } from "../../../kube/schema/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import type { DeleteOptions } from "../resources/index.ts";
+import { FIELD_MANAGER_CHARACTERS_MAX } from "./limits.ts";
 
 const META = "meta.k8s.io";
 const optionsInvalid = (kind: string, errors: readonly FieldError[]) => invalidObject({ group: META, kind }, "", errors);

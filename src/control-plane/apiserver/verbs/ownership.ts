@@ -1,10 +1,10 @@
-import { apiVersionOf, encodeJson, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
-import { ownersAfterUpdate, type Write } from "../../../kube/patch/index.js";
-import type { KindSchema } from "../../../kube/schema/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { AskedConversion, Conversion, ResourceRow } from "../resources/index.js";
-import type { Exchange, Ownership } from "./exchange.js";
-import { OWNER_CONVERSIONS_MAX } from "./limits.js";
+import { apiVersionOf, encodeJson, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.ts";
+import { ownersAfterUpdate, type Write } from "../../../kube/patch/index.ts";
+import type { KindSchema } from "../../../kube/schema/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { AskedConversion, Conversion, ResourceRow } from "../resources/index.ts";
+import type { Exchange, Ownership } from "./exchange.ts";
+import { OWNER_CONVERSIONS_MAX } from "./limits.ts";
 
 /** Fields and their owners for every write that is no apply. */
 export const fieldOwnership: Ownership = {

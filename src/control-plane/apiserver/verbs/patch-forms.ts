@@ -11,7 +11,7 @@ import {
   parseApiVersion,
   renderValue,
   StatusError,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 import {
   applyJsonPatch,
   applyMergePatch,
@@ -22,7 +22,7 @@ import {
   PatchError,
   repeatedFields,
   strategicMismatch,
-} from "../../../kube/patch/index.js";
+} from "../../../kube/patch/index.ts";
 import {
   applyDefaults,
   type Decoded,
@@ -33,14 +33,14 @@ import {
   type ParsedText,
   parseJsonText,
   toNormalForm,
-} from "../../../kube/schema/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import { fromStored, toStored } from "../registry/index.js";
-import { keepEmptyOwners, kindMissing, wrongKind } from "./body.js";
-import { noteEmptied } from "./emptied.js";
-import type { Exchange } from "./exchange.js";
-import type { WriteOptions } from "./options.js";
+} from "../../../kube/schema/index.ts";
+import { utf8Text } from "../../../lib/base/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import { fromStored, toStored } from "../registry/index.ts";
+import { keepEmptyOwners, kindMissing, wrongKind } from "./body.ts";
+import { noteEmptied } from "./emptied.ts";
+import type { Exchange } from "./exchange.ts";
+import type { WriteOptions } from "./options.ts";
 
 /** The forms that change what is there; apply is another matter. */
 export type PatchForm = "json" | "merge" | "strategic";

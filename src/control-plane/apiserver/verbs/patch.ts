@@ -1,14 +1,14 @@
-import { conflict, failure, type KubeObject } from "../../../kube/meta/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { groupResource } from "../registry/index.js";
-import { applyVerb } from "./apply.js";
-import { type Exchange, targetOf } from "./exchange.js";
-import { unknownFormat } from "./negotiation.js";
-import { type WriteOptions, writeOptions } from "./options.js";
-import { type GivenPatch, givenBody, type PatchForm, patchedObject } from "./patch-forms.js";
-import { outputOf } from "./respond.js";
-import { checkName, checkNamespace, owners, saved, write } from "./write.js";
+import { conflict, failure, type KubeObject } from "../../../kube/meta/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { groupResource } from "../registry/index.ts";
+import { applyVerb } from "./apply.ts";
+import { type Exchange, targetOf } from "./exchange.ts";
+import { unknownFormat } from "./negotiation.ts";
+import { type WriteOptions, writeOptions } from "./options.ts";
+import { type GivenPatch, givenBody, type PatchForm, patchedObject } from "./patch-forms.ts";
+import { outputOf } from "./respond.ts";
+import { checkName, checkNamespace, owners, saved, write } from "./write.ts";
 
 const FORMS: Readonly<Record<string, PatchForm | "apply">> = {
   "application/json-patch+json": "json",

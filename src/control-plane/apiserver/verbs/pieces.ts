@@ -1,6 +1,6 @@
-import type { ApiRequest } from "../chain/index.js";
-import type { Exchange } from "./exchange.js";
-import { LARGE_BODY_BYTES } from "./limits.js";
+import type { ApiRequest } from "../chain/index.ts";
+import type { Exchange } from "./exchange.ts";
+import { LARGE_BODY_BYTES } from "./limits.ts";
 
 const LARGE = new WeakSet<ApiRequest>();
 

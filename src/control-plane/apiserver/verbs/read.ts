@@ -1,10 +1,10 @@
-import { type KubeObject, notFound } from "../../../kube/meta/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { decodeAndConvert, fromStored, groupResource, keyOf } from "../registry/index.js";
-import { CachedObject } from "../storage/index.js";
-import { type Exchange, targetOf } from "./exchange.js";
-import { objectResponse, outputOf, storedResponse } from "./respond.js";
-import { badRevision, tooLarge } from "./revisions.js";
+import { type KubeObject, notFound } from "../../../kube/meta/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { decodeAndConvert, fromStored, groupResource, keyOf } from "../registry/index.ts";
+import { CachedObject } from "../storage/index.ts";
+import { type Exchange, targetOf } from "./exchange.ts";
+import { objectResponse, outputOf, storedResponse } from "./respond.ts";
+import { badRevision, tooLarge } from "./revisions.ts";
 
 /** GET of one object: now; "0" as the cache has it; a revision: not older than that. */
 export async function getVerb(x: Exchange): Promise<ApiResponse> {

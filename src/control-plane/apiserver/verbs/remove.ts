@@ -1,16 +1,16 @@
-import { badRequest, type KubeObject, type StatusError } from "../../../kube/meta/index.js";
-import { DecodeError, kindSchema, readBody } from "../../../kube/schema/index.js";
-import type { Soon } from "../../../lib/host/index.js";
-import type { ApiResponse } from "../chain/index.js";
-import { type Deleted, deleteObject, fromStored, getStorageCodec } from "../registry/index.js";
-import type { DeleteOptions } from "../resources/index.js";
-import { admitMutating, validating } from "./admit.js";
-import { yamlBodyOf } from "./body.js";
-import { type Exchange, targetOf, writerOf } from "./exchange.js";
-import { list, listResponse } from "./list.js";
-import { bodyFormat } from "./negotiation.js";
-import { checkDeleteOptions, deleteOptionsOfQuery, listOptions } from "./options.js";
-import { objectResponse, outputOf, valueResponse } from "./respond.js";
+import { badRequest, type KubeObject, type StatusError } from "../../../kube/meta/index.ts";
+import { DecodeError, kindSchema, readBody } from "../../../kube/schema/index.ts";
+import type { Soon } from "../../../lib/host/index.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { type Deleted, deleteObject, fromStored, getStorageCodec } from "../registry/index.ts";
+import type { DeleteOptions } from "../resources/index.ts";
+import { admitMutating, validating } from "./admit.ts";
+import { yamlBodyOf } from "./body.ts";
+import { type Exchange, targetOf, writerOf } from "./exchange.ts";
+import { list, listResponse } from "./list.ts";
+import { bodyFormat } from "./negotiation.ts";
+import { checkDeleteOptions, deleteOptionsOfQuery, listOptions } from "./options.ts";
+import { objectResponse, outputOf, valueResponse } from "./respond.ts";
 
 /** A body with options, of meta.k8s.io or of the kind's own group; or the query's. */
 async function readDeleteOptions(x: Exchange): Promise<DeleteOptions> {

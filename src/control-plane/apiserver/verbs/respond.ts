@@ -1,13 +1,13 @@
-import { apiVersionOf, encodeJson, failure, type Json, type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
-import { encodeProtobuf, encodeYaml, type KindSchema, kindSchema } from "../../../kube/schema/index.js";
-import { type Bytes, listKey, NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
-import { printerOf, SCALE } from "../printers/index.js";
-import { canServeStoredBytes, getStorageCodec, ordered } from "../registry/index.js";
-import { type CachedObject, type EncodedForm, withoutRevision } from "../storage/index.js";
-import type { Exchange } from "./exchange.js";
-import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.js";
-import { MEDIA_TYPES, negotiate, type Output } from "./negotiation.js";
+import { apiVersionOf, encodeJson, failure, type Json, type KubeObject, parseApiVersion } from "../../../kube/meta/index.ts";
+import { encodeProtobuf, encodeYaml, type KindSchema, kindSchema } from "../../../kube/schema/index.ts";
+import { type Bytes, listKey, NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.ts";
+import { printerOf, SCALE } from "../printers/index.ts";
+import { canServeStoredBytes, getStorageCodec, ordered } from "../registry/index.ts";
+import { type CachedObject, type EncodedForm, withoutRevision } from "../storage/index.ts";
+import type { Exchange } from "./exchange.ts";
+import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.ts";
+import { MEDIA_TYPES, negotiate, type Output } from "./negotiation.ts";
 
 const isCustom = (x: Exchange): boolean => x.found.row.custom !== undefined;
 

@@ -1,4 +1,4 @@
-import { failure, StatusError } from "../../../kube/meta/index.js";
+import { failure, StatusError } from "../../../kube/meta/index.ts";
 
 export function tooLarge(revision: number, current: number): StatusError {
   const why = "Too large resource version";

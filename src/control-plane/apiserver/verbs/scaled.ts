@@ -1,13 +1,13 @@
-import { apiVersionOf, type KubeObject, type ManagedFieldsEntry, StatusError } from "../../../kube/meta/index.js";
-import { fromScaleOwners, ownersAfterUpdate, type ScaleOwners, toScaleOwners, type Write } from "../../../kube/patch/index.js";
-import type { KindSchema } from "../../../kube/schema/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
-import { appliedAs, parseApplied } from "./apply.js";
-import { type Exchange, managerOf } from "./exchange.js";
-import type { WriteOptions } from "./options.js";
-import { writeOf } from "./ownership.js";
-import { patchFormOf } from "./patch.js";
-import { patchedAs } from "./patch-forms.js";
+import { apiVersionOf, type KubeObject, type ManagedFieldsEntry, StatusError } from "../../../kube/meta/index.ts";
+import { fromScaleOwners, ownersAfterUpdate, type ScaleOwners, toScaleOwners, type Write } from "../../../kube/patch/index.ts";
+import type { KindSchema } from "../../../kube/schema/index.ts";
+import { utf8Text } from "../../../lib/base/index.ts";
+import { appliedAs, parseApplied } from "./apply.ts";
+import { type Exchange, managerOf } from "./exchange.ts";
+import type { WriteOptions } from "./options.ts";
+import { writeOf } from "./ownership.ts";
+import { patchFormOf } from "./patch.ts";
+import { patchedAs } from "./patch-forms.ts";
 
 /** A write of the Scale over an object: what was sent, of which kind it is, and where the object has its replicas. */
 export interface ScaleWrite {

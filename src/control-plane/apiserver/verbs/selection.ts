@@ -7,11 +7,11 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   SelectorError,
-} from "../../../kube/meta/index.js";
-import { getStorageCodec, prefixOf } from "../registry/index.js";
-import { type CachedObject, type FieldMatch, matchKey, matchLabel, matchNodeName, type Sought, sought } from "../storage/index.js";
-import { isConverted } from "./ahead.js";
-import { type Exchange, hasSelectedName, targetOf } from "./exchange.js";
+} from "../../../kube/meta/index.ts";
+import { getStorageCodec, prefixOf } from "../registry/index.ts";
+import { type CachedObject, type FieldMatch, matchKey, matchLabel, matchNodeName, type Sought, sought } from "../storage/index.ts";
+import { isConverted } from "./ahead.ts";
+import { type Exchange, hasSelectedName, targetOf } from "./exchange.ts";
 
 /** Objects that are stored nowhere, by the selectors of the request. */
 export function selected(x: Exchange, objects: readonly KubeObject[]): readonly KubeObject[] {

@@ -1,12 +1,12 @@
-import { apiVersionOf, encodeJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
-import { encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
-import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
-import { canServeStoredBytes, getStorageCodec } from "../registry/index.js";
-import type { ResourceRow, ServedVersion } from "../resources/index.js";
-import type { CachedObject, EncodedForm } from "../storage/index.js";
-import type { Exchange } from "./exchange.js";
-import type { Output } from "./negotiation.js";
-import { findEncodedForm, findKindSchema, table, toPartialObjectMetadata } from "./respond.js";
+import { apiVersionOf, encodeJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
+import { encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.ts";
+import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.ts";
+import { canServeStoredBytes, getStorageCodec } from "../registry/index.ts";
+import type { ResourceRow, ServedVersion } from "../resources/index.ts";
+import type { CachedObject, EncodedForm } from "../storage/index.ts";
+import type { Exchange } from "./exchange.ts";
+import type { Output } from "./negotiation.ts";
+import { findEncodedForm, findKindSchema, table, toPartialObjectMetadata } from "./respond.ts";
 
 // Encodes watch events in the form that a client requested: in JSON or protobuf, and as whole objects, Tables or only metadata.
 // `Output` describes that form. `Exchange` is the context of the watch request, and includes the resource and API version that were

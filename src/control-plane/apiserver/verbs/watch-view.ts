@@ -1,11 +1,11 @@
-import { listKey } from "../../../lib/base/index.js";
-import { prefixOf } from "../registry/index.js";
-import type { CacheChange, CachedObject } from "../storage/index.js";
-import { type Api, type Exchange, targetOf } from "./exchange.js";
-import type { Output } from "./negotiation.js";
-import type { ListOptions } from "./options.js";
-import type { Filter } from "./selection.js";
-import { buildEncodingKey, eventOf, type OutgoingEvent, WatchEncoder } from "./watch-encoder.js";
+import { listKey } from "../../../lib/base/index.ts";
+import { prefixOf } from "../registry/index.ts";
+import type { CacheChange, CachedObject } from "../storage/index.ts";
+import { type Api, type Exchange, targetOf } from "./exchange.ts";
+import type { Output } from "./negotiation.ts";
+import type { ListOptions } from "./options.ts";
+import type { Filter } from "./selection.ts";
+import { buildEncodingKey, eventOf, type OutgoingEvent, WatchEncoder } from "./watch-encoder.ts";
 
 export interface WatchViewOptions {
   /** The response format that the client requested. */

@@ -1,12 +1,12 @@
-import { expired, internalError, type Json, StatusError } from "../../../kube/meta/index.js";
-import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
-import type { Timer } from "../../../lib/host/index.js";
-import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.js";
-import { canServeStoredBytes, getStorageCodec, prefixOf } from "../registry/index.js";
-import type { CacheChange, CachedObject } from "../storage/index.js";
-import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
-import { type Exchange, targetOf } from "./exchange.js";
-import type { InterceptedWatchSink } from "./interceptor.js";
+import { expired, internalError, type Json, StatusError } from "../../../kube/meta/index.ts";
+import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.ts";
+import type { Timer } from "../../../lib/host/index.ts";
+import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.ts";
+import { canServeStoredBytes, getStorageCodec, prefixOf } from "../registry/index.ts";
+import type { CacheChange, CachedObject } from "../storage/index.ts";
+import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.ts";
+import { type Exchange, targetOf } from "./exchange.ts";
+import type { InterceptedWatchSink } from "./interceptor.ts";
 import {
   BOOKMARK_MS,
   LAST_BOOKMARK_SECONDS,
@@ -15,15 +15,15 @@ import {
   WATCH_QUEUE_BYTES_MAX,
   WATCH_SECONDS_MIN,
   WATCH_SLICE_BYTES,
-} from "./limits.js";
-import { freshEnough } from "./list.js";
-import { MEDIA_TYPES, type Output } from "./negotiation.js";
-import { type ListOptions, listOptions } from "./options.js";
-import { outputOf, warningHeaders } from "./respond.js";
-import { badRevision } from "./revisions.js";
-import { filterOf } from "./selection.js";
-import { eventOf, type OutgoingEvent } from "./watch-encoder.js";
-import { WatchView, type WatchViewOptions } from "./watch-view.js";
+} from "./limits.ts";
+import { freshEnough } from "./list.ts";
+import { MEDIA_TYPES, type Output } from "./negotiation.ts";
+import { type ListOptions, listOptions } from "./options.ts";
+import { outputOf, warningHeaders } from "./respond.ts";
+import { badRevision } from "./revisions.ts";
+import { filterOf } from "./selection.ts";
+import { eventOf, type OutgoingEvent } from "./watch-encoder.ts";
+import { WatchView, type WatchViewOptions } from "./watch-view.ts";
 
 const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 

@@ -1,19 +1,19 @@
-import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../../kube/meta/index.js";
-import { ownersProblem } from "../../../kube/patch/index.js";
-import { type Soon, whenAvailable } from "../../../lib/host/index.js";
-import type { ParentObject } from "../admission/types.js";
-import type { ApiResponse } from "../chain/index.js";
-import { type Change, decodeAndConvert, fromStored, groupResource, prefixOf, type Saved, type Target } from "../registry/index.js";
-import type { Abortable, AskedConversion, ResourceRow } from "../resources/index.js";
-import type { Parent } from "../storage/index.js";
-import { admitMutating, validating } from "./admit.js";
-import { bodyObject } from "./body.js";
-import { asSent } from "./emptied.js";
-import { type Exchange, managerOf, targetOf, writerOf } from "./exchange.js";
-import { type WriteOptions, writeOptions } from "./options.js";
-import { keepingOwners } from "./ownership.js";
-import { isLarge, pause } from "./pieces.js";
-import { objectResponse, outputOf, storedResponse } from "./respond.js";
+import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../../kube/meta/index.ts";
+import { ownersProblem } from "../../../kube/patch/index.ts";
+import { type Soon, whenAvailable } from "../../../lib/host/index.ts";
+import type { ParentObject } from "../admission/types.ts";
+import type { ApiResponse } from "../chain/index.ts";
+import { type Change, decodeAndConvert, fromStored, groupResource, prefixOf, type Saved, type Target } from "../registry/index.ts";
+import type { Abortable, AskedConversion, ResourceRow } from "../resources/index.ts";
+import type { Parent } from "../storage/index.ts";
+import { admitMutating, validating } from "./admit.ts";
+import { bodyObject } from "./body.ts";
+import { asSent } from "./emptied.ts";
+import { type Exchange, managerOf, targetOf, writerOf } from "./exchange.ts";
+import { type WriteOptions, writeOptions } from "./options.ts";
+import { keepingOwners } from "./ownership.ts";
+import { isLarge, pause } from "./pieces.ts";
+import { objectResponse, outputOf, storedResponse } from "./respond.ts";
 
 /** POST to a collection. */
 export async function createVerb(x: Exchange): Promise<ApiResponse> {

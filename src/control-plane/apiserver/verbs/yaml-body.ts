@@ -1,9 +1,9 @@
-import { tooManyRequests } from "../../../kube/meta/index.js";
-import { type ParsedYaml, parseYaml, parseYamlSteps } from "../../../kube/schema/index.js";
-import type { Bytes, Steps } from "../../../lib/base/index.js";
-import { type Clock, JobQueue, RoundRobin, type Soon } from "../../../lib/host/index.js";
-import type { Exchange } from "./exchange.js";
-import { LARGE_BODY_BYTES, LARGE_YAML_LIMITS, STEPPED_YAML_BYTES } from "./limits.js";
+import { tooManyRequests } from "../../../kube/meta/index.ts";
+import { type ParsedYaml, parseYaml, parseYamlSteps } from "../../../kube/schema/index.ts";
+import type { Bytes, Steps } from "../../../lib/base/index.ts";
+import { type Clock, JobQueue, RoundRobin, type Soon } from "../../../lib/host/index.ts";
+import type { Exchange } from "./exchange.ts";
+import { LARGE_BODY_BYTES, LARGE_YAML_LIMITS, STEPPED_YAML_BYTES } from "./limits.ts";
 
 // Parses YAML request bodies without blocking the event loop. A long body is parsed in steps, and other requests are
 // served between the steps.

@@ -1,14 +1,14 @@
 import type { IncomingMessage } from "node:http";
-import { encodeJson, isHollowNode, isObject, type Json, unstructuredRefusal } from "../../../kube/meta/index.js";
-import { decodeStoredJson } from "../../../kube/schema/index.js";
-import { parseHostAndPort, utf8 } from "../../../lib/base/index.js";
-import { answerText, type ClientTls, type Dial, dialText, HttpClient, type Target } from "../../../lib/http/index.js";
-import { type Place, reachService, type ServiceAt } from "../aggregation/index.js";
-import type { ObjectReader } from "../resources/index.js";
-import { ANSWER_BYTES_MAX, REFUSAL_CHARACTERS_MAX, SERVERS_MAX } from "./limits.js";
-import { credentialsFor, type Login, logIn, type NamedCredentials } from "./login.js";
-import { cleanPath } from "./path.js";
-import { CallError, type Called, type CallOptions, type ClientConfig, type Webhooks } from "./types.js";
+import { encodeJson, isHollowNode, isObject, type Json, unstructuredRefusal } from "../../../kube/meta/index.ts";
+import { decodeStoredJson } from "../../../kube/schema/index.ts";
+import { parseHostAndPort, utf8 } from "../../../lib/base/index.ts";
+import { answerText, type ClientTls, type Dial, dialText, HttpClient, type Target } from "../../../lib/http/index.ts";
+import { type Place, reachService, type ServiceAt } from "../aggregation/index.ts";
+import type { ObjectReader } from "../resources/index.ts";
+import { ANSWER_BYTES_MAX, REFUSAL_CHARACTERS_MAX, SERVERS_MAX } from "./limits.ts";
+import { credentialsFor, type Login, logIn, type NamedCredentials } from "./login.ts";
+import { cleanPath } from "./path.ts";
+import { CallError, type Called, type CallOptions, type ClientConfig, type Webhooks } from "./types.ts";
 
 const HTTPS = 443;
 

@@ -1,7 +1,7 @@
-import { parseHostAndPort, utf8 } from "../../../lib/base/index.js";
-import { answerText, type ClientTls, dialTcp, dialThrough, HttpClient, type Target } from "../../../lib/http/index.js";
-import { type Login, logIn } from "./login.js";
-import { cleanPath } from "./path.js";
+import { parseHostAndPort, utf8 } from "../../../lib/base/index.ts";
+import { answerText, type ClientTls, dialTcp, dialThrough, HttpClient, type Target } from "../../../lib/http/index.ts";
+import { type Login, logIn } from "./login.ts";
+import { cleanPath } from "./path.ts";
 
 /** Where a server is that the API sends to, as a kubeconfig says. */
 export interface ServerAt {

@@ -1,4 +1,4 @@
-import type { ServerAt } from "./configured-server.js";
+import type { ServerAt } from "./configured-server.ts";
 
 /** With what the API logs in to another server, as a kubeconfig's user says. */
 export type Credentials = Pick<ServerAt, "cert" | "key" | "token" | "credentials" | "headers">;

@@ -1,5 +1,5 @@
-import type { Json } from "../../../kube/meta/index.js";
-import type { NamedCredentials } from "./login.js";
+import type { Json } from "../../../kube/meta/index.ts";
+import type { NamedCredentials } from "./login.ts";
 
 /** `clientConfig` of every kind of webhook: an address, or a service of the cluster. */
 export interface ClientConfig {

@@ -1,6 +1,6 @@
-import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
-import { type PortReport, portKey, readPortReport } from "../../../kube/meta/index.js";
-import { isLoadBalancerNode, relayedPorts } from "../balancing/index.js";
+import type { EndpointSlice, Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.ts";
+import { type PortReport, portKey, readPortReport } from "../../../kube/meta/index.ts";
+import { isLoadBalancerNode, relayedPorts } from "../balancing/index.ts";
 
 // Computes the addresses for the status of LoadBalancer Services and Ingresses. There is no external load balancer:
 // nodes open the ports themselves and report them on their Node object (`PortReport`), and the addresses of those nodes

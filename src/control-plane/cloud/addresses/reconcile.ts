@@ -1,15 +1,15 @@
-import { type EndpointSlice, type Ingress, type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.js";
-import { addonFingerprint, equalJson, hasTrimastIngressClass, type Json, reportsAddons } from "../../../kube/meta/index.js";
+import { type EndpointSlice, type Ingress, type Node, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.ts";
+import { addonFingerprint, equalJson, hasTrimastIngressClass, type Json, reportsAddons } from "../../../kube/meta/index.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
   type RunningController,
   type Watch,
   watching,
-} from "../../controllers/framework/types.js";
-import { balancerConditionReason, isLoadBalancerNode, needsBalancerReconcile, statusPatch, wantsLoadBalancer } from "../balancing/index.js";
-import { type BalancerInputs, type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.js";
+} from "../../controllers/framework/types.ts";
+import { balancerConditionReason, isLoadBalancerNode, needsBalancerReconcile, statusPatch, wantsLoadBalancer } from "../balancing/index.ts";
+import { type BalancerInputs, type BalancerNode, balancerAddresses, findBalancerNodes, ingressAddresses } from "./plan.ts";
 
 // Two controllers that publish the addresses of nodes in the status of LoadBalancer Services and Ingresses. The nodes
 // run the load balancer and the ingress proxy as built-in add-ons, and report their open ports in annotations.

@@ -1,5 +1,5 @@
-import type { Condition, LoadBalancerIngress, Node, Service, ServicePort } from "../../../kube/api/index.js";
-import { encodeJson, equalJson, type Json } from "../../../kube/meta/index.js";
+import type { Condition, LoadBalancerIngress, Node, Service, ServicePort } from "../../../kube/api/index.ts";
+import { encodeJson, equalJson, type Json } from "../../../kube/meta/index.ts";
 
 /** Its message is the address that these loops gave, so that one of another controller is told from it, also when the machine has moved. */
 const MARK = "trimast.dev/LocalAddress";

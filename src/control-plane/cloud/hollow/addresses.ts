@@ -1,6 +1,6 @@
-import type { Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.js";
-import { isHollowNode } from "../../../kube/meta/index.js";
-import { statusPatch, wantsLoadBalancer } from "../balancing/index.js";
+import type { Ingress, LoadBalancerIngress, Node, Service } from "../../../kube/api/index.ts";
+import { isHollowNode } from "../../../kube/meta/index.ts";
+import { statusPatch, wantsLoadBalancer } from "../balancing/index.ts";
 
 /** Addresses for documentation (RFC 5737): they lead nowhere, on no network. */
 const BLOCKS = ["192.0.2", "198.51.100", "203.0.113"];

@@ -1,4 +1,4 @@
-import { type Ingress, type IngressClass, type Node, RESOURCES, type Resource, type Service } from "../../../kube/api/index.js";
+import { type Ingress, type IngressClass, type Node, RESOURCES, type Resource, type Service } from "../../../kube/api/index.ts";
 import {
   type ApiObject,
   InformerFactory,
@@ -9,10 +9,10 @@ import {
   runWorkers,
   timeText,
   WorkQueue,
-} from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { ingressStatus, isReal, serviceStatus } from "./addresses.js";
+} from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { ingressStatus, isReal, serviceStatus } from "./addresses.ts";
 
 /** The maximum backoff before a failed write is retried. The controllers use the same. */
 const RETRY_MS_MAX = 30_000;

@@ -1,4 +1,4 @@
-import type { Node, Taint } from "../../../kube/api/index.js";
+import type { Node, Taint } from "../../../kube/api/index.ts";
 
 const SHUTDOWN = "node.cloudprovider.kubernetes.io/shutdown";
 

@@ -1,9 +1,9 @@
-import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
-import { MONITOR_MS } from "../limits.js";
-import type { CloudProvider, Instances } from "../types.js";
-import { isReady, shutdownPatch } from "./plan.js";
+import { type Node, RESOURCES } from "../../../kube/api/index.ts";
+import { isNotFound } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.ts";
+import { MONITOR_MS } from "../limits.ts";
+import type { CloudProvider, Instances } from "../types.ts";
+import { isReady, shutdownPatch } from "./plan.ts";
 
 export const cloudLifecycleRow = (provider: CloudProvider, instances: Instances): ControllerDefinition => ({
   name: "cloud-node-lifecycle",

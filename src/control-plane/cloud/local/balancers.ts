@@ -1,8 +1,8 @@
 import { BlockList } from "node:net";
-import type { Service, ServicePort } from "../../../kube/api/index.js";
-import { portKey } from "../../../kube/meta/index.js";
-import { type Listener, listenOnMachine, type NodeNetwork, openDatagramPort, relayTo } from "../../../networking/network/index.js";
-import { relayedPorts } from "../balancing/index.js";
+import type { Service, ServicePort } from "../../../kube/api/index.ts";
+import { portKey } from "../../../kube/meta/index.ts";
+import { type Listener, listenOnMachine, type NodeNetwork, openDatagramPort, relayTo } from "../../../networking/network/index.ts";
+import { relayedPorts } from "../balancing/index.ts";
 
 // Implements a LoadBalancer Service on one node: it listens on the Service's ports on the machine, and relays the
 // traffic to the cluster IP.

@@ -1,7 +1,7 @@
-import type { CloudProvider } from "../types.js";
-import { isLocalNode, localInstance } from "./instances.js";
+import type { CloudProvider } from "../types.ts";
+import { isLocalNode, localInstance } from "./instances.ts";
 
-export { NodeBalancers } from "./node-balancers.js";
+export { NodeBalancers } from "./node-balancers.ts";
 
 export interface LocalCloudOptions {
   /** Whether this machine was the node of that name before. */

@@ -1,6 +1,6 @@
-import type { Node } from "../../../kube/api/index.js";
-import { isHollowNode, UNINITIALIZED } from "../../../kube/meta/index.js";
-import type { Instance } from "../types.js";
+import type { Node } from "../../../kube/api/index.ts";
+import { isHollowNode, UNINITIALIZED } from "../../../kube/meta/index.ts";
+import type { Instance } from "../types.ts";
 
 const PROVIDER = "trimast://";
 const ZONE = "topology.kubernetes.io/zone";

@@ -1,10 +1,10 @@
-import { type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { type EventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.js";
-import { encodeJson, isAddonDisabled, type PortReport } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import type { NodeNetwork } from "../../../networking/network/index.js";
-import { byAge, isLoadBalancerNode, relayedPorts, wantsLoadBalancer } from "../balancing/index.js";
-import { type Balancer, openBalancer } from "./balancers.js";
+import { type Node, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { type EventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.ts";
+import { encodeJson, isAddonDisabled, type PortReport } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import type { NodeNetwork } from "../../../networking/network/index.ts";
+import { byAge, isLoadBalancerNode, relayedPorts, wantsLoadBalancer } from "../balancing/index.ts";
+import { type Balancer, openBalancer } from "./balancers.ts";
 
 export interface NodeBalancersOptions {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
-import type { Node, NodeAddress, Taint } from "../../../kube/api/index.js";
-import { PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
-import type { InstanceFacts } from "../types.js";
+import type { Node, NodeAddress, Taint } from "../../../kube/api/index.ts";
+import { PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.ts";
+import type { InstanceFacts } from "../types.ts";
 
 /** Labels, each with its deprecated name. */
 const LABELS = [

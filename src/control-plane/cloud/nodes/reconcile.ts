@@ -1,8 +1,8 @@
-import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
-import { ADDRESSES_MS } from "../limits.js";
-import type { CloudProvider, Instances } from "../types.js";
-import { addressPlan, followingLabels, initialPatch, isNew } from "./plan.js";
+import { type Node, RESOURCES } from "../../../kube/api/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.ts";
+import { ADDRESSES_MS } from "../limits.ts";
+import type { CloudProvider, Instances } from "../types.ts";
+import { addressPlan, followingLabels, initialPatch, isNew } from "./plan.ts";
 
 export const cloudNodeRow = (provider: CloudProvider, instances: Instances): ControllerDefinition => ({
   name: "cloud-node",

@@ -1,5 +1,5 @@
-import type { Condition, Node, NodeAddress } from "../../../kube/api/index.js";
-import type { Route } from "../types.js";
+import type { Condition, Node, NodeAddress } from "../../../kube/api/index.ts";
+import type { Route } from "../types.ts";
 
 const keyOf = ({ node, range }: Route): string => `${node} ${range}`;
 const textOf = (addresses: readonly NodeAddress[]): string =>

@@ -1,10 +1,10 @@
-import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { timeText } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.js";
-import { ROUTES_MS } from "../limits.js";
-import type { CloudProvider, Route, Routes } from "../types.js";
-import { networkCondition, routePlan } from "./plan.js";
+import { type Node, RESOURCES } from "../../../kube/api/index.ts";
+import { timeText } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../../controllers/framework/types.ts";
+import { ROUTES_MS } from "../limits.ts";
+import type { CloudProvider, Route, Routes } from "../types.ts";
+import { networkCondition, routePlan } from "./plan.ts";
 
 export const cloudRouteRow = (provider: CloudProvider, routes: Routes): ControllerDefinition => ({
   name: "cloud-node-route",

@@ -1,12 +1,12 @@
-import { type LoadBalancerIngress, type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.js";
+import { type LoadBalancerIngress, type Node, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { type Informer, isNotFound, keyOf, timeText } from "../../../kube/client/index.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
   type Enqueue,
   type RunningController,
   watching,
-} from "../../controllers/framework/types.js";
+} from "../../controllers/framework/types.ts";
 import {
   backendFacts,
   balancerFacts,
@@ -19,8 +19,8 @@ import {
   nodeNames,
   statusPatch,
   wantsLoadBalancer,
-} from "../balancing/index.js";
-import { type Balancers, type CloudProvider, RetryLater } from "../types.js";
+} from "../balancing/index.ts";
+import { type Balancers, type CloudProvider, RetryLater } from "../types.ts";
 
 export const cloudServiceRow = (provider: CloudProvider, balancers: Balancers): ControllerDefinition => ({
   name: "service",

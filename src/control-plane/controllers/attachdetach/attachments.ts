@@ -1,9 +1,9 @@
-import { type Node, type PersistentVolume, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.js";
-import { type Informer, type InformerFactory, isAlreadyExists, type RestClient } from "../../../kube/client/index.js";
-import { attachmentName, uniqueName } from "../../../kube/csi/names/index.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { type AttachedVolume, fromSpec, fromVolume } from "./needs.js";
-import { type AttachmentState, stateOf } from "./plan.js";
+import { type Node, type PersistentVolume, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.ts";
+import { type Informer, type InformerFactory, isAlreadyExists, type RestClient } from "../../../kube/client/index.ts";
+import { attachmentName, uniqueName } from "../../../kube/csi/names/index.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { type AttachedVolume, fromSpec, fromVolume } from "./needs.ts";
+import { type AttachmentState, stateOf } from "./plan.ts";
 
 /** What pods are told when an attempt to attach a volume ends. */
 type Outcome = { readonly kind: "attached" } | { readonly kind: "failed"; readonly why: string };

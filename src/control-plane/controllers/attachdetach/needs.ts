@@ -7,12 +7,12 @@ import {
   RESOURCES,
   type Volume,
   type VolumeAttachment,
-} from "../../../kube/api/index.js";
-import { controllerOf, type Informer, type InformerFactory } from "../../../kube/client/index.js";
-import { uniqueName, type VolumeOfDriver } from "../../../kube/csi/names/index.js";
-import { volumeInPod, volumeOfDriver } from "../../../kube/csi/translation/index.js";
-import { claimOf, indexClaims, indexNodes } from "../shared/indexes.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
+} from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, type InformerFactory } from "../../../kube/client/index.ts";
+import { uniqueName, type VolumeOfDriver } from "../../../kube/csi/names/index.ts";
+import { volumeInPod, volumeOfDriver } from "../../../kube/csi/translation/index.ts";
+import { claimOf, indexClaims, indexNodes } from "../shared/indexes.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
 
 /** A volume that a driver has to attach to a node before its pods can use it. */
 export interface AttachedVolume extends VolumeOfDriver {

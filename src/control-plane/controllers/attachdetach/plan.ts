@@ -1,5 +1,5 @@
-import type { Node, PersistentVolumeSpec, VolumeAttachment } from "../../../kube/api/index.js";
-import { conditionOf } from "../shared/pods.js";
+import type { Node, PersistentVolumeSpec, VolumeAttachment } from "../../../kube/api/index.ts";
+import { conditionOf } from "../shared/pods.ts";
 
 /** How far a volume's attachment to a node is. `failed`: the last try to attach it. */
 export type AttachmentState = "attaching" | "attached" | "failed" | "detaching";

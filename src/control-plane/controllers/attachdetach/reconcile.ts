@@ -1,12 +1,12 @@
-import { type Node, type Pod, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.js";
-import { type Informer, keyOf } from "../../../kube/client/index.js";
-import { attachmentName } from "../../../kube/csi/names/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { Attachments } from "./attachments.js";
-import { type AttachedVolume, mayNeedAttachment, VolumeNeeds } from "./needs.js";
-import { healthOf, multiAttachText, planAttach, planDetach } from "./plan.js";
+import { type Node, type Pod, RESOURCES, type VolumeAttachment } from "../../../kube/api/index.ts";
+import { type Informer, keyOf } from "../../../kube/client/index.ts";
+import { attachmentName } from "../../../kube/csi/names/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { Attachments } from "./attachments.ts";
+import { type AttachedVolume, mayNeedAttachment, VolumeNeeds } from "./needs.ts";
+import { healthOf, multiAttachText, planAttach, planDetach } from "./plan.ts";
 
 /**
  * Asks for volumes of drivers to be attached to the nodes of their pods, and to be detached after the last one. The driver's attacher does it. One worker

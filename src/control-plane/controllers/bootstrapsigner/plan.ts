@@ -1,5 +1,5 @@
-import type { ConfigMap, Secret } from "../../../kube/api/index.js";
-import { leftMs } from "../tokencleaner/plan.js";
+import type { ConfigMap, Secret } from "../../../kube/api/index.ts";
+import { leftMs } from "../tokencleaner/plan.ts";
 
 export interface BootstrapToken {
   readonly id: string;

@@ -1,8 +1,8 @@
-import { type ConfigMap, RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { TOKEN_NAMESPACE } from "../tokencleaner/plan.js";
-import { signedData, signingToken } from "./plan.js";
+import { type ConfigMap, RESOURCES, type Secret } from "../../../kube/api/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { TOKEN_NAMESPACE } from "../tokencleaner/plan.ts";
+import { signedData, signingToken } from "./plan.ts";
 
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";

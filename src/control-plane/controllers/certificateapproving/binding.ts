@@ -1,5 +1,5 @@
-import { type CertificateSigningRequest, type ConfigMap, type Node, RESOURCES } from "../../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../../kube/client/index.js";
+import { type CertificateSigningRequest, type ConfigMap, type Node, RESOURCES } from "../../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../../kube/client/index.ts";
 import {
   bindingName,
   CURRENT_KEY_ANNOTATION,
@@ -8,9 +8,9 @@ import {
   type NodeBinding,
   readBinding,
   toBindingConfigMap,
-} from "../../../kube/meta/index.js";
-import { certificatePems } from "../../../lib/pki/codec/index.js";
-import type { ControllerOptions } from "../framework/types.js";
+} from "../../../kube/meta/index.ts";
+import { certificatePems } from "../../../lib/pki/codec/index.ts";
+import type { ControllerOptions } from "../framework/types.ts";
 
 // Decides whether a CSR for a node's client certificate may be approved. A ConfigMap binds each node name to the public keys of one
 // machine, so that another machine with a bootstrap token cannot take over that name.

@@ -1,7 +1,7 @@
-import type { CertificateSigningRequest, Node, Service } from "../../../kube/api/index.js";
-import { contains, formatIp, parseCidr, parseIp, unmappedBytes } from "../../../lib/base/ip/index.js";
-import { whyNotSigned } from "../certificatesigning/plan.js";
-import type { CertificateAsk } from "../framework/types.js";
+import type { CertificateSigningRequest, Node, Service } from "../../../kube/api/index.ts";
+import { contains, formatIp, parseCidr, parseIp, unmappedBytes } from "../../../lib/base/ip/index.ts";
+import { whyNotSigned } from "../certificatesigning/plan.ts";
+import type { CertificateAsk } from "../framework/types.ts";
 
 /** A permission that entitles its owner to such a certificate: to create this subresource of certificatesigningrequests. */
 export interface Permission {

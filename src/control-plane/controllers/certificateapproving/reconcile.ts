@@ -5,17 +5,17 @@ import {
   RESOURCES,
   type Service,
   type ServiceCIDR,
-} from "../../../kube/api/index.js";
-import { isForbidden } from "../../../kube/client/index.js";
+} from "../../../kube/api/index.ts";
+import { isForbidden } from "../../../kube/client/index.ts";
 import {
   type CertificateAsk,
   type ControllerContext,
   type ControllerDefinition,
   type RunningController,
   watching,
-} from "../framework/types.js";
-import { bindName, parseNodeCertRequest } from "./binding.js";
-import { isOpen, isServing, type Permission, permissionsOf, servingApproval } from "./plan.js";
+} from "../framework/types.ts";
+import { bindName, parseNodeCertRequest } from "./binding.ts";
+import { isOpen, isServing, type Permission, permissionsOf, servingApproval } from "./plan.ts";
 
 /** The permission may be granted after the request was created. Kubernetes asks again after 0.2 s, with growing pauses of up to 1,000 s. */
 const ASK_AGAIN_MS = 30_000;

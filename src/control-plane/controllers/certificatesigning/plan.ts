@@ -1,7 +1,7 @@
-import type { CertificateSigningRequest } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { lookupTable, minOf } from "../../../lib/base/index.js";
-import type { CertificateAsk } from "../framework/types.js";
+import type { CertificateSigningRequest } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { lookupTable, minOf } from "../../../lib/base/index.ts";
+import type { CertificateAsk } from "../framework/types.ts";
 
 type Action =
   | { readonly kind: "sign"; readonly fromMs: number; readonly toMs: number }

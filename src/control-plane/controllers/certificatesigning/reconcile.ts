@@ -1,7 +1,7 @@
-import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.js";
-import { isNotFound, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { leftMs, plan, waits } from "./plan.js";
+import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.ts";
+import { isNotFound, timeText } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { leftMs, plan, waits } from "./plan.ts";
 
 /** Signs approved certificate requests, and deletes old ones. */
 export const certificateSigningRow: ControllerDefinition = {

@@ -1,6 +1,6 @@
-import type { ClusterRole } from "../../../kube/api/index.js";
-import { selects } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
+import type { ClusterRole } from "../../../kube/api/index.ts";
+import { selects } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
 
 /**
  * The combined rules of all roles that a role aggregates, without duplicates. Returns undefined if they are up to date, or if it aggregates

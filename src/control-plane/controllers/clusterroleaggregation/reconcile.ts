@@ -1,7 +1,7 @@
-import { type ClusterRole, RESOURCES } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { plan } from "./plan.js";
+import { type ClusterRole, RESOURCES } from "../../../kube/api/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { plan } from "./plan.ts";
 
 /** Writes into roles that gather others what those allow. */
 export const clusterRoleAggregationRow: ControllerDefinition = {

@@ -1,12 +1,12 @@
-import type { CronJob, CronJobStatus, Job } from "../../../kube/api/index.js";
-import { controllerOf, msOf, referenceTo, timeText } from "../../../kube/client/index.js";
-import type { CronSchedule } from "../../../kube/meta/index.js";
-import { maxOf } from "../../../lib/base/index.js";
-import type { PlannedEvent } from "../framework/types.js";
-import { finishedCondition } from "../job/tracking.js";
-import { ownerReference } from "../shared/claim.js";
-import { findUnrecordedRun, SCHEDULED_ANNOTATION, scheduledJobName } from "../shared/scheduled-jobs.js";
-import { isZone, nextTime, offsetAt, parseSchedule, zoneInSchedule } from "./schedule.js";
+import type { CronJob, CronJobStatus, Job } from "../../../kube/api/index.ts";
+import { controllerOf, msOf, referenceTo, timeText } from "../../../kube/client/index.ts";
+import type { CronSchedule } from "../../../kube/meta/index.ts";
+import { maxOf } from "../../../lib/base/index.ts";
+import type { PlannedEvent } from "../framework/types.ts";
+import { finishedCondition } from "../job/tracking.ts";
+import { ownerReference } from "../shared/claim.ts";
+import { findUnrecordedRun, SCHEDULED_ANNOTATION, scheduledJobName } from "../shared/scheduled-jobs.ts";
+import { isZone, nextTime, offsetAt, parseSchedule, zoneInSchedule } from "./schedule.ts";
 
 interface Observed {
   readonly cron: CronJob;

@@ -1,12 +1,12 @@
-import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, isAlreadyExists, isConflict, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { createNamed } from "../shared/create.js";
-import { deleteDependent } from "../shared/delete-dependent.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { indexOwners } from "../shared/indexes.js";
-import { isJsonEqual } from "../shared/same.js";
-import { isOwnedBy, type Plan, plan, started } from "./plan.js";
+import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.ts";
+import { controllerOf, isAlreadyExists, isConflict, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { createNamed } from "../shared/create.ts";
+import { deleteDependent } from "../shared/delete-dependent.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { indexOwners } from "../shared/indexes.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { isOwnedBy, type Plan, plan, started } from "./plan.ts";
 
 export const cronJobRow: ControllerDefinition = {
   name: "cronjob",

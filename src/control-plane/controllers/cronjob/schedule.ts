@@ -1,4 +1,4 @@
-import { type CronSchedule, parseCron } from "../../../kube/meta/index.js";
+import { type CronSchedule, parseCron } from "../../../kube/meta/index.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
-import type { DaemonSet, Node, NodeSelectorRequirement, PodSpec, PodTemplateSpec, Taint, Toleration } from "../../../kube/api/index.js";
-import { tolerates } from "../../../kube/meta/index.js";
+import type { DaemonSet, Node, NodeSelectorRequirement, PodSpec, PodTemplateSpec, Taint, Toleration } from "../../../kube/api/index.ts";
+import { tolerates } from "../../../kube/meta/index.ts";
 
 const always = (key: string, effect: Taint["effect"]): Toleration => ({ key: `node.kubernetes.io/${key}`, operator: "Exists", effect });
 /** The tolerations that every daemon pod gets, so that it stays when others are evicted. */

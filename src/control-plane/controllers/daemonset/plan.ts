@@ -1,10 +1,10 @@
-import type { DaemonSet, DaemonSetStatus, Node, Pod } from "../../../kube/api/index.js";
-import { minOf, pushAll } from "../../../lib/base/index.js";
-import type { PlannedEvent } from "../framework/types.js";
-import { scaled } from "../shared/int-or-string.js";
-import { availableInMs, isAvailable, isBeingDeleted, isReady } from "../shared/pods.js";
-import { REVISION_HASH } from "../shared/revisions.js";
-import { nodeOfPod, type Placement, placementOf } from "./placement.js";
+import type { DaemonSet, DaemonSetStatus, Node, Pod } from "../../../kube/api/index.ts";
+import { minOf, pushAll } from "../../../lib/base/index.ts";
+import type { PlannedEvent } from "../framework/types.ts";
+import { scaled } from "../shared/int-or-string.ts";
+import { availableInMs, isAvailable, isBeingDeleted, isReady } from "../shared/pods.ts";
+import { REVISION_HASH } from "../shared/revisions.ts";
+import { nodeOfPod, type Placement, placementOf } from "./placement.ts";
 
 const GENERATION = "deprecated.daemonset.template.generation";
 const GENERATION_LABEL = "pod-template-generation";

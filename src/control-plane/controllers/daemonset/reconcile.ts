@@ -1,8 +1,8 @@
-import { type ControllerRevision, type DaemonSet, type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
-import { nextBackoffMs } from "../../../lib/base/index.js";
-import { Expectations } from "../framework/expectations.js";
-import { BURST_REPLICAS_MAX } from "../framework/limits.js";
+import { type ControllerRevision, type DaemonSet, type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.ts";
+import { nextBackoffMs } from "../../../lib/base/index.ts";
+import { Expectations } from "../framework/expectations.ts";
+import { BURST_REPLICAS_MAX } from "../framework/limits.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -10,18 +10,18 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { claimSelected } from "../shared/claim-selected.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { indexOwners, ownerIn } from "../shared/indexes.js";
-import { type KeptRevision, keepRevision } from "../shared/keep-revision.js";
-import { PodControl, type PodDraft } from "../shared/pod-control.js";
-import { isBeingDeleted, isOver, selects } from "../shared/pods.js";
-import { hashLabel, REVISION_HASH } from "../shared/revisions.js";
-import { isJsonEqual } from "../shared/same.js";
-import { TakeoverGuard } from "../shared/takeover.js";
-import { placementOf, templateFor } from "./placement.js";
-import { labelsFor, nextLookMs, type Observed, type Plan, plan, planUpdate, statusOf } from "./plan.js";
+} from "../framework/types.ts";
+import { claimSelected } from "../shared/claim-selected.ts";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { indexOwners, ownerIn } from "../shared/indexes.ts";
+import { type KeptRevision, keepRevision } from "../shared/keep-revision.ts";
+import { PodControl, type PodDraft } from "../shared/pod-control.ts";
+import { isBeingDeleted, isOver, selects } from "../shared/pods.ts";
+import { hashLabel, REVISION_HASH } from "../shared/revisions.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { TakeoverGuard } from "../shared/takeover.ts";
+import { placementOf, templateFor } from "./placement.ts";
+import { labelsFor, nextLookMs, type Observed, type Plan, plan, planUpdate, statusOf } from "./plan.ts";
 
 export const daemonSetRow: ControllerDefinition = {
   name: "daemonset",

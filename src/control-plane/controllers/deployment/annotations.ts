@@ -1,4 +1,4 @@
-import type { Deployment, ReplicaSet } from "../../../kube/api/index.js";
+import type { Deployment, ReplicaSet } from "../../../kube/api/index.ts";
 
 export const REVISION = "deployment.kubernetes.io/revision";
 export const ROLLBACK_TO = "deprecated.deployment.rollback.to";

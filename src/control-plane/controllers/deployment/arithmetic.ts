@@ -1,6 +1,6 @@
-import type { Deployment, ReplicaSet } from "../../../kube/api/index.js";
-import { scaled } from "../shared/int-or-string.js";
-import { maxOf } from "./annotations.js";
+import type { Deployment, ReplicaSet } from "../../../kube/api/index.ts";
+import { scaled } from "../shared/int-or-string.ts";
+import { maxOf } from "./annotations.ts";
 
 const NO_LIMIT = 2 ** 31 - 1;
 export const hasDeadline = (d: Deployment): boolean =>

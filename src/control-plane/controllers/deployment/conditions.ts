@@ -1,7 +1,7 @@
-import type { Deployment, DeploymentCondition, DeploymentStatus, ReplicaSet } from "../../../kube/api/index.js";
-import { msOf, timeText } from "../../../kube/client/index.js";
-import { conditionOf } from "../shared/pods.js";
-import { availableOf, hasDeadline, maxUnavailable, sum, wantedBy } from "./arithmetic.js";
+import type { Deployment, DeploymentCondition, DeploymentStatus, ReplicaSet } from "../../../kube/api/index.ts";
+import { msOf, timeText } from "../../../kube/client/index.ts";
+import { conditionOf } from "../shared/pods.ts";
+import { availableOf, hasDeadline, maxUnavailable, sum, wantedBy } from "./arithmetic.ts";
 
 type Conditions = readonly DeploymentCondition[];
 export const progressing = (conditions: Conditions | undefined): DeploymentCondition | undefined => conditionOf(conditions, "Progressing");

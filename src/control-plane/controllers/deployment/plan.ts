@@ -1,9 +1,9 @@
-import type { Deployment, DeploymentCondition, DeploymentStatus, Pod, PodTemplateSpec, ReplicaSet } from "../../../kube/api/index.js";
-import { ownerReference } from "../shared/claim.js";
-import type { Difference } from "../shared/differences.js";
-import { hashOf } from "../shared/hash.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
+import type { Deployment, DeploymentCondition, DeploymentStatus, Pod, PodTemplateSpec, ReplicaSet } from "../../../kube/api/index.ts";
+import { ownerReference } from "../shared/claim.ts";
+import type { Difference } from "../shared/differences.ts";
+import { hashOf } from "../shared/hash.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
 import {
   currentAnnotations,
   desiredOf,
@@ -12,7 +12,7 @@ import {
   REVISION,
   replicasAnnotations,
   revisionOf,
-} from "./annotations.js";
+} from "./annotations.ts";
 import {
   byAge,
   currentSize,
@@ -25,8 +25,8 @@ import {
   stayingAvailable,
   sum,
   wantedBy,
-} from "./arithmetic.js";
-import { countedStatus, deadlineLookMs, isComplete, progressing, rolloutStatus, withCondition } from "./conditions.js";
+} from "./arithmetic.ts";
+import { countedStatus, deadlineLookMs, isComplete, progressing, rolloutStatus, withCondition } from "./conditions.ts";
 
 interface Observed {
   readonly deployment: Deployment;

@@ -1,4 +1,4 @@
-import { type Deployment, type DeploymentStatus, type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.js";
+import { type Deployment, type DeploymentStatus, type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.ts";
 import {
   controllerOf,
   type Informer,
@@ -6,7 +6,7 @@ import {
   isNamespaceTerminating,
   keyOf,
   type ResourceClient,
-} from "../../../kube/client/index.js";
+} from "../../../kube/client/index.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -14,19 +14,19 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { claim } from "../shared/claim.js";
-import { warnOfDifference } from "../shared/differences.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
-import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
-import { selects } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { REVISION } from "./annotations.js";
-import { hasDeadline } from "./arithmetic.js";
-import { withCondition } from "./conditions.js";
-import { type Action, isSelectingAll, type NewSet, type Plan, plan, sameTemplate } from "./plan.js";
-import { planRollback } from "./rollback.js";
+} from "../framework/types.ts";
+import { claim } from "../shared/claim.ts";
+import { warnOfDifference } from "../shared/differences.ts";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.ts";
+import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.ts";
+import { selects } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { REVISION } from "./annotations.ts";
+import { hasDeadline } from "./arithmetic.ts";
+import { withCondition } from "./conditions.ts";
+import { type Action, isSelectingAll, type NewSet, type Plan, plan, sameTemplate } from "./plan.ts";
+import { planRollback } from "./rollback.ts";
 
 export const deploymentRow: ControllerDefinition = {
   name: "deployment",

@@ -1,8 +1,8 @@
-import type { Deployment, ReplicaSet } from "../../../kube/api/index.js";
-import type { PlannedEvent } from "../framework/types.js";
-import { isBeingDeleted } from "../shared/pods.js";
-import { asRevision, maxRevision, ROLLBACK_TO, restoredAnnotations, revisionOf } from "./annotations.js";
-import { plain, sameTemplate } from "./plan.js";
+import type { Deployment, ReplicaSet } from "../../../kube/api/index.ts";
+import type { PlannedEvent } from "../framework/types.ts";
+import { isBeingDeleted } from "../shared/pods.ts";
+import { asRevision, maxRevision, ROLLBACK_TO, restoredAnnotations, revisionOf } from "./annotations.ts";
+import { plain, sameTemplate } from "./plan.ts";
 
 interface Rollback {
   /** The Deployment to write. It no longer has the annotation, even if the rollback is refused. */

@@ -1,7 +1,7 @@
-import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.js";
-import { controllerOf, msOf } from "../../../kube/client/index.js";
-import { encodeJson, tolerates } from "../../../kube/meta/index.js";
-import { maxOf, minOf } from "../../../lib/base/index.js";
+import type { DeviceTaint, DeviceToleration, Pod, ResourceClaim, ResourceSlice } from "../../../kube/api/index.ts";
+import { controllerOf, msOf } from "../../../kube/client/index.ts";
+import { encodeJson, tolerates } from "../../../kube/meta/index.ts";
+import { maxOf, minOf } from "../../../lib/base/index.ts";
 
 const EVICTS = "NoExecute";
 interface Pool {

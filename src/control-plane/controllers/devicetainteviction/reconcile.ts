@@ -1,10 +1,10 @@
-import { type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../../kube/api/index.js";
-import { keyOf, timeText } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { disrupt } from "../shared/disrupt.js";
-import { isActive } from "../shared/pods.js";
-import { claimsOf, evictingText, leavesAtMs, poolOf, poolsOf } from "./plan.js";
+import { type Pod, RESOURCES, type ResourceClaim, type ResourceSlice } from "../../../kube/api/index.ts";
+import { keyOf, timeText } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { disrupt } from "../shared/disrupt.ts";
+import { isActive } from "../shared/pods.ts";
+import { claimsOf, evictingText, leavesAtMs, poolOf, poolsOf } from "./plan.ts";
 
 const EVENT = "DeviceTaintManagerEviction";
 

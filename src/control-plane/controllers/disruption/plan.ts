@@ -1,8 +1,8 @@
-import type { Condition, Pod, PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { scaled } from "../shared/int-or-string.js";
-import { isBeingDeleted, isReady } from "../shared/pods.js";
+import type { Condition, Pod, PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { scaled } from "../shared/int-or-string.ts";
+import { isBeingDeleted, isReady } from "../shared/pods.ts";
 
 /** If an evicted pod is not deleted within this time, it counts as healthy again. Source: the disruption controller. */
 const DELETION_MS = 120_000;

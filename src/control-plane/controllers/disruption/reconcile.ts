@@ -1,12 +1,12 @@
-import { type Pod, type PodDisruptionBudget, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, type Informer, isConflict, keyOf, splitKey, timeText } from "../../../kube/client/index.js";
-import { labelSelectorText } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { selectorOf, selects } from "../shared/pods.js";
-import { failedStatus, needsScale, plan } from "./plan.js";
-import { Scales } from "./scales.js";
-import { staleInMs, TARGET } from "./stale.js";
+import { type Pod, type PodDisruptionBudget, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, type Informer, isConflict, keyOf, splitKey, timeText } from "../../../kube/client/index.ts";
+import { labelSelectorText } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { selectorOf, selects } from "../shared/pods.ts";
+import { failedStatus, needsScale, plan } from "./plan.ts";
+import { Scales } from "./scales.ts";
+import { staleInMs, TARGET } from "./stale.ts";
 
 export const disruptionRow: ControllerDefinition = {
   name: "disruption",

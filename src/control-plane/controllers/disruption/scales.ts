@@ -1,8 +1,8 @@
-import { type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, type Informer, isNotFound, type Resource } from "../../../kube/client/index.js";
-import { parseApiVersion } from "../../../kube/meta/index.js";
-import type { ControllerContext } from "../framework/types.js";
-import { type Discovery, discover } from "../shared/discovery.js";
+import { type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, controllerOf, type Informer, isNotFound, type Resource } from "../../../kube/client/index.ts";
+import { parseApiVersion } from "../../../kube/meta/index.ts";
+import type { ControllerContext } from "../framework/types.ts";
+import { type Discovery, discover } from "../shared/discovery.ts";
 
 type Scaled = ApiObject & { readonly spec?: { readonly replicas?: number } };
 type Owner = NonNullable<ReturnType<typeof controllerOf>>;

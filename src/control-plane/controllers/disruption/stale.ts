@@ -1,6 +1,6 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { conditionOf, isBeingDeleted, isOver } from "../shared/pods.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { conditionOf, isBeingDeleted, isOver } from "../shared/pods.ts";
 
 /** A pod that was to be disrupted and still runs after this time stays. Source: the disruption controller. */
 const STALE_MS = 120_000;

@@ -1,7 +1,7 @@
-import type { CoreEndpointPort, EndpointAddress, EndpointSubset, Endpoints, Pod, Service } from "../../../kube/api/index.js";
-import { TRIGGER_TIME } from "../../../kube/meta/index.js";
-import { HEADLESS, hostnameOf, isEndpoint, isHeadless, portOf } from "../shared/endpoints.js";
-import { isReady } from "../shared/pods.js";
+import type { CoreEndpointPort, EndpointAddress, EndpointSubset, Endpoints, Pod, Service } from "../../../kube/api/index.ts";
+import { TRIGGER_TIME } from "../../../kube/meta/index.ts";
+import { HEADLESS, hostnameOf, isEndpoint, isHeadless, portOf } from "../shared/endpoints.ts";
+import { isReady } from "../shared/pods.ts";
 
 /** Addresses in one object; Kubernetes' bound, beyond it slices are the way. */
 const ADDRESSES_MAX = 1_000;

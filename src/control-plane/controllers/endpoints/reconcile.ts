@@ -1,10 +1,10 @@
-import { type Endpoints, type Pod, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { isNamespaceTerminating, keyOf, splitKey, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { isJsonEqual } from "../shared/same.js";
-import { isMarked, overCapacityAnnotations, plan } from "./plan.js";
+import { type Endpoints, type Pod, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { isNamespaceTerminating, keyOf, splitKey, timeText } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { isMarked, overCapacityAnnotations, plan } from "./plan.ts";
 
 export const endpointsRow: ControllerDefinition = {
   name: "endpoints",

@@ -1,9 +1,9 @@
-import type { Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service } from "../../../kube/api/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { HEADLESS, hostnameOf, isEndpoint, isHeadless, portOf } from "../shared/endpoints.js";
-import { isBeingDeleted, isReady } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { followsTopology, type Hints, hintsFor, keyOf, type Shares, ZONE } from "./topology.js";
+import type { Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service } from "../../../kube/api/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { HEADLESS, hostnameOf, isEndpoint, isHeadless, portOf } from "../shared/endpoints.ts";
+import { isBeingDeleted, isReady } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { followsTopology, type Hints, hintsFor, keyOf, type Shares, ZONE } from "./topology.ts";
 
 /** Endpoints in one slice. kube-controller-manager's --max-endpoints-per-slice. */
 const ENDPOINTS_MAX = 100;

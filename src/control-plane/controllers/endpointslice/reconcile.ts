@@ -1,15 +1,15 @@
-import { type EndpointSlice, type Node, type Pod, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { isNamespaceTerminating, timeText } from "../../../kube/client/index.js";
-import { TRIGGER_TIME } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { readyOf } from "../nodelifecycle/plan.js";
-import { ownerReference } from "../shared/claim.js";
-import { createNamed, generatedName } from "../shared/create.js";
-import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { indexNodes } from "../shared/indexes.js";
-import { type Action, labelsOf, MANAGED_BY, MANAGER, type Observed, plan, SERVICE_NAME, topologyOf } from "./plan.js";
-import { followsTopology, sharesOf, ZONE } from "./topology.js";
+import { type EndpointSlice, type Node, type Pod, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { isNamespaceTerminating, timeText } from "../../../kube/client/index.ts";
+import { TRIGGER_TIME } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { readyOf } from "../nodelifecycle/plan.ts";
+import { ownerReference } from "../shared/claim.ts";
+import { createNamed, generatedName } from "../shared/create.ts";
+import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { indexNodes } from "../shared/indexes.ts";
+import { type Action, labelsOf, MANAGED_BY, MANAGER, type Observed, plan, SERVICE_NAME, topologyOf } from "./plan.ts";
+import { followsTopology, sharesOf, ZONE } from "./topology.ts";
 
 export const endpointSliceRow: ControllerDefinition = {
   name: "endpointslice",

@@ -1,6 +1,6 @@
-import type { Endpoint, Node, Service } from "../../../kube/api/index.js";
-import { asMilli, parseQuantity } from "../../../kube/meta/index.js";
-import { readyOf } from "../nodelifecycle/plan.js";
+import type { Endpoint, Node, Service } from "../../../kube/api/index.ts";
+import { asMilli, parseQuantity } from "../../../kube/meta/index.ts";
+import { readyOf } from "../nodelifecycle/plan.ts";
 
 export const ZONE = "topology.kubernetes.io/zone";
 const MODES = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];

@@ -1,7 +1,7 @@
-import type { Endpoint, EndpointSlice, Endpoints, Service } from "../../../kube/api/index.js";
-import { TRIGGER_TIME } from "../../../kube/meta/index.js";
-import { MANAGED_BY, SERVICE_NAME } from "../endpointslice/plan.js";
-import { isJsonEqual } from "../shared/same.js";
+import type { Endpoint, EndpointSlice, Endpoints, Service } from "../../../kube/api/index.ts";
+import { TRIGGER_TIME } from "../../../kube/meta/index.ts";
+import { MANAGED_BY, SERVICE_NAME } from "../endpointslice/plan.ts";
+import { isJsonEqual } from "../shared/same.ts";
 
 export const MIRROR = "endpointslicemirroring-controller.k8s.io";
 /** Endpoints of one subset. Source: kube-controller-manager's --mirroring-max-endpoints-per-subset. */

@@ -1,11 +1,11 @@
-import { type EndpointSlice, type Endpoints, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { isNamespaceTerminating, keyOf } from "../../../kube/client/index.js";
-import { MANAGED_BY, SERVICE_NAME } from "../endpointslice/plan.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { ownerReference } from "../shared/claim.js";
-import { createNamed, generatedName } from "../shared/create.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { annotationsOf, isMirrored, labelsOf, MIRROR, plan } from "./plan.js";
+import { type EndpointSlice, type Endpoints, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { isNamespaceTerminating, keyOf } from "../../../kube/client/index.ts";
+import { MANAGED_BY, SERVICE_NAME } from "../endpointslice/plan.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { ownerReference } from "../shared/claim.ts";
+import { createNamed, generatedName } from "../shared/create.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { annotationsOf, isMirrored, labelsOf, MIRROR, plan } from "./plan.ts";
 
 /** Copies endpoints that people wrote themselves into slices, which is where proxies look. */
 export const endpointSliceMirroringRow: ControllerDefinition = {

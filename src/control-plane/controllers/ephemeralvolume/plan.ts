@@ -1,6 +1,6 @@
-import type { PersistentVolumeClaim, Pod } from "../../../kube/api/index.js";
-import { controllerOf } from "../../../kube/client/index.js";
-import { ownerReference } from "../shared/claim.js";
+import type { PersistentVolumeClaim, Pod } from "../../../kube/api/index.ts";
+import { controllerOf } from "../../../kube/client/index.ts";
+import { ownerReference } from "../shared/claim.ts";
 
 type Action = { readonly create: { readonly metadata: { readonly name: string }; readonly spec: object } } | { readonly fault: string };
 

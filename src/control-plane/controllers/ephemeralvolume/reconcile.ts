@@ -1,8 +1,8 @@
-import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { isAlreadyExists, isNamespaceTerminating, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { isBeingDeleted } from "../shared/pods.js";
-import { hasOwnClaim, plan, podNamesOf } from "./plan.js";
+import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { isAlreadyExists, isNamespaceTerminating, keyOf } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { isBeingDeleted } from "../shared/pods.ts";
+import { hasOwnClaim, plan, podNamesOf } from "./plan.ts";
 
 /** Makes the claims of volumes that live and die with their pod. */
 export const ephemeralVolumeRow: ControllerDefinition = {

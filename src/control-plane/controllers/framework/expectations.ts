@@ -1,6 +1,6 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { EXPECTATIONS_MS } from "./limits.js";
-import type { Enqueue, Watch } from "./types.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { EXPECTATIONS_MS } from "./limits.ts";
+import type { Enqueue, Watch } from "./types.ts";
 
 interface Expected {
   adds: number;

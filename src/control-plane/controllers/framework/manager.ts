@@ -10,12 +10,12 @@ import {
   type RestClient,
   runWorkers,
   WorkQueue,
-} from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import { type Clock, type Log, TimeSlicer } from "../../../lib/host/index.js";
-import { RETRY_MS_MAX } from "./limits.js";
-import { RunningClock } from "./running-clock.js";
-import { type ControllerContext, type ControllerDefinition, type ControllerOptions, type Enqueue, OVER } from "./types.js";
+} from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import { type Clock, type Log, TimeSlicer } from "../../../lib/host/index.ts";
+import { RETRY_MS_MAX } from "./limits.ts";
+import { RunningClock } from "./running-clock.ts";
+import { type ControllerContext, type ControllerDefinition, type ControllerOptions, type Enqueue, OVER } from "./types.ts";
 
 export interface ControllersOptions {
   /** A client with this identity: a service account's name in kube-system, or "" for the manager itself. */

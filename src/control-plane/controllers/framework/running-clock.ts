@@ -1,5 +1,5 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { RUNNING_CHECK_MS, RUNNING_GAP_MS_MAX } from "./limits.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { RUNNING_CHECK_MS, RUNNING_GAP_MS_MAX } from "./limits.ts";
 
 /**
  * A clock whose monotonic time leaves out the time in which this process stood still, as on a sleeping laptop. Controllers measure how long

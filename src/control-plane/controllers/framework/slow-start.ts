@@ -1,4 +1,4 @@
-import { BURST_REPLICAS_MAX, SLOW_START_BATCH } from "./limits.js";
+import { BURST_REPLICAS_MAX, SLOW_START_BATCH } from "./limits.ts";
 
 /** Calls `act` `count` times in batches that double; a batch with a failure is the last. */
 export async function slowStart(

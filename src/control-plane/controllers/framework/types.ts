@@ -6,9 +6,9 @@ import type {
   InformerScope,
   Resource,
   RestClient,
-} from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
+} from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
 
 /** What a controller is given: its own identity's client (its writes carry the fence) and the shared caches. */
 export interface ControllerContext {

@@ -1,5 +1,5 @@
-import type { ApiObject, Resource } from "../../../kube/client/index.js";
-import type { OwnerReference } from "../../../kube/meta/index.js";
+import type { ApiObject, Resource } from "../../../kube/client/index.ts";
+import type { OwnerReference } from "../../../kube/meta/index.ts";
 
 export const FOREGROUND = "foregroundDeletion";
 export const ORPHAN = "orphan";

@@ -1,6 +1,6 @@
-import type { OwnerReference } from "../../../kube/meta/index.js";
-import type { Discovered } from "../shared/discovery.js";
-import { groupOf, type Node, type OwnerGraph, spellingsOf } from "./graph.js";
+import type { OwnerReference } from "../../../kube/meta/index.ts";
+import type { Discovered } from "../shared/discovery.ts";
+import { groupOf, type Node, type OwnerGraph, spellingsOf } from "./graph.ts";
 
 /** The result of looking up an owner without a request to the server. */
 export type OwnerLookup =

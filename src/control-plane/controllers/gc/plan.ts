@@ -1,6 +1,6 @@
-import type { ApiObject } from "../../../kube/client/index.js";
-import type { OwnerReference } from "../../../kube/meta/index.js";
-import { FOREGROUND, ORPHAN } from "./graph.js";
+import type { ApiObject } from "../../../kube/client/index.ts";
+import type { OwnerReference } from "../../../kube/meta/index.ts";
+import { FOREGROUND, ORPHAN } from "./graph.ts";
 
 type Reference = Readonly<OwnerReference>;
 /** The state of an owner according to the server. */

@@ -1,13 +1,13 @@
-import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isNotFound, type Resource, type ResourceClient } from "../../../kube/client/index.js";
-import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
-import { pause } from "../../../lib/host/index.js";
-import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.js";
-import { deleteDependent } from "../shared/delete-dependent.js";
-import { type Discovered, discover } from "../shared/discovery.js";
-import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
-import { OwnerKinds } from "./kinds.js";
-import { type OwnerState, plan } from "./plan.js";
+import { RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, Informer, isNotFound, type Resource, type ResourceClient } from "../../../kube/client/index.ts";
+import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import type { ControllerContext, ControllerDefinition, Enqueue, RunningController } from "../framework/types.ts";
+import { deleteDependent } from "../shared/delete-dependent.ts";
+import { type Discovered, discover } from "../shared/discovery.ts";
+import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.ts";
+import { OwnerKinds } from "./kinds.ts";
+import { type OwnerState, plan } from "./plan.ts";
 
 export const garbageCollectorController: ControllerDefinition = {
   name: "garbage-collector",

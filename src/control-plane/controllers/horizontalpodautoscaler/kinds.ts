@@ -1,8 +1,8 @@
-import { RESOURCES } from "../../../kube/api/index.js";
-import type { Resource, RestClient } from "../../../kube/client/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { type Discovery, discover } from "../shared/discovery.js";
-import { KINDS_FRESH_MS } from "./limits.js";
+import { RESOURCES } from "../../../kube/api/index.ts";
+import type { Resource, RestClient } from "../../../kube/client/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { type Discovery, discover } from "../shared/discovery.ts";
+import { KINDS_FRESH_MS } from "./limits.ts";
 
 const BUILT_IN: readonly Resource[] = Object.values(RESOURCES);
 

@@ -6,11 +6,11 @@ import type {
   MetricTarget,
   MetricValueStatus,
   Pod,
-} from "../../../kube/api/index.js";
-import { asMilli, formatQuantity, parseQuantity, type QuantityFormat, quantityOf } from "../../../kube/meta/index.js";
-import { TOLERANCE } from "./limits.js";
-import { byAverage, byShare, byUtilization, byValue, type Calculated, type Tolerances } from "./replicas.js";
-import type { Observed, PodSample } from "./types.js";
+} from "../../../kube/api/index.ts";
+import { asMilli, formatQuantity, parseQuantity, type QuantityFormat, quantityOf } from "../../../kube/meta/index.ts";
+import { TOLERANCE } from "./limits.ts";
+import { byAverage, byShare, byUtilization, byValue, type Calculated, type Tolerances } from "./replicas.ts";
+import type { Observed, PodSample } from "./types.ts";
 
 interface MetricFacts {
   readonly namespace: string;

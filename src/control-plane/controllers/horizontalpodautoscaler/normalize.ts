@@ -1,7 +1,7 @@
-import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../../kube/api/index.js";
-import { maxOf, minOf } from "../../../lib/base/index.js";
-import { DOWNSCALE_STABILIZATION_SECONDS, REPLICAS_MAX, SCALE_UP_FACTOR, SCALE_UP_MIN } from "./limits.js";
-import type { History, ScaleEvent } from "./types.js";
+import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../../kube/api/index.ts";
+import { maxOf, minOf } from "../../../lib/base/index.ts";
+import { DOWNSCALE_STABILIZATION_SECONDS, REPLICAS_MAX, SCALE_UP_FACTOR, SCALE_UP_MIN } from "./limits.ts";
+import type { History, ScaleEvent } from "./types.ts";
 
 interface Bounds {
   readonly current: number;

@@ -5,11 +5,11 @@ import type {
   MetricStatus,
   Pod,
   Scale,
-} from "../../../kube/api/index.js";
-import type { PlannedEvent } from "../framework/types.js";
-import { type Proposal, propose, tolerancesOf } from "./metrics.js";
-import { normalize, remembered } from "./normalize.js";
-import type { History, Observed } from "./types.js";
+} from "../../../kube/api/index.ts";
+import type { PlannedEvent } from "../framework/types.ts";
+import { type Proposal, propose, tolerancesOf } from "./metrics.ts";
+import { normalize, remembered } from "./normalize.ts";
+import type { History, Observed } from "./types.ts";
 
 /** Draft of a status: conditions keep their order and the time of their last change. */
 export interface Draft {

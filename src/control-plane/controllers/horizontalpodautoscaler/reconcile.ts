@@ -4,16 +4,16 @@ import {
   type Pod,
   RESOURCES,
   type Scale,
-} from "../../../kube/api/index.js";
-import { type Informer, isConflict, keyOf, type Resource, splitKey, timeText } from "../../../kube/client/index.js";
-import { type LabelSelector, labelSelectorText, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.js";
-import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.js";
-import { isJsonEqual } from "../shared/same.js";
-import { Kinds } from "./kinds.js";
-import { SCALE_WRITES_MAX, SYNC_MS } from "./limits.js";
-import { type Draft, first, type Measured, type Plan, plan, rescaled, scaleFailed, statusOf } from "./plan.js";
-import { groupOf, observe } from "./samples.js";
-import { type History, NO_HISTORY } from "./types.js";
+} from "../../../kube/api/index.ts";
+import { type Informer, isConflict, keyOf, type Resource, splitKey, timeText } from "../../../kube/client/index.ts";
+import { type LabelSelector, labelSelectorText, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.ts";
+import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { Kinds } from "./kinds.ts";
+import { SCALE_WRITES_MAX, SYNC_MS } from "./limits.ts";
+import { type Draft, first, type Measured, type Plan, plan, rescaled, scaleFailed, statusOf } from "./plan.ts";
+import { groupOf, observe } from "./samples.ts";
+import { type History, NO_HISTORY } from "./types.ts";
 
 export const horizontalPodAutoscalerRow: ControllerDefinition = {
   name: "horizontal-pod-autoscaler-controller",

@@ -1,9 +1,9 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { asMilli, parseQuantity } from "../../../kube/meta/index.js";
-import { conditionOf, isReady } from "../shared/pods.js";
-import { CPU_INITIALIZATION_MS, INITIAL_READINESS_MS, REPLICAS_MAX } from "./limits.js";
-import type { PodSample } from "./types.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { asMilli, parseQuantity } from "../../../kube/meta/index.ts";
+import { conditionOf, isReady } from "../shared/pods.ts";
+import { CPU_INITIALIZATION_MS, INITIAL_READINESS_MS, REPLICAS_MAX } from "./limits.ts";
+import type { PodSample } from "./types.ts";
 
 /** How far a ratio may be from 1 without a change. */
 export interface Tolerances {

@@ -1,5 +1,5 @@
-import type { CrossVersionObjectReference, LabelSelector, MetricSpec } from "../../../kube/api/index.js";
-import { msOf, type Query, type RestClient } from "../../../kube/client/index.js";
+import type { CrossVersionObjectReference, LabelSelector, MetricSpec } from "../../../kube/api/index.ts";
+import { msOf, type Query, type RestClient } from "../../../kube/client/index.ts";
 import {
   asMilli,
   fromLabelSelector,
@@ -8,10 +8,10 @@ import {
   parseDuration,
   parseQuantity,
   StatusError,
-} from "../../../kube/meta/index.js";
-import type { Kinds } from "./kinds.js";
-import { METRIC_WINDOW_MS } from "./limits.js";
-import type { Observed, PodSample } from "./types.js";
+} from "../../../kube/meta/index.ts";
+import type { Kinds } from "./kinds.ts";
+import { METRIC_WINDOW_MS } from "./limits.ts";
+import type { Observed, PodSample } from "./types.ts";
 
 interface PodMetrics {
   readonly metadata: { readonly name: string };

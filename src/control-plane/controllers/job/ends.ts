@@ -1,7 +1,7 @@
-import type { Job, Pod } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { backoffMs, maxOf } from "../../../lib/base/index.js";
-import { conditionOf, isBeingDeleted } from "../shared/pods.js";
+import type { Job, Pod } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { backoffMs, maxOf } from "../../../lib/base/index.ts";
+import { conditionOf, isBeingDeleted } from "../shared/pods.ts";
 
 /** Pause after a pod failed, doubled by each further one. */
 const BACKOFF_MS = 10_000;

@@ -1,7 +1,7 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { ResourceClient } from "../../../kube/client/index.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { TRACKING } from "./tracking.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { ResourceClient } from "../../../kube/client/index.ts";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { TRACKING } from "./tracking.ts";
 
 export async function removeTracking(pods: ResourceClient<Pod>, { metadata }: Pod): Promise<void> {
   const patch = { metadata: { uid: metadata.uid, "$deleteFromPrimitiveList/finalizers": [TRACKING] } };

@@ -1,13 +1,13 @@
-import type { Job, JobCondition, JobStatus, Pod } from "../../../kube/api/index.js";
-import { msOf, timeText } from "../../../kube/client/index.js";
-import { BURST_REPLICAS_MAX } from "../framework/limits.js";
-import type { PlannedEvent } from "../framework/types.js";
-import { isActive, isBeingDeleted, isOver, isReady } from "../shared/pods.js";
-import { rankForDeletion, withCrowds } from "../shared/ranking.js";
-import { type End, endsOf, finishedMs, hasFailed, pauseAfter, pauseFor } from "./ends.js";
-import { formatIndexes, parseIndexes } from "./indexes.js";
-import { successMessage, verdictOn } from "./policies.js";
-import { INDEX, INDEX_FAILURES, INDEX_IGNORED, TRACKING } from "./tracking.js";
+import type { Job, JobCondition, JobStatus, Pod } from "../../../kube/api/index.ts";
+import { msOf, timeText } from "../../../kube/client/index.ts";
+import { BURST_REPLICAS_MAX } from "../framework/limits.ts";
+import type { PlannedEvent } from "../framework/types.ts";
+import { isActive, isBeingDeleted, isOver, isReady } from "../shared/pods.ts";
+import { rankForDeletion, withCrowds } from "../shared/ranking.ts";
+import { type End, endsOf, finishedMs, hasFailed, pauseAfter, pauseFor } from "./ends.ts";
+import { formatIndexes, parseIndexes } from "./indexes.ts";
+import { successMessage, verdictOn } from "./policies.ts";
+import { INDEX, INDEX_FAILURES, INDEX_IGNORED, TRACKING } from "./tracking.ts";
 
 /** Finished pods that are counted in one pass. Until then the status lists them by uid. */
 const UNCOUNTED_MAX = 500;

@@ -1,5 +1,5 @@
-import type { Job, Pod, PodFailurePolicyRule } from "../../../kube/api/index.js";
-import { parseIndexes } from "./indexes.js";
+import type { Job, Pod, PodFailurePolicyRule } from "../../../kube/api/index.ts";
+import { parseIndexes } from "./indexes.ts";
 
 interface Terminated {
   readonly exitCode?: number;

@@ -1,8 +1,8 @@
 import pLimit from "p-limit";
-import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.js";
-import { Expectations } from "../framework/expectations.js";
-import { GENERATED_BASE_MAX, POD_WRITES_MAX } from "../framework/limits.js";
+import { type Container, type Job, type JobStatus, type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, keyOf, splitKey } from "../../../kube/client/index.ts";
+import { Expectations } from "../framework/expectations.ts";
+import { GENERATED_BASE_MAX, POD_WRITES_MAX } from "../framework/limits.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -10,19 +10,19 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { claim } from "../shared/claim.js";
-import { warnOfDifference } from "../shared/differences.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
-import { PodControl } from "../shared/pod-control.js";
-import { isBeingDeleted, selects } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { TakeoverGuard } from "../shared/takeover.js";
-import type { End } from "./ends.js";
-import { removeTracking, removeTrackingIfInSamePhase } from "./finalizer.js";
-import { type Create, escapesFailJob, isTracked, type Plan, plan } from "./plan.js";
-import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
+} from "../framework/types.ts";
+import { claim } from "../shared/claim.ts";
+import { warnOfDifference } from "../shared/differences.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.ts";
+import { PodControl } from "../shared/pod-control.ts";
+import { isBeingDeleted, selects } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { TakeoverGuard } from "../shared/takeover.ts";
+import type { End } from "./ends.ts";
+import { removeTracking, removeTrackingIfInSamePhase } from "./finalizer.ts";
+import { type Create, escapesFailJob, isTracked, type Plan, plan } from "./plan.ts";
+import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.ts";
 
 export const jobRow: ControllerDefinition = {
   name: "job",

@@ -1,4 +1,4 @@
-import type { Job, JobCondition } from "../../../kube/api/index.js";
+import type { Job, JobCondition } from "../../../kube/api/index.ts";
 
 /** Finalizer by which a finished pod is counted before it may go. */
 export const TRACKING = "batch.kubernetes.io/job-tracking";

@@ -1,6 +1,6 @@
-import type { Pod, Secret, ServiceAccount } from "../../../kube/api/index.js";
-import { parseTimeMs } from "../../../kube/meta/index.js";
-import { accountOf, isMeant } from "../serviceaccounttoken/plan.js";
+import type { Pod, Secret, ServiceAccount } from "../../../kube/api/index.ts";
+import { parseTimeMs } from "../../../kube/meta/index.ts";
+import { accountOf, isMeant } from "../serviceaccounttoken/plan.ts";
 
 export const LAST_USED = "kubernetes.io/legacy-token-last-used";
 export const INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";

@@ -1,7 +1,7 @@
-import { type ConfigMap, type Pod, RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.js";
-import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { dateText, INVALID_SINCE, plan, recordedSinceMs, type TokenStep } from "./plan.js";
+import { type ConfigMap, type Pod, RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.ts";
+import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { dateText, INVALID_SINCE, plan, recordedSinceMs, type TokenStep } from "./plan.ts";
 
 const NAMESPACE = "kube-system";
 /** The apiserver writes it when it begins to record uses. */

@@ -1,6 +1,6 @@
-import type { NamespaceCondition } from "../../../kube/api/index.js";
-import { timeText } from "../../../kube/client/index.js";
-import { conditionOf } from "../shared/pods.js";
+import type { NamespaceCondition } from "../../../kube/api/index.ts";
+import { timeText } from "../../../kube/client/index.ts";
+import { conditionOf } from "../shared/pods.ts";
 
 /** Remaining objects of one resource after their deletion was requested. */
 export interface Remains {

@@ -1,12 +1,12 @@
-import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, isConflict, isNotFound, msOf, type Resource, type ResourceClient, reasonOf } from "../../../kube/client/index.js";
-import { maxOf } from "../../../lib/base/index.js";
-import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.js";
-import { type Discovered, discover } from "../shared/discovery.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { isOver } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { conditions, type Found, type Remains } from "./plan.js";
+import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, isConflict, isNotFound, msOf, type Resource, type ResourceClient, reasonOf } from "../../../kube/client/index.ts";
+import { maxOf } from "../../../lib/base/index.ts";
+import type { ControllerContext, ControllerDefinition, RunningController, Watch } from "../framework/types.ts";
+import { type Discovered, discover } from "../shared/discovery.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { isOver } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { conditions, type Found, type Remains } from "./plan.ts";
 
 export const namespaceController: ControllerDefinition = {
   name: "namespace",

@@ -1,4 +1,4 @@
-import type { EvictionLimits } from "./plan.js";
+import type { EvictionLimits } from "./plan.ts";
 
 /** How often nodes are looked at. Source: --node-monitor-period. */
 export const MONITOR_MS = 5_000;

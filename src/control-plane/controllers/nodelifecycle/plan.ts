@@ -1,6 +1,6 @@
-import type { Condition, Lease, Node, Taint } from "../../../kube/api/index.js";
-import { lookupTable } from "../../../lib/base/index.js";
-import { KUBELET_LEASE_SECONDS } from "./limits.js";
+import type { Condition, Lease, Node, Taint } from "../../../kube/api/index.ts";
+import { lookupTable } from "../../../lib/base/index.ts";
+import { KUBELET_LEASE_SECONDS } from "./limits.ts";
 
 const HEALTH_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"] as const;
 const NOT_READY = "node.kubernetes.io/not-ready";

@@ -1,12 +1,12 @@
-import { type Lease, type Node, type Pod, RESOURCES, type ServiceCIDR } from "../../../kube/api/index.js";
-import { type Informer, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { PodRanges, secondRangeOf } from "../nodeipam/plan.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { indexNodes } from "../shared/indexes.js";
-import { conditionOf } from "../shared/pods.js";
-import { ttlPlan } from "../ttl/plan.js";
-import { EVICTION, GRACE_MS, GREET_MS, GREET_MS_MAX, HELD_MS, MONITOR_MS, NODE_WRITES, STARTUP_GRACE_MS } from "./limits.js";
+import { type Lease, type Node, type Pod, RESOURCES, type ServiceCIDR } from "../../../kube/api/index.ts";
+import { type Informer, timeText } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { PodRanges, secondRangeOf } from "../nodeipam/plan.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { indexNodes } from "../shared/indexes.ts";
+import { conditionOf } from "../shared/pods.ts";
+import { ttlPlan } from "../ttl/plan.ts";
+import { EVICTION, GRACE_MS, GREET_MS, GREET_MS_MAX, HELD_MS, MONITOR_MS, NODE_WRITES, STARTUP_GRACE_MS } from "./limits.ts";
 import {
   countsForZone,
   evictionRate,
@@ -19,7 +19,7 @@ import {
   taintPlan,
   zoneNameOf,
   zoneOf,
-} from "./plan.js";
+} from "./plan.ts";
 
 export const nodeLifecycleRow: ControllerDefinition = {
   name: "nodelifecycle",

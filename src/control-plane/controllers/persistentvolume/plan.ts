@@ -4,8 +4,8 @@ import type {
   PersistentVolumeClaimStatus,
   PersistentVolumeStatus,
   StorageClass,
-} from "../../../kube/api/index.js";
-import { driverOf } from "../../../kube/csi/translation/index.js";
+} from "../../../kube/api/index.ts";
+import { driverOf } from "../../../kube/csi/translation/index.ts";
 import {
   BIND_COMPLETED,
   BOUND_BY_CONTROLLER,
@@ -17,8 +17,8 @@ import {
   PROVISIONED_BY,
   SELECTED_NODE,
   whyUnfit,
-} from "../../../kube/volumes/index.js";
-import type { PlannedEvent } from "../framework/types.js";
+} from "../../../kube/volumes/index.ts";
+import type { PlannedEvent } from "../framework/types.ts";
 
 // ---------------------------------------------------------------- claims
 

@@ -5,9 +5,9 @@ import {
   type Pod,
   RESOURCES,
   type StorageClass,
-} from "../../../kube/api/index.js";
-import { type Informer, isConflict, isNotFound, keyOf } from "../../../kube/client/index.js";
-import { boundVolume, unboundVolume } from "../../../kube/volumes/index.js";
+} from "../../../kube/api/index.ts";
+import { type Informer, isConflict, isNotFound, keyOf } from "../../../kube/client/index.ts";
+import { boundVolume, unboundVolume } from "../../../kube/volumes/index.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -15,8 +15,8 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { type Around, boundClaim, type ClaimAction, claimStatus, planClaim, planVolume, provisioning } from "./plan.js";
+} from "../framework/types.ts";
+import { type Around, boundClaim, type ClaimAction, claimStatus, planClaim, planVolume, provisioning } from "./plan.ts";
 
 /** Binds claims to volumes, and writes the status of both. */
 export const persistentVolumeRow: ControllerDefinition = {

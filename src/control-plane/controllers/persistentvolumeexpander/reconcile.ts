@@ -1,7 +1,7 @@
-import { type PersistentVolumeClaim, RESOURCES } from "../../../kube/api/index.js";
-import { keyOf } from "../../../kube/client/index.js";
-import { asWhole, parseQuantity } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
+import { type PersistentVolumeClaim, RESOURCES } from "../../../kube/api/index.ts";
+import { keyOf } from "../../../kube/client/index.ts";
+import { asWhole, parseQuantity } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
 
 /** Writes an event for each claim that grows: only the volume's driver can enlarge it. */
 export const persistentVolumeExpanderRow: ControllerDefinition = {

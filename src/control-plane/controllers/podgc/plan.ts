@@ -1,5 +1,5 @@
-import type { Node, Pod } from "../../../kube/api/index.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
+import type { Node, Pod } from "../../../kube/api/index.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
 
 /** Why a pod is removed. */
 export type Garbage =

@@ -1,9 +1,9 @@
-import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { isNotFound, timeText } from "../../../kube/client/index.js";
-import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.js";
-import { indexNodes } from "../shared/indexes.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
-import { type Garbage, plan } from "./plan.js";
+import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { isNotFound, timeText } from "../../../kube/client/index.ts";
+import type { ControllerContext, ControllerDefinition, RunningController } from "../framework/types.ts";
+import { indexNodes } from "../shared/indexes.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
+import { type Garbage, plan } from "./plan.ts";
 
 /** How often pods are looked through, and how long a node must be missing. Source: the pod garbage collector. */
 const PERIOD_MS = 20_000;

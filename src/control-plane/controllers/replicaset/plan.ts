@@ -1,9 +1,9 @@
-import type { Pod, ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from "../../../kube/api/index.js";
-import { timeText } from "../../../kube/client/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { BURST_REPLICAS_MAX } from "../framework/limits.js";
-import { availableInMs, conditionOf, hasLabels, isAvailable, isReady } from "../shared/pods.js";
-import { rankForDeletion, withCrowds } from "../shared/ranking.js";
+import type { Pod, ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from "../../../kube/api/index.ts";
+import { timeText } from "../../../kube/client/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { BURST_REPLICAS_MAX } from "../framework/limits.ts";
+import { availableInMs, conditionOf, hasLabels, isAvailable, isReady } from "../shared/pods.ts";
+import { rankForDeletion, withCrowds } from "../shared/ranking.ts";
 
 interface Observed {
   readonly set: ReplicaSet;

@@ -1,6 +1,6 @@
-import { type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, type Informer, isConflict, isNotFound, keyOf, type Resource } from "../../../kube/client/index.js";
-import { Expectations } from "../framework/expectations.js";
+import { type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.ts";
+import { type ApiObject, controllerOf, type Informer, isConflict, isNotFound, keyOf, type Resource } from "../../../kube/client/index.ts";
+import { Expectations } from "../framework/expectations.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -8,14 +8,14 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { claim, claimOf } from "../shared/claim.js";
-import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
-import { PodControl } from "../shared/pod-control.js";
-import { isActive, isBeingDeleted, isOver, selectorOf, selects } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { TakeoverGuard } from "../shared/takeover.js";
-import { nextLookMs, plan, statusOf } from "./plan.js";
+} from "../framework/types.ts";
+import { claim, claimOf } from "../shared/claim.ts";
+import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.ts";
+import { PodControl } from "../shared/pod-control.ts";
+import { isActive, isBeingDeleted, isOver, selectorOf, selects } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { TakeoverGuard } from "../shared/takeover.ts";
+import { nextLookMs, plan, statusOf } from "./plan.ts";
 
 /** What differs between the two kinds that keep a number of pods. */
 interface SetKind<S extends ApiObject> {

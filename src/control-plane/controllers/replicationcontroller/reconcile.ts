@@ -1,6 +1,6 @@
-import { RESOURCES, type ReplicaSet, type ReplicationController } from "../../../kube/api/index.js";
-import type { ControllerDefinition } from "../framework/types.js";
-import { SetController } from "../replicaset/reconcile.js";
+import { RESOURCES, type ReplicaSet, type ReplicationController } from "../../../kube/api/index.ts";
+import type { ControllerDefinition } from "../framework/types.ts";
+import { SetController } from "../replicaset/reconcile.ts";
 
 const VIEWS = new WeakMap<ReplicationController, ReplicaSet>();
 /** A replication controller as a replica set; one view an object, so that its selector is parsed once. */

@@ -1,7 +1,7 @@
-import type { Pod, ResourceClaim, ResourceClaimTemplate } from "../../../kube/api/index.js";
-import { controllerOf } from "../../../kube/client/index.js";
-import { CLAIM_IN_USE } from "../../../kube/meta/index.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
+import type { Pod, ResourceClaim, ResourceClaimTemplate } from "../../../kube/api/index.ts";
+import { controllerOf } from "../../../kube/client/index.ts";
+import { CLAIM_IN_USE } from "../../../kube/meta/index.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
 
 /** Which of a pod's claims was made from its template. */
 export const POD_CLAIM_NAME = "resource.kubernetes.io/pod-claim-name";

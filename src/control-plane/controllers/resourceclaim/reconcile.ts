@@ -1,11 +1,11 @@
-import { type Pod, RESOURCES, type ResourceClaim, type ResourceClaimTemplate } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
-import { CLAIM_IN_USE } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { createNamed, generatedName } from "../shared/create.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { isBeingDeleted, isOver } from "../shared/pods.js";
-import { claimFor, claimNames, isUnreserved, planClaim, planPod } from "./plan.js";
+import { type Pod, RESOURCES, type ResourceClaim, type ResourceClaimTemplate } from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.ts";
+import { CLAIM_IN_USE } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { createNamed, generatedName } from "../shared/create.ts";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { isBeingDeleted, isOver } from "../shared/pods.ts";
+import { claimFor, claimNames, isUnreserved, planClaim, planPod } from "./plan.ts";
 
 /** Makes the claims of pods from their templates, and gives devices back when the last pod that used them is over. */
 export const resourceClaimRow: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import type { ResourceQuota } from "../../../kube/api/index.js";
-import type { ApiObject } from "../../../kube/client/index.js";
+import type { ResourceQuota } from "../../../kube/api/index.ts";
+import type { ApiObject } from "../../../kube/client/index.ts";
 import {
   type Amounts,
   addAmounts,
@@ -11,7 +11,7 @@ import {
   type KubeObject,
   masked,
   ZERO_QUANTITY,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 import {
   hangsFromMs,
   isNeverCounted,
@@ -20,9 +20,9 @@ import {
   scopesMatch,
   usageOf,
   withExtended,
-} from "../../../kube/quota/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { isJsonEqual } from "../shared/same.js";
+} from "../../../kube/quota/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { isJsonEqual } from "../shared/same.ts";
 
 /** The objects of one resource in the quota's namespace. */
 export interface Counted {

@@ -1,6 +1,6 @@
-import { RESOURCES, type ResourceQuota } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, keyOf, type Resource } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
+import { RESOURCES, type ResourceQuota } from "../../../kube/api/index.ts";
+import { type ApiObject, Informer, keyOf, type Resource } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
 import {
   type ControllerContext,
   type ControllerDefinition,
@@ -8,10 +8,10 @@ import {
   type RunningController,
   type Watch,
   watching,
-} from "../framework/types.js";
-import { discover } from "../shared/discovery.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { type Counted, chargeText, nextHangingMs, plan, raisesUsage, resourcesOf } from "./plan.js";
+} from "../framework/types.ts";
+import { discover } from "../shared/discovery.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { type Counted, chargeText, nextHangingMs, plan, raisesUsage, resourcesOf } from "./plan.ts";
 
 export const resourceQuotaRow: ControllerDefinition = {
   name: "resourcequota",

@@ -1,4 +1,4 @@
-import type { ConfigMap, Namespace } from "../../../kube/api/index.js";
+import type { ConfigMap, Namespace } from "../../../kube/api/index.ts";
 
 export const NAME = "kube-root-ca.crt";
 const DESCRIPTION = "kubernetes.io/description";

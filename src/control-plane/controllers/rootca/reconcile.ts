@@ -1,7 +1,7 @@
-import { type ConfigMap, type Namespace, RESOURCES } from "../../../kube/api/index.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.js";
-import { NAME, plan } from "./plan.js";
+import { type ConfigMap, type Namespace, RESOURCES } from "../../../kube/api/index.ts";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.ts";
+import { NAME, plan } from "./plan.ts";
 
 const OWN_MAPS = { fieldSelector: `metadata.name=${NAME}` };
 

@@ -1,4 +1,4 @@
-import type { Namespace } from "../../../kube/api/index.js";
+import type { Namespace } from "../../../kube/api/index.ts";
 
 const WANTED = ["default"] as const;
 

@@ -1,7 +1,7 @@
-import { type Namespace, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { plan } from "./plan.js";
+import { type Namespace, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { plan } from "./plan.ts";
 
 /** Each active namespace has its default service account. */
 export const serviceAccountRow: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import type { Secret, ServiceAccount } from "../../../kube/api/index.js";
-import { OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.js";
+import type { Secret, ServiceAccount } from "../../../kube/api/index.ts";
+import { OUTDATED_TOKEN_ANNOTATION, tokenFingerprint } from "../../../kube/meta/index.ts";
 
 export const TOKEN_TYPE = "kubernetes.io/service-account-token";
 const ACCOUNT_NAME = "kubernetes.io/service-account.name";

@@ -1,7 +1,7 @@
-import { RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { accountOf, filled, isMeant, TOKEN_TYPE } from "./plan.js";
+import { RESOURCES, type Secret, type ServiceAccount } from "../../../kube/api/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching, watchingRootCa } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { accountOf, filled, isMeant, TOKEN_TYPE } from "./plan.ts";
 
 /** Fills token secrets of service accounts, and deletes those whose account no longer exists. */
 export const serviceAccountTokenRow: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import type { ServiceCIDR } from "../../../kube/api/index.js";
-import { type Cidr, contains, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.js";
+import type { ServiceCIDR } from "../../../kube/api/index.ts";
+import { type Cidr, contains, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.ts";
 
 export const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 

@@ -1,8 +1,8 @@
-import { RESOURCES, type ServiceCIDR } from "../../../kube/api/index.js";
-import { type ApiObject, timeText } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import { type Condition, FINALIZER, IN_USE, isAlone, isCovered, missing, READY } from "./plan.js";
+import { RESOURCES, type ServiceCIDR } from "../../../kube/api/index.ts";
+import { type ApiObject, timeText } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import { type Condition, FINALIZER, IN_USE, isAlone, isCovered, missing, READY } from "./plan.ts";
 
 /** Makes ranges of service addresses ready, and keeps those that are deleted until no service needs them. */
 export const serviceCidrRow: ControllerDefinition = {

@@ -1,8 +1,8 @@
-import { type DaemonSet, RESOURCES, type StatefulSet } from "../../../kube/api/index.js";
-import type { ApiObject, Informer, Resource, RestClient } from "../../../kube/client/index.js";
-import { claim } from "./claim.js";
-import { candidatesOf } from "./indexes.js";
-import { selects } from "./pods.js";
+import { type DaemonSet, RESOURCES, type StatefulSet } from "../../../kube/api/index.ts";
+import type { ApiObject, Informer, Resource, RestClient } from "../../../kube/client/index.ts";
+import { claim } from "./claim.ts";
+import { candidatesOf } from "./indexes.ts";
+import { selects } from "./pods.ts";
 
 interface SelectingOwner {
   readonly client: RestClient;

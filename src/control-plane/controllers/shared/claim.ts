@@ -1,6 +1,6 @@
-import { type ApiObject, controllerOf, isInvalid, isNotFound, type Resource, type RestClient } from "../../../kube/client/index.js";
-import { ignoreNotFoundError } from "./gone.js";
-import { isBeingDeleted } from "./pods.js";
+import { type ApiObject, controllerOf, isInvalid, isNotFound, type Resource, type RestClient } from "../../../kube/client/index.ts";
+import { ignoreNotFoundError } from "./gone.ts";
+import { isBeingDeleted } from "./pods.ts";
 
 /** What to do about an object that an owner might own. */
 type Claim = "mine" | "adopt" | "release" | "none";

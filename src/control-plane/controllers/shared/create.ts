@@ -1,8 +1,8 @@
-import type { PodTemplateSpec } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import { GENERATED_BASE_MAX } from "../framework/limits.js";
-import { ownerReference } from "./claim.js";
+import type { PodTemplateSpec } from "../../../kube/api/index.ts";
+import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, retryOnUnknownOutcome } from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import { GENERATED_BASE_MAX } from "../framework/limits.ts";
+import { ownerReference } from "./claim.ts";
 
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 const SUFFIX = 5;

@@ -1,6 +1,6 @@
-import { type ApiObject, isConflict, type ResourceClient } from "../../../kube/client/index.js";
-import { isBeingDeleted } from "./pods.js";
-import { isJsonEqual } from "./same.js";
+import { type ApiObject, isConflict, type ResourceClient } from "../../../kube/client/index.ts";
+import { isBeingDeleted } from "./pods.ts";
+import { isJsonEqual } from "./same.ts";
 
 /**
  * Deletes an object, unless its deletion has begun: a second request would replace the propagation policy of the first. Returns whether it

@@ -1,5 +1,5 @@
-import { type ApiObject, DIFFERENCE_REASON } from "../../../kube/client/index.js";
-import type { ControllerContext } from "../framework/types.js";
+import { type ApiObject, DIFFERENCE_REASON } from "../../../kube/client/index.ts";
+import type { ControllerContext } from "../framework/types.ts";
 
 /**
  * In these cases Kubernetes can delete data, fail a Job or stay stuck, and Trimast does not. Each gets a warning event, because a workload

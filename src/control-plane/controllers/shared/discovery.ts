@@ -1,4 +1,4 @@
-import type { Resource, RestClient } from "../../../kube/client/index.js";
+import type { Resource, RestClient } from "../../../kube/client/index.ts";
 
 export interface Discovered extends Resource {
   readonly verbs: ReadonlySet<string>;

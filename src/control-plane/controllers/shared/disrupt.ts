@@ -1,6 +1,6 @@
-import { type Pod, RESOURCES } from "../../../kube/api/index.js";
-import type { RestClient } from "../../../kube/client/index.js";
-import { ignoreNotFoundError } from "./gone.js";
+import { type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import type { RestClient } from "../../../kube/client/index.ts";
+import { ignoreNotFoundError } from "./gone.ts";
 
 interface Disruption {
   readonly reason: string;

@@ -1,9 +1,9 @@
-import type { Pod, Service, ServicePort } from "../../../kube/api/index.js";
-import { type Informer, keyOf, msOf } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { type Watch, watching } from "../framework/types.js";
-import { conditionOf, hasLabels, isBeingDeleted, isOver } from "./pods.js";
+import type { Pod, Service, ServicePort } from "../../../kube/api/index.ts";
+import { type Informer, keyOf, msOf } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { type Watch, watching } from "../framework/types.ts";
+import { conditionOf, hasLabels, isBeingDeleted, isOver } from "./pods.ts";
 
 /** A pod with an address that is not over; one that is being deleted only where asked for. */
 export const isEndpoint = (pod: Pod, withTerminating: boolean): boolean =>

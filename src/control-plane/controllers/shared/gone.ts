@@ -1,4 +1,4 @@
-import { isConflict, isNotFound } from "../../../kube/client/index.js";
+import { isConflict, isNotFound } from "../../../kube/client/index.ts";
 
 /** For `catch`: what is gone needs no more work; every other failure stays one. */
 export function ignoreNotFoundError(error: unknown): undefined {

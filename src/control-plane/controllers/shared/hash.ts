@@ -1,5 +1,5 @@
-import { type Json, sortedJson } from "../../../kube/meta/index.js";
-import { utf8 } from "../../../lib/base/index.js";
+import { type Json, sortedJson } from "../../../kube/meta/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
 
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 

@@ -1,5 +1,5 @@
-import type { Pod, Volume } from "../../../kube/api/index.js";
-import { type ApiObject, byControllerUid, controllerOf, type Informer } from "../../../kube/client/index.js";
+import type { Pod, Volume } from "../../../kube/api/index.ts";
+import { type ApiObject, byControllerUid, controllerOf, type Informer } from "../../../kube/client/index.ts";
 
 /** Objects by the uid of what manages them, and those that nothing manages by namespace. */
 export function indexOwners<T extends ApiObject>(informer: Informer<T>): Informer<T> {

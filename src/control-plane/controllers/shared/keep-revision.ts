@@ -1,7 +1,7 @@
-import { type ControllerRevision, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, isAlreadyExists, type RestClient } from "../../../kube/client/index.js";
-import { planRevision, templateData } from "./revisions.js";
-import { isJsonEqual } from "./same.js";
+import { type ControllerRevision, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, isAlreadyExists, type RestClient } from "../../../kube/client/index.ts";
+import { planRevision, templateData } from "./revisions.ts";
+import { isJsonEqual } from "./same.ts";
 
 interface Templated extends ApiObject {
   readonly spec: { readonly template: PodTemplateSpec };

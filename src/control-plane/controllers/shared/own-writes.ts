@@ -1,6 +1,6 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { type ApiObject, type Informer, keyOf } from "../../../kube/client/index.js";
-import { isBeingDeleted } from "./pods.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { type ApiObject, type Informer, keyOf } from "../../../kube/client/index.ts";
+import { isBeingDeleted } from "./pods.ts";
 
 /** A cache that catches up by a new list may cause no event, so an owner that waits for its caches is also checked this often. */
 export const CACHE_CHECK_MS = 1_000;

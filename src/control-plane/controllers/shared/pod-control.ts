@@ -1,13 +1,13 @@
 import pLimit from "p-limit";
-import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, isConflict, isNamespaceTerminating, isNotFound, type ResourceClient } from "../../../kube/client/index.js";
-import type { Expectations } from "../framework/expectations.js";
-import { POD_WRITES_MAX } from "../framework/limits.js";
-import { slowStart } from "../framework/slow-start.js";
-import type { ControllerContext } from "../framework/types.js";
-import { createNamed, generatedName, podFrom } from "./create.js";
-import { isBeingDeleted } from "./pods.js";
-import { TerminatingBrake } from "./terminating.js";
+import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, isConflict, isNamespaceTerminating, isNotFound, type ResourceClient } from "../../../kube/client/index.ts";
+import type { Expectations } from "../framework/expectations.ts";
+import { POD_WRITES_MAX } from "../framework/limits.ts";
+import { slowStart } from "../framework/slow-start.ts";
+import type { ControllerContext } from "../framework/types.ts";
+import { createNamed, generatedName, podFrom } from "./create.ts";
+import { isBeingDeleted } from "./pods.ts";
+import { TerminatingBrake } from "./terminating.ts";
 
 /** A pod to be made. `generateName`: what its name begins with; the rest is drawn. */
 export interface PodDraft {

@@ -1,6 +1,6 @@
-import type { LabelSelector, Pod } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { fromLabelSelector, type JsonObject, matchesLabels, type LabelSelector as Requirements } from "../../../kube/meta/index.js";
+import type { LabelSelector, Pod } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { fromLabelSelector, type JsonObject, matchesLabels, type LabelSelector as Requirements } from "../../../kube/meta/index.ts";
 
 export const conditionOf = <C extends { readonly type: string }>(conditions: readonly C[] | undefined, type: string): C | undefined =>
   conditions?.find((c) => c.type === type);

@@ -1,7 +1,7 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { lookupTable, maxOf } from "../../../lib/base/index.js";
-import { conditionOf, isReady } from "./pods.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { lookupTable, maxOf } from "../../../lib/base/index.ts";
+import { conditionOf, isReady } from "./pods.ts";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const PHASES: Readonly<Record<string, number>> = lookupTable({ Pending: 0, Unknown: 1, Running: 2 });

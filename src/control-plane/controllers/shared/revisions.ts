@@ -1,9 +1,9 @@
-import type { ControllerRevision } from "../../../kube/api/index.js";
-import type { ApiObject } from "../../../kube/client/index.js";
-import { equalJson, type Json, type JsonObject, parseJson, sortedJson } from "../../../kube/meta/index.js";
-import { applyDefaults, DecodeError, decodeJson, kindSchema } from "../../../kube/schema/index.js";
-import { ownerReference } from "./claim.js";
-import { hashOf } from "./hash.js";
+import type { ControllerRevision } from "../../../kube/api/index.ts";
+import type { ApiObject } from "../../../kube/client/index.ts";
+import { equalJson, type Json, type JsonObject, parseJson, sortedJson } from "../../../kube/meta/index.ts";
+import { applyDefaults, DecodeError, decodeJson, kindSchema } from "../../../kube/schema/index.ts";
+import { ownerReference } from "./claim.ts";
+import { hashOf } from "./hash.ts";
 
 /** Label of a revision and of the pods that were made from it. */
 export const REVISION_HASH = "controller-revision-hash";

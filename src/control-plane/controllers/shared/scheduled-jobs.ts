@@ -1,5 +1,5 @@
-import type { CronJob, Job } from "../../../kube/api/index.js";
-import { controllerOf, msOf } from "../../../kube/client/index.js";
+import type { CronJob, Job } from "../../../kube/api/index.ts";
+import { controllerOf, msOf } from "../../../kube/client/index.ts";
 
 export const SCHEDULED_ANNOTATION = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 

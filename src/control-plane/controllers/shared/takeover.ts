@@ -1,7 +1,7 @@
-import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, type Resource } from "../../../kube/client/index.js";
-import { TAKEOVER_MS } from "../framework/limits.js";
-import type { ControllerContext } from "../framework/types.js";
+import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, controllerOf, type Resource } from "../../../kube/client/index.ts";
+import { TAKEOVER_MS } from "../framework/limits.ts";
+import type { ControllerContext } from "../framework/types.ts";
 
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
 

@@ -1,6 +1,6 @@
-import { type ApiObject, isNamespaceTerminating } from "../../../kube/client/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { RETRY_MS_MAX } from "../framework/limits.js";
+import { type ApiObject, isNamespaceTerminating } from "../../../kube/client/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { RETRY_MS_MAX } from "../framework/limits.ts";
 
 /**
  * Remembers the owners for which a terminating namespace has refused a creation. Such a namespace loses its pods before their owners,

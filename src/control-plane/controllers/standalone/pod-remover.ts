@@ -1,6 +1,6 @@
-import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import type { ControllerDefinition, Watch } from "../framework/types.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
+import { type Namespace, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import type { ControllerDefinition, Watch } from "../framework/types.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
 
 /**
  * A controller for API servers that run without kubelets, as in envtest. It deletes the pods of a terminating namespace

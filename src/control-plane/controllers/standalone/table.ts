@@ -1,8 +1,8 @@
-import type { ControllerDefinition } from "../framework/types.js";
-import { garbageCollectorController } from "../gc/reconcile.js";
-import { namespaceController } from "../namespace/reconcile.js";
-import { pvcProtectionController } from "../volumeprotection/claims.js";
-import { podRemoverController } from "./pod-remover.js";
+import type { ControllerDefinition } from "../framework/types.ts";
+import { garbageCollectorController } from "../gc/reconcile.ts";
+import { namespaceController } from "../namespace/reconcile.ts";
+import { pvcProtectionController } from "../volumeprotection/claims.ts";
+import { podRemoverController } from "./pod-remover.ts";
 
 /**
  * The controllers that an API server can run without a controller manager or kubelet, as in envtest. Each entry

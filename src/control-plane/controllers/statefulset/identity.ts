@@ -1,7 +1,7 @@
-import type { PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet, Volume } from "../../../kube/api/index.js";
-import { controllerOf } from "../../../kube/client/index.js";
-import { REVISION_HASH } from "../shared/revisions.js";
-import { isJsonEqual } from "../shared/same.js";
+import type { PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet, Volume } from "../../../kube/api/index.ts";
+import { controllerOf } from "../../../kube/client/index.ts";
+import { REVISION_HASH } from "../shared/revisions.ts";
+import { isJsonEqual } from "../shared/same.ts";
 
 const POD_NAME = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX = "apps.kubernetes.io/pod-index";

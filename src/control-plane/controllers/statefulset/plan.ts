@@ -1,9 +1,9 @@
-import type { Pod, StatefulSet, StatefulSetStatus } from "../../../kube/api/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { scaled } from "../shared/int-or-string.js";
-import { availableInMs, isAvailable, isBeingDeleted, isOver, isReady } from "../shared/pods.js";
-import { REVISION_HASH } from "../shared/revisions.js";
-import { firstOrdinal, isWanted, mendedLabels, ordinalOf, replicasOf, wantedOrdinals } from "./identity.js";
+import type { Pod, StatefulSet, StatefulSetStatus } from "../../../kube/api/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { scaled } from "../shared/int-or-string.ts";
+import { availableInMs, isAvailable, isBeingDeleted, isOver, isReady } from "../shared/pods.ts";
+import { REVISION_HASH } from "../shared/revisions.ts";
+import { firstOrdinal, isWanted, mendedLabels, ordinalOf, replicasOf, wantedOrdinals } from "./identity.ts";
 
 export interface Observed {
   readonly set: StatefulSet;

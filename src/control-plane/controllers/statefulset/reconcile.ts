@@ -6,24 +6,24 @@ import {
   type PodTemplateSpec,
   RESOURCES,
   type StatefulSet,
-} from "../../../kube/api/index.js";
-import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.js";
-import { POD_WRITES_MAX } from "../framework/limits.js";
-import { slowStart } from "../framework/slow-start.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { claimSelected } from "../shared/claim-selected.js";
-import { createNamed, podFrom } from "../shared/create.js";
-import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { indexOwners } from "../shared/indexes.js";
-import { keepRevision } from "../shared/keep-revision.js";
-import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.js";
-import { isBeingDeleted, selects } from "../shared/pods.js";
-import { REVISION_HASH } from "../shared/revisions.js";
-import { isJsonEqual } from "../shared/same.js";
-import { TerminatingBrake } from "../shared/terminating.js";
-import { claimsOf, hasOtherController, isClaimOf, isClaimStale, isWanted, ordinalOf, podName, templateOf } from "./identity.js";
-import { type Action, type Observed, type Phase, plan, statusOf } from "./plan.js";
-import { Retention } from "./retention.js";
+} from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../kube/client/index.ts";
+import { POD_WRITES_MAX } from "../framework/limits.ts";
+import { slowStart } from "../framework/slow-start.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { claimSelected } from "../shared/claim-selected.ts";
+import { createNamed, podFrom } from "../shared/create.ts";
+import { ignoreNotFoundError, ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { indexOwners } from "../shared/indexes.ts";
+import { keepRevision } from "../shared/keep-revision.ts";
+import { CACHE_CHECK_MS, OwnWrites } from "../shared/own-writes.ts";
+import { isBeingDeleted, selects } from "../shared/pods.ts";
+import { REVISION_HASH } from "../shared/revisions.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { TerminatingBrake } from "../shared/terminating.ts";
+import { claimsOf, hasOtherController, isClaimOf, isClaimStale, isWanted, ordinalOf, podName, templateOf } from "./identity.ts";
+import { type Action, type Observed, type Phase, plan, statusOf } from "./plan.ts";
+import { Retention } from "./retention.ts";
 
 export const statefulSetRow: ControllerDefinition = {
   name: "statefulset",

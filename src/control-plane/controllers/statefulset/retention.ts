@@ -1,12 +1,12 @@
-import { type PersistentVolumeClaim, type Pod, RESOURCES, type StatefulSet } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, isConflict, keyOf } from "../../../kube/client/index.js";
-import type { ControllerContext } from "../framework/types.js";
-import { assertMayAdopt } from "../shared/claim.js";
-import { type Difference, warnOfDifference } from "../shared/differences.js";
-import { ignoreNotFoundError } from "../shared/gone.js";
-import type { OwnWrites } from "../shared/own-writes.js";
-import { isBeingDeleted } from "../shared/pods.js";
-import { claimName, claimOwners, ordinalOf, outdatedOwners, podName, type Reference, wantedOrdinals } from "./identity.js";
+import { type PersistentVolumeClaim, type Pod, RESOURCES, type StatefulSet } from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, isConflict, keyOf } from "../../../kube/client/index.ts";
+import type { ControllerContext } from "../framework/types.ts";
+import { assertMayAdopt } from "../shared/claim.ts";
+import { type Difference, warnOfDifference } from "../shared/differences.ts";
+import { ignoreNotFoundError } from "../shared/gone.ts";
+import type { OwnWrites } from "../shared/own-writes.ts";
+import { isBeingDeleted } from "../shared/pods.ts";
+import { claimName, claimOwners, ordinalOf, outdatedOwners, podName, type Reference, wantedOrdinals } from "./identity.ts";
 
 /**
  * Applies a set's retention policy to its claims during one pass. A claim gets an owner only when the pass reaches its pod, as in

@@ -1,5 +1,5 @@
-import type { Node, Toleration } from "../../../kube/api/index.js";
-import { tolerates } from "../../../kube/meta/index.js";
+import type { Node, Toleration } from "../../../kube/api/index.ts";
+import { tolerates } from "../../../kube/meta/index.ts";
 
 /**
  * How long a pod may stay on a node with NoExecute taints, in milliseconds: 0 for no longer, undefined for ever. Of the tolerations that

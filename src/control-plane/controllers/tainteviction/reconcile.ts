@@ -1,12 +1,12 @@
-import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { keyOf, timeText } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { disrupt } from "../shared/disrupt.js";
-import { indexNodes } from "../shared/indexes.js";
-import { isBeingDeleted } from "../shared/pods.js";
-import { isJsonEqual } from "../shared/same.js";
-import { type Leaving, leaving, staysMs } from "./plan.js";
+import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { keyOf, timeText } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { disrupt } from "../shared/disrupt.ts";
+import { indexNodes } from "../shared/indexes.ts";
+import { isBeingDeleted } from "../shared/pods.ts";
+import { isJsonEqual } from "../shared/same.ts";
+import { type Leaving, leaving, staysMs } from "./plan.ts";
 
 /** Evicts pods that do not tolerate their node's NoExecute taints, at once or when their toleration ends. */
 export const taintEvictionRow: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import type { Secret } from "../../../kube/api/index.js";
-import { parseTimeMs } from "../../../kube/meta/index.js";
+import type { Secret } from "../../../kube/api/index.ts";
+import { parseTimeMs } from "../../../kube/meta/index.ts";
 
 export const TOKEN_NAMESPACE = "kube-system";
 const TOKEN_TYPE = "bootstrap.kubernetes.io/token";

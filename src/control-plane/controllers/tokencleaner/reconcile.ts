@@ -1,7 +1,7 @@
-import { RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { ignoreNotFoundOrConflict } from "../shared/gone.js";
-import { leftMs, TOKEN_NAMESPACE } from "./plan.js";
+import { RESOURCES, type Secret } from "../../../kube/api/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { ignoreNotFoundOrConflict } from "../shared/gone.ts";
+import { leftMs, TOKEN_NAMESPACE } from "./plan.ts";
 
 /** Deletes tokens for joining machines once they have expired. The apiserver refuses them from that moment on. */
 export const tokenCleanerRow: ControllerDefinition = {

@@ -1,4 +1,4 @@
-import type { Node } from "../../../kube/api/index.js";
+import type { Node } from "../../../kube/api/index.ts";
 
 /**
  * How long kubelets may keep secrets and config maps, by the number of nodes. The steps overlap: a cluster whose size moves a little around one

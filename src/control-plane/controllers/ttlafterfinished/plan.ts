@@ -1,6 +1,6 @@
-import type { Job } from "../../../kube/api/index.js";
-import { msOf } from "../../../kube/client/index.js";
-import { finishedCondition } from "../job/tracking.js";
+import type { Job } from "../../../kube/api/index.ts";
+import { msOf } from "../../../kube/client/index.ts";
+import { finishedCondition } from "../job/tracking.ts";
 
 /** Milliseconds until a finished job is thrown away; 0: now; undefined: never. */
 export function leftMs(job: Job, nowMs: number): number | undefined {

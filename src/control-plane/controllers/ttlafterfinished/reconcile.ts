@@ -1,8 +1,8 @@
-import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, isNotFound, keyOf } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { findUnrecordedRun } from "../shared/scheduled-jobs.js";
-import { leftMs } from "./plan.js";
+import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.ts";
+import { controllerOf, isNotFound, keyOf } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { findUnrecordedRun } from "../shared/scheduled-jobs.ts";
+import { leftMs } from "./plan.ts";
 
 /** Throws finished jobs away when their time has come. */
 export const ttlAfterFinishedRow: ControllerDefinition = {

@@ -1,4 +1,4 @@
-import type { ValidatingAdmissionPolicy } from "../../../kube/api/index.js";
+import type { ValidatingAdmissionPolicy } from "../../../kube/api/index.ts";
 
 export interface Gvr {
   readonly group: string;

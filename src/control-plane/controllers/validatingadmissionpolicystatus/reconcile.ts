@@ -1,11 +1,11 @@
-import { RESOURCES, type ValidatingAdmissionPolicy } from "../../../kube/api/index.js";
-import type { RestClient } from "../../../kube/client/index.js";
-import { type CheckedKind, declaredKind, declaredSchema, typeWarnings } from "../../../kube/expressions/index.js";
-import { type GroupVersionKind, isObject, type Json, type JsonObject, parseApiVersion } from "../../../kube/meta/index.js";
-import { kindSchema } from "../../../kube/schema/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { discover } from "../shared/discovery.js";
-import { CHECKED_KINDS_MAX, type Gvr, isDue, resourcesOf } from "./plan.js";
+import { RESOURCES, type ValidatingAdmissionPolicy } from "../../../kube/api/index.ts";
+import type { RestClient } from "../../../kube/client/index.ts";
+import { type CheckedKind, declaredKind, declaredSchema, typeWarnings } from "../../../kube/expressions/index.ts";
+import { type GroupVersionKind, isObject, type Json, type JsonObject, parseApiVersion } from "../../../kube/meta/index.ts";
+import { kindSchema } from "../../../kube/schema/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { discover } from "../shared/discovery.ts";
+import { CHECKED_KINDS_MAX, type Gvr, isDue, resourcesOf } from "./plan.ts";
 
 /** Checks policies' expressions against the types of their objects, and writes warnings to the status. */
 export const policyStatusRow: ControllerDefinition = {

@@ -1,9 +1,9 @@
-import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, type Informer, keyOf, type RestClient } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.js";
-import { claimOf, indexClaims } from "../shared/indexes.js";
-import { writeFinalizers } from "./finalizers.js";
-import { CLAIM_FINALIZER, plan } from "./plan.js";
+import { type PersistentVolumeClaim, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { controllerOf, type Informer, keyOf, type RestClient } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, type Watch, watching } from "../framework/types.ts";
+import { claimOf, indexClaims } from "../shared/indexes.ts";
+import { writeFinalizers } from "./finalizers.ts";
+import { CLAIM_FINALIZER, plan } from "./plan.ts";
 
 /** Claims stay as long as a pod that was given a node uses them. */
 export const pvcProtectionController: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import { type ApiObject, isConflict, isNotFound, type Resource } from "../../../kube/client/index.js";
-import type { ControllerContext } from "../framework/types.js";
+import { type ApiObject, isConflict, isNotFound, type Resource } from "../../../kube/client/index.ts";
+import type { ControllerContext } from "../framework/types.ts";
 
 export async function writeFinalizers(
   client: ControllerContext["client"],

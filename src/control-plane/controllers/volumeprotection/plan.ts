@@ -1,4 +1,4 @@
-import type { ApiObject } from "../../../kube/client/index.js";
+import type { ApiObject } from "../../../kube/client/index.ts";
 
 export const CLAIM_FINALIZER = "kubernetes.io/pvc-protection";
 export const VOLUME_FINALIZER = "kubernetes.io/pv-protection";

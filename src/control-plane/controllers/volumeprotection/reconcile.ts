@@ -1,8 +1,8 @@
-import { type PersistentVolume, RESOURCES } from "../../../kube/api/index.js";
-import type { ApiObject } from "../../../kube/client/index.js";
-import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.js";
-import { writeFinalizers } from "./finalizers.js";
-import { CLASS_FINALIZER, plan, VOLUME_FINALIZER } from "./plan.js";
+import { type PersistentVolume, RESOURCES } from "../../../kube/api/index.ts";
+import type { ApiObject } from "../../../kube/client/index.ts";
+import { type ControllerContext, type ControllerDefinition, type RunningController, watching } from "../framework/types.ts";
+import { writeFinalizers } from "./finalizers.ts";
+import { CLASS_FINALIZER, plan, VOLUME_FINALIZER } from "./plan.ts";
 
 /** Volumes stay as long as they are bound. */
 export const volumeProtectionRow: ControllerDefinition = {

@@ -1,5 +1,5 @@
-import { asMilli, asWhole, parseQuantity } from "../../../kube/meta/index.js";
-import type { ResourceList } from "./shapes.js";
+import { asMilli, asWhole, parseQuantity } from "../../../kube/meta/index.ts";
+import type { ResourceList } from "./shapes.ts";
 
 /** Amounts of resources as plain numbers (exact below 2^53): cpu in thousandths, memory and ephemeral storage in bytes. */
 export interface Amounts {

@@ -1,5 +1,5 @@
-import { CHANGES_MAX } from "./limits.js";
-import type { CountedPod } from "./pod-info.js";
+import { CHANGES_MAX } from "./limits.ts";
+import type { CountedPod } from "./pod-info.ts";
 
 /**
  * What changed on a node, as far as counts of pods care: a pod came or went; the node came, went or has other labels or taints; or nothing that they

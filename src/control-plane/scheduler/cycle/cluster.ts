@@ -1,20 +1,20 @@
-import { equalJson, type Json, type KubeObject, type LabelSelector } from "../../../kube/meta/index.js";
-import { Changes } from "./changes.js";
-import { DryRuns } from "./dry-runs.js";
-import { KINDS_MAX } from "./limits.js";
-import { NodeInfo } from "./node-info.js";
-import { NodeTable } from "./node-table.js";
-import type { PodInfo } from "./pod-info.js";
-import { PodsByLabel } from "./pods-by-label.js";
-import { Recent } from "./recent.js";
-import { Refusals } from "./refusals.js";
-import { Scratch } from "./scratch.js";
-import type { BudgetShape, Labels } from "./shapes.js";
-import { Tallies } from "./tally.js";
-import { isSaying, TermIndex } from "./term-index.js";
-import { Topologies } from "./topology.js";
-import type { Devices, Rejection } from "./types.js";
-import { type Candidate, worthOf } from "./victims.js";
+import { equalJson, type Json, type KubeObject, type LabelSelector } from "../../../kube/meta/index.ts";
+import { Changes } from "./changes.ts";
+import { DryRuns } from "./dry-runs.ts";
+import { KINDS_MAX } from "./limits.ts";
+import { NodeInfo } from "./node-info.ts";
+import { NodeTable } from "./node-table.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { PodsByLabel } from "./pods-by-label.ts";
+import { Recent } from "./recent.ts";
+import { Refusals } from "./refusals.ts";
+import { Scratch } from "./scratch.ts";
+import type { BudgetShape, Labels } from "./shapes.ts";
+import { Tallies } from "./tally.ts";
+import { isSaying, TermIndex } from "./term-index.ts";
+import { Topologies } from "./topology.ts";
+import type { Devices, Rejection } from "./types.ts";
+import { type Candidate, worthOf } from "./victims.ts";
 
 /** Objects that plugins read besides nodes and pods, as the API returns them. */
 export interface ClusterObjects {

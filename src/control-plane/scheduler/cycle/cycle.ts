@@ -1,10 +1,10 @@
-import type { Cluster } from "./cluster.js";
-import { type Diagnosis, NO_REJECTIONS, type Rejections } from "./diagnosis.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
-import { kindOf } from "./refusals.js";
-import { choose } from "./scores.js";
-import { type Found, findFeasible, passes } from "./search.js";
+import type { Cluster } from "./cluster.ts";
+import { type Diagnosis, NO_REJECTIONS, type Rejections } from "./diagnosis.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { kindOf } from "./refusals.ts";
+import { choose } from "./scores.ts";
+import { type Found, findFeasible, passes } from "./search.ts";
 import {
   type CycleOptions,
   type Filters,
@@ -13,7 +13,7 @@ import {
   type Preparation,
   type Rejection,
   type WeightedPlugin,
-} from "./types.js";
+} from "./types.ts";
 
 export type Outcome =
   | {

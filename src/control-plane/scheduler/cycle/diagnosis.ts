@@ -1,5 +1,5 @@
-import type { NodeInfo } from "./node-info.js";
-import type { Rejection } from "./types.js";
+import type { NodeInfo } from "./node-info.ts";
+import type { Rejection } from "./types.ts";
 
 /** Why nodes were refused, and how many. */
 interface Refused {

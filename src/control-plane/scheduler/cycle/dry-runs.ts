@@ -1,5 +1,5 @@
-import type { Changes } from "./changes.js";
-import { WORTHS_MAX } from "./limits.js";
+import type { Changes } from "./changes.ts";
+import { WORTHS_MAX } from "./limits.ts";
 
 /** Cached results of preemption trials for one kind of pod; valid for a node until it changes. */
 export class DryRuns<T> {

@@ -1,11 +1,11 @@
-import type { Cluster } from "./cluster.js";
-import { isRefused, startFilters } from "./cycle.js";
-import type { NodeInfo } from "./node-info.js";
-import { FIT } from "./plugins/fit.js";
-import type { PodInfo } from "./pod-info.js";
-import { scoresOf } from "./scores.js";
-import { computeShortages, type Shortage } from "./shortages.js";
-import type { CycleOptions, NamedStage } from "./types.js";
+import type { Cluster } from "./cluster.ts";
+import { isRefused, startFilters } from "./cycle.ts";
+import type { NodeInfo } from "./node-info.ts";
+import { FIT } from "./plugins/fit.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { scoresOf } from "./scores.ts";
+import { computeShortages, type Shortage } from "./shortages.ts";
+import type { CycleOptions, NamedStage } from "./types.ts";
 
 interface NodeVerdict {
   readonly node: string;

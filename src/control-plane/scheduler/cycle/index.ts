@@ -1,9 +1,9 @@
-export { Cluster, type ClusterObjects } from "./cluster.js";
-export { beforeBinding, diagnosisOf, isRefused, type Outcome, schedule, search, startFilters } from "./cycle.js";
-export { type Diagnosis, fitErrorText, NO_NODES, rejectionsByName } from "./diagnosis.js";
-export { type Explanation, explain } from "./explain.js";
-export { NodeInfo } from "./node-info.js";
-export { type Selectable, termsMatch } from "./node-selector.js";
+export { Cluster, type ClusterObjects } from "./cluster.ts";
+export { beforeBinding, diagnosisOf, isRefused, type Outcome, schedule, search, startFilters } from "./cycle.ts";
+export { type Diagnosis, fitErrorText, NO_NODES, rejectionsByName } from "./diagnosis.ts";
+export { type Explanation, explain } from "./explain.ts";
+export { NodeInfo } from "./node-info.ts";
+export { type Selectable, termsMatch } from "./node-selector.ts";
 export {
   balancedAllocation,
   claimsOf,
@@ -18,8 +18,8 @@ export {
   podTopologySpread,
   type ResourceWeight,
   type ScoringStrategy,
-} from "./plugins/index.js";
-export { type BindingProgress, checkBinding, type ShownVolumes } from "./plugins/volume-progress.js";
+} from "./plugins/index.ts";
+export { type BindingProgress, checkBinding, type ShownVolumes } from "./plugins/volume-progress.ts";
 export {
   type AffinityTerm,
   isOver,
@@ -30,12 +30,12 @@ export {
   type SpreadConstraint,
   selectorOf,
   termSelects,
-} from "./pod-info.js";
-export { decidePreemption, type Preemption, type PreemptionLimits, preempt, preemptionCandidates } from "./preemption.js";
-export { choose, scoresOf } from "./scores.js";
-export { nodesAt, passes, slotsOf } from "./search.js";
-export type { BudgetShape, Labels } from "./shapes.js";
-export { isTolerated } from "./tolerations.js";
+} from "./pod-info.ts";
+export { decidePreemption, type Preemption, type PreemptionLimits, preempt, preemptionCandidates } from "./preemption.ts";
+export { choose, scoresOf } from "./scores.ts";
+export { nodesAt, passes, slotsOf } from "./search.ts";
+export type { BudgetShape, Labels } from "./shapes.ts";
+export { isTolerated } from "./tolerations.ts";
 export type {
   BeforeBinding,
   CycleOptions,
@@ -52,5 +52,5 @@ export type {
   Reservation,
   ScoreStage,
   WeightedPlugin,
-} from "./types.js";
-export { type Candidate, candidateOf } from "./victims.js";
+} from "./types.ts";
+export { type Candidate, candidateOf } from "./victims.ts";

@@ -1,8 +1,8 @@
-import type { Node, Taint } from "../../../kube/api/index.js";
-import type { KubeObject } from "../../../kube/meta/index.js";
-import { type Amounts, addAmounts, amountsOf, copyAmounts, noAmounts, wholeOf } from "./amounts.js";
-import { byImportance, type HostPort, type PodInfo } from "./pod-info.js";
-import type { Labels } from "./shapes.js";
+import type { Node, Taint } from "../../../kube/api/index.ts";
+import type { KubeObject } from "../../../kube/meta/index.ts";
+import { type Amounts, addAmounts, amountsOf, copyAmounts, noAmounts, wholeOf } from "./amounts.ts";
+import { byImportance, type HostPort, type PodInfo } from "./pod-info.ts";
+import type { Labels } from "./shapes.ts";
 
 const ANY_ADDRESS = "0.0.0.0";
 const NOBODY: readonly PodInfo[] = [];

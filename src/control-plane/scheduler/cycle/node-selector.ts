@@ -1,5 +1,5 @@
-import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../../kube/api/index.js";
-import type { Labels, PodSpecShape } from "./shapes.js";
+import type { NodeSelectorRequirement, NodeSelectorTerm } from "../../../kube/api/index.ts";
+import type { Labels, PodSpecShape } from "./shapes.ts";
 
 /** What node affinity looks at: labels, and the name as the only field. */
 export interface Selectable {

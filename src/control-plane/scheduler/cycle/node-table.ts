@@ -1,5 +1,5 @@
-import { MAX_NODE_SCORE } from "./limits.js";
-import type { NodeInfo } from "./node-info.js";
+import { MAX_NODE_SCORE } from "./limits.ts";
+import type { NodeInfo } from "./node-info.ts";
 
 /** Columns of a node's row. Those that filters compare come first, so that a loop over all nodes reads memory sequentially. */
 export const FREE_PODS = 0;

@@ -1,4 +1,4 @@
-import type { LabelSelector, PodAffinity, PodAffinityTerm, TopologySpreadConstraint } from "../../../kube/api/index.js";
+import type { LabelSelector, PodAffinity, PodAffinityTerm, TopologySpreadConstraint } from "../../../kube/api/index.ts";
 import {
   encodeJson,
   fromLabelSelector,
@@ -6,10 +6,10 @@ import {
   type KubeObject,
   matchesLabels,
   type LabelSelector as Requirements,
-} from "../../../kube/meta/index.js";
-import { requiredNodes, type Selectable } from "./node-selector.js";
-import { type Requests, requestsOf } from "./requests.js";
-import { type ContainerShape, type Labels, type PodSpecShape, type PodStatusShape, podSpec, podStatus } from "./shapes.js";
+} from "../../../kube/meta/index.ts";
+import { requiredNodes, type Selectable } from "./node-selector.ts";
+import { type Requests, requestsOf } from "./requests.ts";
+import { type ContainerShape, type Labels, type PodSpecShape, type PodStatusShape, podSpec, podStatus } from "./shapes.ts";
 
 export interface HostPort {
   readonly ip: string;

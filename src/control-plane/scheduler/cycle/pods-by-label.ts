@@ -1,7 +1,7 @@
-import type { LabelSelector } from "../../../kube/meta/index.js";
-import { INDEXED_LABELS_MAX } from "./limits.js";
-import type { NodeTable } from "./node-table.js";
-import type { PodInfo } from "./pod-info.js";
+import type { LabelSelector } from "../../../kube/meta/index.ts";
+import { INDEXED_LABELS_MAX } from "./limits.ts";
+import type { NodeTable } from "./node-table.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 /** Pods with the slots of their nodes. */
 export type PlacedPods = ReadonlyMap<PodInfo, number>;

@@ -1,13 +1,13 @@
-import type { Cluster } from "./cluster.js";
-import { type Diagnosis, fitErrorText, RejectionCounts } from "./diagnosis.js";
-import type { DryRuns } from "./dry-runs.js";
-import { PREEMPTION_CANDIDATES_MIN, PREEMPTION_CANDIDATES_PERCENT } from "./limits.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
-import { kindOf } from "./refusals.js";
-import { trialOf } from "./trial.js";
-import type { Filters, Rejection } from "./types.js";
-import { budgetsOf, type Candidate, isBetter, isCandidate, victimsOn } from "./victims.js";
+import type { Cluster } from "./cluster.ts";
+import { type Diagnosis, fitErrorText, RejectionCounts } from "./diagnosis.ts";
+import type { DryRuns } from "./dry-runs.ts";
+import { PREEMPTION_CANDIDATES_MIN, PREEMPTION_CANDIDATES_PERCENT } from "./limits.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { kindOf } from "./refusals.ts";
+import { trialOf } from "./trial.ts";
+import type { Filters, Rejection } from "./types.ts";
+import { budgetsOf, type Candidate, isBetter, isCandidate, victimsOn } from "./victims.ts";
 
 /** `forget`: the pod's nomination is no longer useful. */
 interface Helpless {

@@ -1,9 +1,9 @@
-import type { Changes } from "./changes.js";
-import type { Rejections } from "./diagnosis.js";
-import type { NodeInfo } from "./node-info.js";
-import type { NodeTable } from "./node-table.js";
-import type { PodInfo } from "./pod-info.js";
-import type { Filters, Rejection } from "./types.js";
+import type { Changes } from "./changes.ts";
+import type { Rejections } from "./diagnosis.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { NodeTable } from "./node-table.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { Filters, Rejection } from "./types.ts";
 
 /** A key for pods that all nodes answer in the same way; undefined if more than resource amounts and priority matters. */
 export function kindOf(pod: PodInfo, { stages, only }: Filters): string | undefined {

@@ -1,6 +1,6 @@
-import { type Amounts, addAmounts, amountsOf, copyAmounts, milliOf, noAmounts, raiseAmounts, wholeOf } from "./amounts.js";
-import { DEFAULT_MEMORY_REQUEST, DEFAULT_MILLI_CPU_REQUEST, SHARED_REQUESTS_MAX } from "./limits.js";
-import type { ContainerShape, ContainerStatusShape, PodSpecShape, PodStatusShape, ResourceList } from "./shapes.js";
+import { type Amounts, addAmounts, amountsOf, copyAmounts, milliOf, noAmounts, raiseAmounts, wholeOf } from "./amounts.ts";
+import { DEFAULT_MEMORY_REQUEST, DEFAULT_MILLI_CPU_REQUEST, SHARED_REQUESTS_MAX } from "./limits.ts";
+import type { ContainerShape, ContainerStatusShape, PodSpecShape, PodStatusShape, ResourceList } from "./shapes.ts";
 
 /** The resources that a pod uses on a node, and the amounts for scoring, where empty requests get a default. */
 export interface Requests {

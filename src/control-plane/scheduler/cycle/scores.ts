@@ -1,9 +1,9 @@
-import type { Cluster } from "./cluster.js";
-import { MAX_NODE_SCORE } from "./limits.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
-import { nodesAt, slotsOf } from "./search.js";
-import type { CycleOptions, CyclePlugin, WeightedPlugin } from "./types.js";
+import type { Cluster } from "./cluster.ts";
+import { MAX_NODE_SCORE } from "./limits.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { nodesAt, slotsOf } from "./search.ts";
+import type { CycleOptions, CyclePlugin, WeightedPlugin } from "./types.ts";
 
 /** What one plugin gave the nodes, weighted; in the order of the nodes. */
 interface PluginScores {

@@ -1,11 +1,11 @@
-import type { Cluster } from "./cluster.js";
-import { NO_REJECTIONS, type Rejections, RejectionsBySlot } from "./diagnosis.js";
-import { FEASIBLE_PERCENT_MIN, FEASIBLE_PERCENT_NODES_STEP, FEASIBLE_PERCENT_START, MIN_FEASIBLE_NODES } from "./limits.js";
-import type { NodeInfo } from "./node-info.js";
-import { AWAITED } from "./node-table.js";
-import type { PodInfo } from "./pod-info.js";
-import { type Trial, trialOf, verdictAmong, waitingFor } from "./trial.js";
-import type { CycleOptions, FilterStage, Filters, NamedStage, Rejection } from "./types.js";
+import type { Cluster } from "./cluster.ts";
+import { NO_REJECTIONS, type Rejections, RejectionsBySlot } from "./diagnosis.ts";
+import { FEASIBLE_PERCENT_MIN, FEASIBLE_PERCENT_NODES_STEP, FEASIBLE_PERCENT_START, MIN_FEASIBLE_NODES } from "./limits.ts";
+import type { NodeInfo } from "./node-info.ts";
+import { AWAITED } from "./node-table.ts";
+import type { PodInfo } from "./pod-info.ts";
+import { type Trial, trialOf, verdictAmong, waitingFor } from "./trial.ts";
+import type { CycleOptions, FilterStage, Filters, NamedStage, Rejection } from "./types.ts";
 
 export const slotsOf = (nodes: readonly NodeInfo[]): Int32Array => Int32Array.from(nodes, (n) => n.slot);
 export const nodesAt = ({ table }: Cluster, slots: Int32Array): readonly NodeInfo[] =>

@@ -1,5 +1,5 @@
-import type { Container, ContainerStatus, PodCondition, PodDisruptionBudget, PodSpec, PodStatus } from "../../../kube/api/index.js";
-import type { KubeObject } from "../../../kube/meta/index.js";
+import type { Container, ContainerStatus, PodCondition, PodDisruptionBudget, PodSpec, PodStatus } from "../../../kube/api/index.ts";
+import type { KubeObject } from "../../../kube/meta/index.ts";
 
 /**
  * A pod as plugins see it, after the apiserver validated it: nothing here is checked again. Users' plugins are compiled against these types,

@@ -1,7 +1,7 @@
-import { formatQuantity, quantityOf } from "../../../kube/meta/index.js";
-import type { Amounts } from "./amounts.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
+import { formatQuantity, quantityOf } from "../../../kube/meta/index.ts";
+import type { Amounts } from "./amounts.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 // Computes how far a node falls short of a pod's resource requests, for `trimast why` and the dashboard.
 

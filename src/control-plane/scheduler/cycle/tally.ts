@@ -1,11 +1,11 @@
-import type { LabelSelector } from "../../../kube/meta/index.js";
-import type { Changes } from "./changes.js";
-import { TALLIES_MAX, TALLIES_MIN, TALLY_CELLS_MAX } from "./limits.js";
-import type { NodeInfo } from "./node-info.js";
-import type { NodeTable } from "./node-table.js";
-import type { CountedPod } from "./pod-info.js";
-import type { PodsByLabel } from "./pods-by-label.js";
-import { EMPTY_VALUE, NOWHERE, type Topologies, type Topology } from "./topology.js";
+import type { LabelSelector } from "../../../kube/meta/index.ts";
+import type { Changes } from "./changes.ts";
+import { TALLIES_MAX, TALLIES_MIN, TALLY_CELLS_MAX } from "./limits.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { NodeTable } from "./node-table.ts";
+import type { CountedPod } from "./pod-info.ts";
+import type { PodsByLabel } from "./pods-by-label.ts";
+import { EMPTY_VALUE, NOWHERE, type Topologies, type Topology } from "./topology.ts";
 
 export interface PodSelection {
   /** Every pod that counts matches it. */

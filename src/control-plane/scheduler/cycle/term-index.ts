@@ -1,6 +1,6 @@
-import { type AffinityTerm, type PodInfo, termSelects } from "./pod-info.js";
-import type { Labels } from "./shapes.js";
-import { NOWHERE, type Topologies, type Topology } from "./topology.js";
+import { type AffinityTerm, type PodInfo, termSelects } from "./pod-info.ts";
+import type { Labels } from "./shapes.ts";
+import { NOWHERE, type Topologies, type Topology } from "./topology.ts";
 
 /** Numbers by the value of a node's label. */
 class Sums {

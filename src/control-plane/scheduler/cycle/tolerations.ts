@@ -1,6 +1,6 @@
-import type { Taint } from "../../../kube/api/index.js";
-import { tolerates } from "../../../kube/meta/index.js";
-import type { TolerationShape } from "./shapes.js";
+import type { Taint } from "../../../kube/api/index.ts";
+import { tolerates } from "../../../kube/meta/index.ts";
+import type { TolerationShape } from "./shapes.ts";
 
 export const isTolerated = (taint: Taint, tolerations: readonly TolerationShape[]): boolean => tolerations.some((t) => tolerates(t, taint));
 

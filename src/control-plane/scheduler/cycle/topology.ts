@@ -1,4 +1,4 @@
-import type { Labels } from "./shapes.js";
+import type { Labels } from "./shapes.ts";
 
 /** A node without the label. */
 export const NOWHERE = -1;

@@ -1,7 +1,7 @@
-import { type Amounts, noAmounts } from "./amounts.js";
-import { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
-import type { FilterStage, NamedStage, Rejection } from "./types.js";
+import { type Amounts, noAmounts } from "./amounts.ts";
+import { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
+import type { FilterStage, NamedStage, Rejection } from "./types.ts";
 
 /** Checks nodes as if other pods ran there, without changing the cluster. */
 export interface Trial {

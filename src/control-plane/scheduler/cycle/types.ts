@@ -1,8 +1,8 @@
-import type { AllocationResult, ContainerExtendedResourceRequest, DeviceRequest, ResourceClaim } from "../../../kube/api/index.js";
-import type { Amounts } from "./amounts.js";
-import type { Cluster } from "./cluster.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
+import type { AllocationResult, ContainerExtendedResourceRequest, DeviceRequest, ResourceClaim } from "../../../kube/api/index.ts";
+import type { Amounts } from "./amounts.ts";
+import type { Cluster } from "./cluster.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 /** Why a pod cannot go to a node. */
 export interface Rejection {

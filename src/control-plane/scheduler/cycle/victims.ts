@@ -1,9 +1,9 @@
-import { type KubeObject, type LabelSelector, matchesLabels } from "../../../kube/meta/index.js";
-import type { NodeInfo } from "./node-info.js";
-import { byImportance, type PodInfo, selectorOf } from "./pod-info.js";
-import type { BudgetShape } from "./shapes.js";
-import { type Trial, verdictAmong, waitingFor } from "./trial.js";
-import type { Rejection } from "./types.js";
+import { type KubeObject, type LabelSelector, matchesLabels } from "../../../kube/meta/index.ts";
+import type { NodeInfo } from "./node-info.ts";
+import { byImportance, type PodInfo, selectorOf } from "./pod-info.ts";
+import type { BudgetShape } from "./shapes.ts";
+import { type Trial, verdictAmong, waitingFor } from "./trial.ts";
+import type { Rejection } from "./types.ts";
 
 /** A node that has room for the pod after evicting these victims. */
 export interface Candidate {

@@ -6,18 +6,18 @@ import type {
   ExactDeviceRequest,
   ResourceClaim,
   Taint,
-} from "../../../kube/api/index.js";
-import type { DeviceSelector } from "../../../kube/expressions/index.js";
-import type { Amounts } from "../../../kube/meta/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { isTolerated, type Selectable } from "../cycle/index.js";
-import { consumedFrom } from "./capacity.js";
-import { isMet } from "./constraints.js";
-import { Ledger, type Taken } from "./ledger.js";
-import { CHOICES_BEFORE_CHECK, RESULTS_MAX } from "./limits.js";
-import type { Patience } from "./patience.js";
-import { type Inventory, isOffered, type Offered, type Pool } from "./pools.js";
-import { resultOf } from "./result.js";
+} from "../../../kube/api/index.ts";
+import type { DeviceSelector } from "../../../kube/expressions/index.ts";
+import type { Amounts } from "../../../kube/meta/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { isTolerated, type Selectable } from "../cycle/index.ts";
+import { consumedFrom } from "./capacity.ts";
+import { isMet } from "./constraints.ts";
+import { Ledger, type Taken } from "./ledger.ts";
+import { CHOICES_BEFORE_CHECK, RESULTS_MAX } from "./limits.ts";
+import type { Patience } from "./patience.ts";
+import { type Inventory, isOffered, type Offered, type Pool } from "./pools.ts";
+import { resultOf } from "./result.ts";
 
 export interface Offer {
   readonly inventory: Inventory;

@@ -1,4 +1,4 @@
-import type { AllocatedDeviceStatus, DeviceRequestAllocationResult, ResourceClaim } from "../../../kube/api/index.js";
+import type { AllocatedDeviceStatus, DeviceRequestAllocationResult, ResourceClaim } from "../../../kube/api/index.ts";
 
 /** Whether the devices of a claim are prepared, as its driver says in the claim's status. */
 export type Readiness = { readonly kind: "ready" } | { readonly kind: "waits" } | { readonly kind: "failed"; readonly why: string };

@@ -1,4 +1,4 @@
-import type { CapacityRequestPolicy, Device, DeviceCapacity } from "../../../kube/api/index.js";
+import type { CapacityRequestPolicy, Device, DeviceCapacity } from "../../../kube/api/index.ts";
 import {
   type Amounts,
   addQuantities,
@@ -8,7 +8,7 @@ import {
   type Quantity,
   quantityOf,
   ZERO_QUANTITY,
-} from "../../../kube/meta/index.js";
+} from "../../../kube/meta/index.ts";
 
 /** Amounts that a request names, by capacity. */
 type Requests = Readonly<Record<string, string>>;

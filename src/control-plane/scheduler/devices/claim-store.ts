@@ -1,4 +1,4 @@
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../kube/api/index.js";
+import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../kube/api/index.ts";
 
 /** What decides about devices, as the API's events show it. */
 export interface DeviceObjects {

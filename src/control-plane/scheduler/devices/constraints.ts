@@ -1,6 +1,6 @@
-import type { DeviceAttribute, DeviceConstraint } from "../../../kube/api/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import type { Offered } from "./pools.js";
+import type { DeviceAttribute, DeviceConstraint } from "../../../kube/api/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import type { Offered } from "./pools.ts";
 
 /** A device, and the request that it is for: NAME or NAME/ALTERNATIVE. */
 interface Assigned {

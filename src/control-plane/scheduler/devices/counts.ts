@@ -1,7 +1,7 @@
-import type { Device, DeviceClass } from "../../../kube/api/index.js";
-import type { DeviceCount, Selectable } from "../cycle/index.js";
-import type { Offer } from "./allocate.js";
-import type { Offered } from "./pools.js";
+import type { Device, DeviceClass } from "../../../kube/api/index.ts";
+import type { DeviceCount, Selectable } from "../cycle/index.ts";
+import type { Offer } from "./allocate.ts";
+import type { Offered } from "./pools.ts";
 
 /** Whether a device belongs to a class; undefined: a selector of the class fails on it. Kept, since thousands of nodes are compared. */
 const belongs = new WeakMap<DeviceClass, WeakMap<Device, boolean | undefined>>();

@@ -1,6 +1,6 @@
-import type { ContainerExtendedResourceRequest, DeviceClass, DeviceRequest, Pod, ResourceClaim } from "../../../kube/api/index.js";
-import { asInt64, parseQuantity } from "../../../kube/meta/index.js";
-import type { ExtendedRequests, NodeInfo, PodInfo } from "../cycle/index.js";
+import type { ContainerExtendedResourceRequest, DeviceClass, DeviceRequest, Pod, ResourceClaim } from "../../../kube/api/index.ts";
+import { asInt64, parseQuantity } from "../../../kube/meta/index.ts";
+import type { ExtendedRequests, NodeInfo, PodInfo } from "../cycle/index.ts";
 
 /** Marks the claim that the scheduler makes for a pod's extended resources. */
 export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";

@@ -1,16 +1,16 @@
-import type { AllocationResult, ResourceClaim } from "../../../kube/api/index.js";
-import { type DeviceSelector, deviceSelector } from "../../../kube/expressions/index.js";
-import type { DeviceCount, DeviceSearch, Devices, NodeInfo, PodInfo, Preparation, Reservation } from "../cycle/index.js";
-import type { Offer } from "./allocate.js";
-import { ClaimStore, type DeviceObjects } from "./claim-store.js";
-import { countDevices } from "./counts.js";
-import { classFor, madeBefore } from "./extended.js";
-import { takenBy } from "./ledger.js";
-import { SELECTORS_MAX } from "./limits.js";
-import { byChoices, byTime, type Patience } from "./patience.js";
-import { claimsOf, isFullFor } from "./pod-claims.js";
-import { PodSearch } from "./pod-search.js";
-import { Inventory } from "./pools.js";
+import type { AllocationResult, ResourceClaim } from "../../../kube/api/index.ts";
+import { type DeviceSelector, deviceSelector } from "../../../kube/expressions/index.ts";
+import type { DeviceCount, DeviceSearch, Devices, NodeInfo, PodInfo, Preparation, Reservation } from "../cycle/index.ts";
+import type { Offer } from "./allocate.ts";
+import { ClaimStore, type DeviceObjects } from "./claim-store.ts";
+import { countDevices } from "./counts.ts";
+import { classFor, madeBefore } from "./extended.ts";
+import { takenBy } from "./ledger.ts";
+import { SELECTORS_MAX } from "./limits.ts";
+import { byChoices, byTime, type Patience } from "./patience.ts";
+import { claimsOf, isFullFor } from "./pod-claims.ts";
+import { PodSearch } from "./pod-search.ts";
+import { Inventory } from "./pools.ts";
 
 interface FinderOptions {
   readonly objects: DeviceObjects;

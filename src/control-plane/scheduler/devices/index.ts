@@ -1,4 +1,4 @@
-export { hasBindingConditions, isOverdue, readinessOf } from "./binding.js";
-export type { DeviceObjects } from "./claim-store.js";
-export { EXTENDED_CLAIM } from "./extended.js";
-export { DeviceFinder, isReserve } from "./finder.js";
+export { hasBindingConditions, isOverdue, readinessOf } from "./binding.ts";
+export type { DeviceObjects } from "./claim-store.ts";
+export { EXTENDED_CLAIM } from "./extended.ts";
+export { DeviceFinder, isReserve } from "./finder.ts";

@@ -1,4 +1,4 @@
-import type { AllocationResult } from "../../../kube/api/index.js";
+import type { AllocationResult } from "../../../kube/api/index.ts";
 import {
   type Amounts,
   addAmounts,
@@ -9,9 +9,9 @@ import {
   signOf,
   subtractQuantities,
   ZERO_QUANTITY,
-} from "../../../kube/meta/index.js";
-import { hasRoom } from "./capacity.js";
-import { idOf, type Offered, type Pool } from "./pools.js";
+} from "../../../kube/meta/index.ts";
+import { hasRoom } from "./capacity.ts";
+import { idOf, type Offered, type Pool } from "./pools.ts";
 
 /** What allocations have taken, by id of the device. */
 export interface Taken {

@@ -1,4 +1,4 @@
-import { CHOICES_MAX } from "./limits.js";
+import { CHOICES_MAX } from "./limits.ts";
 
 /** Called when the search on a node begins. The result says whether that search may go on after so many choices. */
 export type Patience = () => (choices: number) => boolean;

@@ -1,6 +1,6 @@
-import type { Pod, ResourceClaim } from "../../../kube/api/index.js";
-import type { PodInfo } from "../cycle/index.js";
-import { CONSUMERS_MAX } from "./limits.js";
+import type { Pod, ResourceClaim } from "../../../kube/api/index.ts";
+import type { PodInfo } from "../cycle/index.ts";
+import { CONSUMERS_MAX } from "./limits.ts";
 
 /** The claims that a pod names; a text: why it cannot have them yet. */
 export function claimsOf(info: PodInfo, claimNamed: (name: string) => ResourceClaim | undefined): readonly ResourceClaim[] | string {

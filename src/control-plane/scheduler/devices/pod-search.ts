@@ -1,11 +1,11 @@
-import type { AllocationResult, DeviceClass, ResourceClaim } from "../../../kube/api/index.js";
-import type { DeviceSearch, NodeInfo, PodInfo, Reservation } from "../cycle/index.js";
-import { AllocationProblem, allocate, type Offer } from "./allocate.js";
-import { isOverdue, readinessOf } from "./binding.js";
-import { extendedRequests, throughClasses } from "./extended.js";
-import { ALTERNATIVES_MAX } from "./limits.js";
-import { isReservedFor } from "./pod-claims.js";
-import { isAt } from "./pools.js";
+import type { AllocationResult, DeviceClass, ResourceClaim } from "../../../kube/api/index.ts";
+import type { DeviceSearch, NodeInfo, PodInfo, Reservation } from "../cycle/index.ts";
+import { AllocationProblem, allocate, type Offer } from "./allocate.ts";
+import { isOverdue, readinessOf } from "./binding.ts";
+import { extendedRequests, throughClasses } from "./extended.ts";
+import { ALTERNATIVES_MAX } from "./limits.ts";
+import { isReservedFor } from "./pod-claims.ts";
+import { isAt } from "./pools.ts";
 
 interface Asked {
   readonly pod: PodInfo;

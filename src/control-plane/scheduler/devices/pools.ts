@@ -1,6 +1,6 @@
-import type { Device, NodeSelector, ResourceSlice } from "../../../kube/api/index.js";
-import { type Amounts, parseQuantity, type Quantity } from "../../../kube/meta/index.js";
-import { type Selectable, termsMatch } from "../cycle/index.js";
+import type { Device, NodeSelector, ResourceSlice } from "../../../kube/api/index.ts";
+import { type Amounts, parseQuantity, type Quantity } from "../../../kube/meta/index.ts";
+import { type Selectable, termsMatch } from "../cycle/index.ts";
 
 /** A device that a driver offers. */
 export interface Offered {

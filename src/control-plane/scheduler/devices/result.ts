@@ -5,10 +5,10 @@ import type {
   NodeSelector,
   NodeSelectorRequirement,
   ResourceClaim,
-} from "../../../kube/api/index.js";
-import { formatQuantity } from "../../../kube/meta/index.js";
-import type { Selectable } from "../cycle/index.js";
-import type { Chosen, Offer } from "./allocate.js";
+} from "../../../kube/api/index.ts";
+import { formatQuantity } from "../../../kube/meta/index.ts";
+import type { Selectable } from "../cycle/index.ts";
+import type { Chosen, Offer } from "./allocate.ts";
 
 /** What is written into the status of a claim. */
 export function resultOf(

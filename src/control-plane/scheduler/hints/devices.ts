@@ -1,6 +1,6 @@
-import type { ResourceClaim } from "../../../kube/api/index.js";
-import type { PodInfo } from "../cycle/index.js";
-import { areSame, type ClusterEvent, type EventOf } from "./events.js";
+import type { ResourceClaim } from "../../../kube/api/index.ts";
+import type { PodInfo } from "../cycle/index.ts";
+import { areSame, type ClusterEvent, type EventOf } from "./events.ts";
 
 export interface PodDevices {
   /** A text: the pod cannot have them yet. */

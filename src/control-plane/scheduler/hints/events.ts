@@ -1,6 +1,6 @@
-import type { DeviceClass, Node, ResourceClaim } from "../../../kube/api/index.js";
-import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.js";
-import type { PodInfo } from "../cycle/index.js";
+import type { DeviceClass, Node, ResourceClaim } from "../../../kube/api/index.ts";
+import { equalJson, type Json, type KubeObject } from "../../../kube/meta/index.ts";
+import type { PodInfo } from "../cycle/index.ts";
 
 export type StorageKind =
   "persistentvolumes" | "persistentvolumeclaims" | "storageclasses" | "csinodes" | "csidrivers" | "csistoragecapacities";

@@ -1,8 +1,8 @@
-import type { PodInfo } from "../cycle/index.js";
-import { deviceHint, extendedHint, type PodDevices } from "./devices.js";
-import type { ClusterEvent } from "./events.js";
-import { affinityHint, cordonHint, fitHint, nameHint, portsHint, selectorHint, spreadHint, taintHint } from "./placement.js";
-import { bindingHint, limitsHint, restrictionsHint, zoneHint } from "./storage.js";
+import type { PodInfo } from "../cycle/index.ts";
+import { deviceHint, extendedHint, type PodDevices } from "./devices.ts";
+import type { ClusterEvent } from "./events.ts";
+import { affinityHint, cordonHint, fitHint, nameHint, portsHint, selectorHint, spreadHint, taintHint } from "./placement.ts";
+import { bindingHint, limitsHint, restrictionsHint, zoneHint } from "./storage.ts";
 
 /** What hints ask about pods, beside the pods themselves. */
 export interface HintContext extends PodDevices {

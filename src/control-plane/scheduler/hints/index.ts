@@ -1,2 +1,2 @@
-export { aspectsOf, type ClusterEvent, type StorageKind } from "./events.js";
-export { type HintContext, mayHelp } from "./hints.js";
+export { aspectsOf, type ClusterEvent, type StorageKind } from "./events.ts";
+export { type HintContext, mayHelp } from "./hints.ts";

@@ -1,5 +1,5 @@
-import type { Node, Taint } from "../../../kube/api/index.js";
-import { type KubeObject, matchesLabels } from "../../../kube/meta/index.js";
+import type { Node, Taint } from "../../../kube/api/index.ts";
+import { type KubeObject, matchesLabels } from "../../../kube/meta/index.ts";
 import {
   type AffinityTerm,
   fits,
@@ -9,9 +9,9 @@ import {
   type PodInfo,
   type SpreadConstraint,
   termSelects,
-} from "../cycle/index.js";
-import { areSame, type ClusterEvent } from "./events.js";
-import type { HintContext } from "./hints.js";
+} from "../cycle/index.ts";
+import { areSame, type ClusterEvent } from "./events.ts";
+import type { HintContext } from "./hints.ts";
 
 const CORDONED: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 const specOf = (node: KubeObject): NonNullable<Node["spec"]> => (node as unknown as Node).spec ?? {};

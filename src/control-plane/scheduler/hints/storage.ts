@@ -1,8 +1,8 @@
-import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass } from "../../../kube/api/index.js";
-import { limitedInPod, MIGRATED_PLUGINS } from "../../../kube/csi/translation/index.js";
-import { compareQuantities, type KubeObject, parseQuantity } from "../../../kube/meta/index.js";
-import { claimsOf, conflicts, type PodInfo, placesOf } from "../cycle/index.js";
-import { areSame, type ClusterEvent, type EventOf, type StorageKind } from "./events.js";
+import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass } from "../../../kube/api/index.ts";
+import { limitedInPod, MIGRATED_PLUGINS } from "../../../kube/csi/translation/index.ts";
+import { compareQuantities, type KubeObject, parseQuantity } from "../../../kube/meta/index.ts";
+import { claimsOf, conflicts, type PodInfo, placesOf } from "../cycle/index.ts";
+import { areSame, type ClusterEvent, type EventOf, type StorageKind } from "./events.ts";
 
 type Storage = EventOf<"storage">;
 const isNodePlace = (event: ClusterEvent): boolean =>

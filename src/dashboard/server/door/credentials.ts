@@ -1,4 +1,4 @@
-import type { IncomingRequest } from "../../../lib/http/types.js";
+import type { IncomingRequest } from "../../../lib/http/types.ts";
 
 /** Also a subprotocol of WebSockets, for which pages cannot set headers: `page.SECRET`. */
 export const PAGE_HEADER = "x-trimast-page";

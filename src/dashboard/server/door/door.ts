@@ -1,10 +1,10 @@
-import { type ApiRequest, type ApiResponse, requestWith, userOf } from "../../../control-plane/apiserver/index.js";
-import { parseJson, utf8Text } from "../../../lib/base/index.js";
-import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
-import { jsonAnswer, refusal } from "../answers.js";
-import { type Holder, type OpenSession, SESSION_MS, Seal } from "../seal/index.js";
-import { isOwnHeader, setCookie, shownBy, withoutPage } from "./credentials.js";
-import { COOKIE_BYTES_MAX, SIGN_IN_BYTES_MAX } from "./limits.js";
+import { type ApiRequest, type ApiResponse, requestWith, userOf } from "../../../control-plane/apiserver/index.ts";
+import { parseJson, utf8Text } from "../../../lib/base/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.ts";
+import { jsonAnswer, refusal } from "../answers.ts";
+import { type Holder, type OpenSession, SESSION_MS, Seal } from "../seal/index.ts";
+import { isOwnHeader, setCookie, shownBy, withoutPage } from "./credentials.ts";
+import { COOKIE_BYTES_MAX, SIGN_IN_BYTES_MAX } from "./limits.ts";
 
 /** The sessions whose users have signed out. All masters share them. */
 export interface EndedSessions {

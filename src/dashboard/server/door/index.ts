@@ -1,1 +1,1 @@
-export { type Access, Door, type DoorParts, type EndedSessions, type Pass } from "./door.js";
+export { type Access, Door, type DoorParts, type EndedSessions, type Pass } from "./door.ts";

@@ -1,6 +1,6 @@
-import type { ClientsView } from "../../../faults/conduct/index.js";
-import type { ClientFault } from "../../../faults/table/index.js";
-import { formatExactDuration } from "../../../lib/base/words/index.js";
+import type { ClientsView } from "../../../faults/conduct/index.ts";
+import type { ClientFault } from "../../../faults/table/index.ts";
+import { formatExactDuration } from "../../../lib/base/words/index.ts";
 
 // Types that the dashboard's server and its Clients page share. That page shows the programs that use the Kubernetes
 // API or the etcd API, and injects faults into their requests.

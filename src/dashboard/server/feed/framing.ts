@@ -1,5 +1,5 @@
 import { Packr } from "msgpackr";
-import type { ToMaster, ToPage } from "./messages.js";
+import type { ToMaster, ToPage } from "./messages.ts";
 
 /** Plain MessagePack without extensions, so that any program can read a recording. */
 const PACKR = new Packr({ useRecords: false, variableMapSize: true });

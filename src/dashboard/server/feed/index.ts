@@ -1,9 +1,9 @@
-export type { About, CertificateFrame, Setting } from "./about.js";
-export { CLIENT_FAULTS_PATH, type ClientsFrame, type FaultCommand, toFaultCliArguments } from "./clients.js";
-export { packed, unpacked } from "./framing.js";
-export type { KeyEntry, KeyHistory, KeyLevel, KeyState, LeaseFrame } from "./keys.js";
-export * as FEED_LIMITS from "./limits.js";
-export { FEED_PROTOCOL, type States, type ToMaster, type ToPage, type Topic, type Topics } from "./messages.js";
+export type { About, CertificateFrame, Setting } from "./about.ts";
+export { CLIENT_FAULTS_PATH, type ClientsFrame, type FaultCommand, toFaultCliArguments } from "./clients.ts";
+export { packed, unpacked } from "./framing.ts";
+export type { KeyEntry, KeyHistory, KeyLevel, KeyState, LeaseFrame } from "./keys.ts";
+export * as FEED_LIMITS from "./limits.ts";
+export { FEED_PROTOCOL, type States, type ToMaster, type ToPage, type Topic, type Topics } from "./messages.ts";
 export {
   ACTS,
   isAct,
@@ -18,6 +18,6 @@ export {
   type QuorumFrame,
   type Remedy,
   SLOW_WRITE,
-} from "./quorum.js";
-export type { RequestRow, RequestsFrame, SeenRequest } from "./requests.js";
-export type { StoreFrame } from "./store.js";
+} from "./quorum.ts";
+export type { RequestRow, RequestsFrame, SeenRequest } from "./requests.ts";
+export type { StoreFrame } from "./store.ts";

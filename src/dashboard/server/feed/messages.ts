@@ -1,7 +1,7 @@
-import type { ClientsFrame } from "./clients.js";
-import type { QuorumFrame } from "./quorum.js";
-import type { RequestsFrame } from "./requests.js";
-import type { StoreFrame } from "./store.js";
+import type { ClientsFrame } from "./clients.ts";
+import type { QuorumFrame } from "./quorum.ts";
+import type { RequestsFrame } from "./requests.ts";
+import type { StoreFrame } from "./store.ts";
 
 /** Subprotocol of the WebSocket. A page that was built with another version loads itself again. */
 export const FEED_PROTOCOL = "trimast.feed.v1";

@@ -1,11 +1,11 @@
 import type { Duplex } from "node:stream";
-import { type ApiRequest, requestWith } from "../../../control-plane/apiserver/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
-import { FEED_LIMITS, packed, type ToMaster, type ToPage, unpacked } from "../feed/index.js";
-import type { FeedParts, SharedSources } from "./feeds.js";
-import { isOrder } from "./orders.js";
-import { type Reading, readPath } from "./reading.js";
-import type { Sources } from "./sources.js";
+import { type ApiRequest, requestWith } from "../../../control-plane/apiserver/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { FEED_LIMITS, packed, type ToMaster, type ToPage, unpacked } from "../feed/index.ts";
+import type { FeedParts, SharedSources } from "./feeds.ts";
+import { isOrder } from "./orders.ts";
+import { type Reading, readPath } from "./reading.ts";
+import type { Sources } from "./sources.ts";
 
 export interface OneFeed extends FeedParts {
   readonly socket: Duplex;

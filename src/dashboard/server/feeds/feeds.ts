@@ -1,12 +1,12 @@
-import type { ApiRequest, ApiResponse } from "../../../control-plane/apiserver/index.js";
-import { buildHandshakeHeaders, protocolOf, WebSocketStream } from "../../../lib/http/index.js";
-import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
-import { refusal } from "../answers.js";
-import type { DoorParts, Pass } from "../door/index.js";
-import { FEED_LIMITS, FEED_PROTOCOL } from "../feed/index.js";
-import { Feed } from "./feed.js";
-import { Shared } from "./shared.js";
-import type { Source, Sources } from "./sources.js";
+import type { ApiRequest, ApiResponse } from "../../../control-plane/apiserver/index.ts";
+import { buildHandshakeHeaders, protocolOf, WebSocketStream } from "../../../lib/http/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.ts";
+import { refusal } from "../answers.ts";
+import type { DoorParts, Pass } from "../door/index.ts";
+import { FEED_LIMITS, FEED_PROTOCOL } from "../feed/index.ts";
+import { Feed } from "./feed.ts";
+import { Shared } from "./shared.ts";
+import type { Source, Sources } from "./sources.ts";
 
 export interface FeedParts extends Pick<DoorParts, "accessOf"> {
   readonly sources: Sources;

@@ -1,2 +1,2 @@
-export { type FeedParts, Feeds } from "./feeds.js";
-export type { Source, Sources } from "./sources.js";
+export { type FeedParts, Feeds } from "./feeds.ts";
+export type { Source, Sources } from "./sources.ts";

@@ -1,5 +1,5 @@
-import type { ToMaster } from "../feed/index.js";
-import type { Sources } from "./sources.js";
+import type { ToMaster } from "../feed/index.ts";
+import type { Sources } from "./sources.ts";
 
 /** Whether a page's message is one that this version knows. */
 export function isOrder(value: unknown, sources: Sources): value is ToMaster {

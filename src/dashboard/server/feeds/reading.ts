@@ -1,7 +1,7 @@
-import type { ApiRequest } from "../../../control-plane/apiserver/index.js";
-import { type Bytes, parseJson, utf8Text } from "../../../lib/base/index.js";
-import type { StreamHandlers } from "../../../lib/http/types.js";
-import type { FeedParts } from "./feeds.js";
+import type { ApiRequest } from "../../../control-plane/apiserver/index.ts";
+import { type Bytes, parseJson, utf8Text } from "../../../lib/base/index.ts";
+import type { StreamHandlers } from "../../../lib/http/types.ts";
+import type { FeedParts } from "./feeds.ts";
 
 /** Something that goes on until it is stopped. */
 export interface Reading {

@@ -1,5 +1,5 @@
-import { FEED_LIMITS } from "../feed/index.js";
-import type { Source } from "./sources.js";
+import { FEED_LIMITS } from "../feed/index.ts";
+import type { Source } from "./sources.ts";
 
 export interface Follower<T> {
   frame(data: T): void;

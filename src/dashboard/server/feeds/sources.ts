@@ -1,4 +1,4 @@
-import type { States } from "../feed/index.js";
+import type { States } from "../feed/index.ts";
 
 /** A state that changes by itself: read again and again, and only while a page follows it. */
 export interface Source<T> {

@@ -1,4 +1,4 @@
-import { type Difference, differences, type Value } from "./difference.js";
+import { type Difference, differences, type Value } from "./difference.ts";
 
 /** One write of one object. */
 export interface Change {

@@ -1,2 +1,2 @@
-export { type Change, changeOf, type HistoryPage } from "./change.js";
-export { type Difference, differences, type Value } from "./difference.js";
+export { type Change, changeOf, type HistoryPage } from "./change.ts";
+export { type Difference, differences, type Value } from "./difference.ts";

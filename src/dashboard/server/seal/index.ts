@@ -1,2 +1,2 @@
-export { SESSION_MS } from "./limits.js";
-export { type Holder, type OpenSession, Seal } from "./seal.js";
+export { SESSION_MS } from "./limits.ts";
+export { type Holder, type OpenSession, Seal } from "./seal.ts";

@@ -1,8 +1,8 @@
 import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
-import { utf8 } from "../../../lib/base/index.js";
-import { jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.js";
-import { createJwtSigner, type JwtSigner } from "../../../lib/pki/index.js";
-import { LINK_MS, SESSION_MS } from "./limits.js";
+import { utf8 } from "../../../lib/base/index.ts";
+import { jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.ts";
+import { createJwtSigner, type JwtSigner } from "../../../lib/pki/index.ts";
+import { LINK_MS, SESSION_MS } from "./limits.ts";
 
 /** The identity of the page: a user that the API knows, or that of a bearer token of the API. */
 export type Holder =

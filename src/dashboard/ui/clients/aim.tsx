@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { ClientView } from "../../../faults/conduct/index.js";
+import type { ClientView } from "../../../faults/conduct/index.ts";
 import {
   type ClientFault,
   formatFault,
@@ -8,16 +8,16 @@ import {
   killsClient,
   maxHits,
   type Side,
-} from "../../../faults/table/index.js";
-import { toFaultCliArguments } from "../../server/feed/index.js";
-import { Command } from "../parts/copy.jsx";
-import { showNotice } from "../parts/notices.jsx";
-import { sendFaultCommand } from "../parts/orders.js";
-import { singleClick } from "../parts/single-click.js";
-import { shellQuote } from "../parts/text.js";
-import { clusterInfo } from "../shell/about.js";
-import { API_NAMES } from "./client.jsx";
-import { availableFaults, type FormValues } from "./offers.js";
+} from "../../../faults/table/index.ts";
+import { toFaultCliArguments } from "../../server/feed/index.ts";
+import { Command } from "../parts/copy.tsx";
+import { showNotice } from "../parts/notices.tsx";
+import { sendFaultCommand } from "../parts/orders.ts";
+import { singleClick } from "../parts/single-click.ts";
+import { shellQuote } from "../parts/text.ts";
+import { clusterInfo } from "../shell/about.ts";
+import { API_NAMES } from "./client.tsx";
+import { availableFaults, type FormValues } from "./offers.ts";
 
 // The dashboard's form for injecting a fault into the requests of one client, which is identified by its user name.
 // A fault applies to one side of the cluster: the Kubernetes API ("api") or the etcd API ("store").

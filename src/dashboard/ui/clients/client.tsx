@@ -1,11 +1,11 @@
-import type { ClientView } from "../../../faults/conduct/index.js";
-import { type FaultView, formatFault, formatShortDuration, getFaultDefinition, type Side } from "../../../faults/table/index.js";
-import type { ClientsFrame } from "../../server/feed/index.js";
-import { Icon } from "../parts/icon.jsx";
-import { showNotice } from "../parts/notices.jsx";
-import { sendFaultCommand } from "../parts/orders.js";
-import { singleClick } from "../parts/single-click.js";
-import { formatAge, formatNumber, pluralize } from "../parts/text.js";
+import type { ClientView } from "../../../faults/conduct/index.ts";
+import { type FaultView, formatFault, formatShortDuration, getFaultDefinition, type Side } from "../../../faults/table/index.ts";
+import type { ClientsFrame } from "../../server/feed/index.ts";
+import { Icon } from "../parts/icon.tsx";
+import { showNotice } from "../parts/notices.tsx";
+import { sendFaultCommand } from "../parts/orders.ts";
+import { singleClick } from "../parts/single-click.ts";
+import { formatAge, formatNumber, pluralize } from "../parts/text.ts";
 
 // The dashboard's detail view of one client, which is identified by its user name. `frame` is the server's latest update.
 // Its numbers cover the time since the masters (the control-plane processes) began to monitor their clients.

@@ -5,7 +5,7 @@ import {
   type InjectionPoint,
   type Side,
   validateFault,
-} from "../../../faults/table/index.js";
+} from "../../../faults/table/index.ts";
 
 // Determines which faults the dashboard's form offers for a client. Each fault's definition specifies the APIs that
 // support it, the parameter that it needs, and the point in a request at which it triggers.

@@ -1,17 +1,17 @@
 import { useEffect } from "preact/hooks";
-import type { ClientView } from "../../../faults/conduct/index.js";
-import { formatShortDuration } from "../../../faults/table/index.js";
-import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.js";
-import { Command } from "../parts/copy.jsx";
-import { useFrame } from "../parts/follow.js";
-import { knownUnless, readValue } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { useRights } from "../parts/rights.js";
-import { formatAge, pluralize } from "../parts/text.js";
-import { linkToClient, query, setQuery } from "../route.js";
-import { commandFor } from "../shell/about.js";
-import { FaultForm } from "./aim.jsx";
-import { Client, maxWatchLagMs } from "./client.jsx";
+import type { ClientView } from "../../../faults/conduct/index.ts";
+import { formatShortDuration } from "../../../faults/table/index.ts";
+import { CLIENT_FAULTS_PATH, type ClientsFrame } from "../../server/feed/index.ts";
+import { Command } from "../parts/copy.tsx";
+import { useFrame } from "../parts/follow.ts";
+import { knownUnless, readValue } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { useRights } from "../parts/rights.ts";
+import { formatAge, pluralize } from "../parts/text.ts";
+import { linkToClient, query, setQuery } from "../route.ts";
+import { commandFor } from "../shell/about.ts";
+import { FaultForm } from "./aim.tsx";
+import { Client, maxWatchLagMs } from "./client.tsx";
 import "./clients.css";
 
 /** Returns a placeholder for a user who has not connected yet, so that faults can be set up in advance. */

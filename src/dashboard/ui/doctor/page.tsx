@@ -1,8 +1,8 @@
-import type { About } from "../../server/feed/index.js";
-import { useJson } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { formatAge, shellQuote } from "../parts/text.js";
-import { saveReport } from "./report.js";
+import type { About } from "../../server/feed/index.ts";
+import { useJson } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { formatAge, shellQuote } from "../parts/text.ts";
+import { saveReport } from "./report.ts";
 import "./doctor.css";
 
 const SOON_MS = 30 * 86_400_000;

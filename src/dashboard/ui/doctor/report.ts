@@ -1,8 +1,8 @@
-import { isPrivateKind, isPrivateResource, SecretValues } from "../../../kube/secrets/index.js";
-import { encodeJson } from "../../../lib/base/json/index.js";
-import type { About, RequestsFrame, SeenRequest } from "../../server/feed/index.js";
-import type { Change, HistoryPage } from "../../server/history/index.js";
-import { fetchJson } from "../api.js";
+import { isPrivateKind, isPrivateResource, SecretValues } from "../../../kube/secrets/index.ts";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import type { About, RequestsFrame, SeenRequest } from "../../server/feed/index.ts";
+import type { Change, HistoryPage } from "../../server/history/index.ts";
+import { fetchJson } from "../api.ts";
 
 /** A master of an earlier release does not name the resource, so the message is dropped unless it is known to be harmless. */
 const withoutMessage = (request: SeenRequest): SeenRequest =>

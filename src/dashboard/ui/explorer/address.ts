@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
-import { kinds } from "../parts/kinds.js";
-import { linkTo, query, route } from "../route.js";
+import { kinds } from "../parts/kinds.ts";
+import { linkTo, query, route } from "../route.ts";
 
 /** `#/objects/KIND/NAMESPACE/NAME/TAB?ns=&labels=&text=`: what is shown is in the address, and nowhere else. */
 

@@ -1,10 +1,10 @@
-import { fetchJson } from "../api.js";
-import { type KindResult, readEachKind } from "../parts/each-kind.js";
-import { type Kind, kinds, knownKinds, pathOf } from "../parts/kinds.js";
-import { type Listed, withQuery } from "../parts/live.js";
-import type { Read } from "../parts/read.js";
-import { linkTo } from "../route.js";
-import { menuOf, titleOf } from "./menu.js";
+import { fetchJson } from "../api.ts";
+import { type KindResult, readEachKind } from "../parts/each-kind.ts";
+import { type Kind, kinds, knownKinds, pathOf } from "../parts/kinds.ts";
+import { type Listed, withQuery } from "../parts/live.ts";
+import type { Read } from "../parts/read.ts";
+import { linkTo } from "../route.ts";
+import { menuOf, titleOf } from "./menu.ts";
 
 /** Finds kinds, namespaces and objects by a part of their name, for the palette. */
 

@@ -1,4 +1,4 @@
-import type { Kind } from "../parts/kinds.js";
+import type { Kind } from "../parts/kinds.ts";
 
 /** What people look for first, in the order in which they do. Kinds that are in no row follow by their group. */
 const SECTIONS: readonly (readonly [string, readonly string[]])[] = [

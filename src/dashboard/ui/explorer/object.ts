@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { type Kind, pathOf } from "../parts/kinds.js";
-import { type Change, followList, type Listed } from "../parts/live.js";
-import { failedRead, known, LOADING, type Read, readValue } from "../parts/read.js";
+import { type Kind, pathOf } from "../parts/kinds.ts";
+import { type Change, followList, type Listed } from "../parts/live.ts";
+import { failedRead, known, LOADING, type Read, readValue } from "../parts/read.ts";
 
 /** An object of any kind, as lists of the API have it: without its kind. */
 export interface KubeObject extends Listed {

@@ -1,13 +1,13 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { discovery, followKinds, type Kind, kinds } from "../parts/kinds.js";
-import { mapRead } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { useFill } from "../parts/windowed.js";
-import { isNewShown, kindShown, linkToKind, objectShown } from "./address.js";
-import { NewPane, Pane } from "./detail/pane.jsx";
-import { Filters } from "./list/filters.jsx";
-import { List } from "./list/list.jsx";
-import { menuOf, type Section, titleOf } from "./menu.js";
+import { discovery, followKinds, type Kind, kinds } from "../parts/kinds.ts";
+import { mapRead } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { useFill } from "../parts/windowed.ts";
+import { isNewShown, kindShown, linkToKind, objectShown } from "./address.ts";
+import { NewPane, Pane } from "./detail/pane.tsx";
+import { Filters } from "./list/filters.tsx";
+import { List } from "./list/list.tsx";
+import { menuOf, type Section, titleOf } from "./menu.ts";
 import "./explorer.css";
 
 /** All objects of all kinds, as the server prints them, and all that can be done with one. */

@@ -1,9 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
-import { encodeJson, parseJson } from "../../../lib/base/json/index.js";
-import { type Kind, kinds, pathOf } from "../parts/kinds.js";
-import { type Change, followList, type Listed, type LiveOptions } from "../parts/live.js";
-import { failedRead, known, LOADING, type Read } from "../parts/read.js";
-import { type KubeObject, type Pod, podsOf } from "./object.js";
+import { encodeJson, parseJson } from "../../../lib/base/json/index.ts";
+import { type Kind, kinds, pathOf } from "../parts/kinds.ts";
+import { type Change, followList, type Listed, type LiveOptions } from "../parts/live.ts";
+import { failedRead, known, LOADING, type Read } from "../parts/read.ts";
+import { type KubeObject, type Pod, podsOf } from "./object.ts";
 
 interface PodList extends Listed {
   readonly items?: readonly Pod[];

@@ -1,6 +1,6 @@
-import { Refused } from "../api.js";
-import type { Kind } from "./kinds.js";
-import { isTemporary, knownUnless, type Read } from "./read.js";
+import { Refused } from "../api.ts";
+import type { Kind } from "./kinds.ts";
+import { isTemporary, knownUnless, type Read } from "./read.ts";
 
 /** Browsers open six connections to a host, and the page's commands need one. */
 const AT_ONCE = 3;

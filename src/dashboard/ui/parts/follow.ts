@@ -1,8 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Topic, Topics } from "../../server/feed/index.js";
-import { NO_MASTER, Refused } from "../api.js";
-import { feed } from "../feed.js";
-import { failedRead, isTemporary, known, LOADING, RETRY_MS, type Read } from "./read.js";
+import type { Topic, Topics } from "../../server/feed/index.ts";
+import { NO_MASTER, Refused } from "../api.ts";
+import { feed } from "../feed.ts";
+import { failedRead, isTemporary, known, LOADING, RETRY_MS, type Read } from "./read.ts";
 
 type State = Exclude<Topic, "get">;
 

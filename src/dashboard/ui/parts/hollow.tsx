@@ -1,4 +1,4 @@
-import { readValue, useJson } from "./read.js";
+import { readValue, useJson } from "./read.ts";
 
 /**
  * This label marks hollow nodes: simulated nodes, as in kubemark, which report their pods as running but start no

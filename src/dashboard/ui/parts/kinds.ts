@@ -1,8 +1,8 @@
 import { signal } from "@preact/signals";
-import { encodeJson } from "../../../lib/base/json/index.js";
-import { fetchJson } from "../api.js";
-import { followList } from "./live.js";
-import { failedRead, known, LOADING, type Read } from "./read.js";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import { fetchJson } from "../api.ts";
+import { followList } from "./live.ts";
+import { failedRead, known, LOADING, type Read } from "./read.ts";
 
 /** A kind that the API can list, as discovery tells of it. */
 export interface Kind {

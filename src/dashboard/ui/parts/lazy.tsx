@@ -1,8 +1,8 @@
 import type { ComponentType } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { feed } from "../feed.js";
-import { known, useRead } from "./read.js";
-import { Reading } from "./reading.jsx";
+import { feed } from "../feed.ts";
+import { known, useRead } from "./read.ts";
+import { Reading } from "./reading.tsx";
 
 interface LazyProps<Props> {
   readonly name: string;

@@ -1,7 +1,7 @@
-import { bigintIfAltered, parseJson } from "../../../lib/base/json/index.js";
-import { fetchJson, NO_MASTER, Refused } from "../api.js";
-import { feed } from "../feed.js";
-import { isTemporary } from "./read.js";
+import { bigintIfAltered, parseJson } from "../../../lib/base/json/index.ts";
+import { fetchJson, NO_MASTER, Refused } from "../api.ts";
+import { feed } from "../feed.ts";
+import { isTemporary } from "./read.ts";
 
 /** Objects of the API that stay up to date: listed in pieces, then watched, whichever master answers. */
 

@@ -1,4 +1,4 @@
-import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
+import type { MemberFrame, QuorumFrame } from "../../server/feed/index.ts";
 
 // Formats the state of the masters (control-plane processes) from the latest update that the dashboard's server has sent.
 

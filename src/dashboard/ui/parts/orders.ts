@@ -1,6 +1,6 @@
-import { encodeJson } from "../../../lib/base/json/index.js";
-import { CLIENT_FAULTS_PATH, type FaultCommand, type MasterActionName } from "../../server/feed/index.js";
-import { fetchApi, fetchJson } from "../api.js";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import { CLIENT_FAULTS_PATH, type FaultCommand, type MasterActionName } from "../../server/feed/index.ts";
+import { fetchApi, fetchJson } from "../api.ts";
 
 // Sends the dashboard's commands to the server: actions on a master (control-plane process) or a node, such as kill or
 // pause, and faults for clients.

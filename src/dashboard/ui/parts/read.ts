@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { fetchJson, Refused } from "../api.js";
+import { fetchJson, Refused } from "../api.ts";
 
 /** The state of something that the page reads. Only `known` can prove that there is nothing. */
 export type Read<T> =

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { Read } from "./read.js";
+import type { Read } from "./read.ts";
 
 interface ReadingProps<T> {
   readonly read: Read<T>;

@@ -1,6 +1,6 @@
-import type { RequestsFrame } from "../../server/feed/index.js";
-import { useFrame } from "./follow.js";
-import { knownUnless, type Read } from "./read.js";
+import type { RequestsFrame } from "../../server/feed/index.ts";
+import { useFrame } from "./follow.ts";
+import { knownUnless, type Read } from "./read.ts";
 
 /** Returns the recent requests of all masters, which are incomplete if one of them did not report. */
 export function useRequests(): Read<RequestsFrame> {

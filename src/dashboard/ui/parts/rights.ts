@@ -1,6 +1,6 @@
-import { encodeJson } from "../../../lib/base/json/index.js";
-import { fetchJson } from "../api.js";
-import { known, type Read, readValue, useRead } from "./read.js";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import { fetchJson } from "../api.ts";
+import { known, type Read, readValue, useRead } from "./read.ts";
 
 /** What the session's user may do, as the API says. Asked once, then remembered for a while. */
 const REMEMBERED_MS = 60_000;

@@ -1,14 +1,14 @@
 import { useEffect, useState } from "preact/hooks";
-import { VERBS } from "../../../faults/table/index.js";
-import { type MasterActionName, type MemberFrame, NEEDS_CONFIRMATION, type QuorumFrame } from "../../server/feed/index.js";
-import { Refused } from "../api.js";
-import { Icon } from "../parts/icon.jsx";
-import { showNotice } from "../parts/notices.jsx";
-import { sendCommand } from "../parts/orders.js";
-import { singleClick } from "../parts/single-click.js";
-import { speedUpWriteProbe } from "./pulse.js";
-import { roleOf } from "./ring.jsx";
-import { addKillMarkToChart } from "./story.js";
+import { VERBS } from "../../../faults/table/index.ts";
+import { type MasterActionName, type MemberFrame, NEEDS_CONFIRMATION, type QuorumFrame } from "../../server/feed/index.ts";
+import { Refused } from "../api.ts";
+import { Icon } from "../parts/icon.tsx";
+import { showNotice } from "../parts/notices.tsx";
+import { sendCommand } from "../parts/orders.ts";
+import { singleClick } from "../parts/single-click.ts";
+import { speedUpWriteProbe } from "./pulse.ts";
+import { roleOf } from "./ring.tsx";
+import { addKillMarkToChart } from "./story.ts";
 
 // The dashboard's card with the buttons that disrupt or restore one master (control-plane process), to show how the
 // quorum reacts. The server streams the cluster's status to the page, and each status update is called a frame.

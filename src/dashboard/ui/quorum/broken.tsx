@@ -1,11 +1,11 @@
-import type { QuorumFrame, Remedy } from "../../server/feed/index.js";
-import { showNotice } from "../parts/notices.jsx";
-import { sendCommand, sendFaultCommand } from "../parts/orders.js";
-import { knownUnless } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { singleClick } from "../parts/single-click.js";
-import { linkToClient } from "../route.js";
-import { speedUpWriteProbe } from "./pulse.js";
+import type { QuorumFrame, Remedy } from "../../server/feed/index.ts";
+import { showNotice } from "../parts/notices.tsx";
+import { sendCommand, sendFaultCommand } from "../parts/orders.ts";
+import { knownUnless } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { singleClick } from "../parts/single-click.ts";
+import { linkToClient } from "../route.ts";
+import { speedUpWriteProbe } from "./pulse.ts";
 
 /**
  * Lists what is broken in the cluster: stopped masters and nodes, network faults, and faults in a client's requests. An entry has a

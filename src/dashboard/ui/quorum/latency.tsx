@@ -1,11 +1,11 @@
 import { useRef } from "preact/hooks";
-import { Reading } from "../parts/reading.jsx";
-import { formatNumber } from "../parts/text.js";
-import { scaledPx, textScale } from "../parts/text-scale.js";
-import { useWidth } from "../parts/windowed.js";
-import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.js";
-import { CHART_SPAN_MS, type LatencySample, probeState, samples } from "./pulse.js";
-import { type Mark, marks } from "./story.js";
+import { Reading } from "../parts/reading.tsx";
+import { formatNumber } from "../parts/text.ts";
+import { scaledPx, textScale } from "../parts/text-scale.ts";
+import { useWidth } from "../parts/windowed.ts";
+import { LABEL_PX, type LabelPosition, placeLabels } from "./labels.ts";
+import { CHART_SPAN_MS, type LatencySample, probeState, samples } from "./pulse.ts";
+import { type Mark, marks } from "./story.ts";
 
 const HEIGHT = 250;
 const MARGIN = { left: 54, right: 14, top: 50, bottom: 24 } as const;

@@ -1,5 +1,5 @@
-import type { MemberFrame, QuorumFrame } from "../../server/feed/index.js";
-import { formatAge, formatNumber, megabytes } from "../parts/text.js";
+import type { MemberFrame, QuorumFrame } from "../../server/feed/index.ts";
+import { formatAge, formatNumber, megabytes } from "../parts/text.ts";
 
 /** Entries that are drawn of each log: the newest ones. */
 const SHOWN = 24;

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import type { NodeAct, NodeFrame } from "../../server/feed/index.js";
-import { sendCommand } from "../parts/orders.js";
-import { singleClick } from "../parts/single-click.js";
+import type { NodeAct, NodeFrame } from "../../server/feed/index.ts";
+import { sendCommand } from "../parts/orders.ts";
+import { singleClick } from "../parts/single-click.ts";
 
 const OFFERS: Readonly<Record<NodeFrame["state"], readonly { readonly act: NodeAct; readonly text: string; readonly about: string }[]>> = {
   running: [

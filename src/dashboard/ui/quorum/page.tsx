@@ -1,21 +1,21 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { QuorumFrame } from "../../server/feed/index.js";
-import { Command } from "../parts/copy.jsx";
-import { HollowClusterNotice } from "../parts/hollow.jsx";
-import { type Read, readValue, useJson } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { commandFor } from "../shell/about.js";
-import { quorum } from "../shell/quorum.js";
-import { MasterActions } from "./acts.jsx";
-import { ActiveFaults } from "./broken.jsx";
-import { Latency } from "./latency.jsx";
-import { Logs } from "./logs.jsx";
-import { Nodes } from "./nodes.jsx";
-import { startWriteProbe } from "./pulse.js";
-import { Recorded } from "./recorded.jsx";
-import { Ring } from "./ring.jsx";
-import { recordEvents, timeline } from "./story.js";
-import { EventList } from "./story-list.jsx";
+import type { QuorumFrame } from "../../server/feed/index.ts";
+import { Command } from "../parts/copy.tsx";
+import { HollowClusterNotice } from "../parts/hollow.tsx";
+import { type Read, readValue, useJson } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { commandFor } from "../shell/about.ts";
+import { quorum } from "../shell/quorum.ts";
+import { MasterActions } from "./acts.tsx";
+import { ActiveFaults } from "./broken.tsx";
+import { Latency } from "./latency.tsx";
+import { Logs } from "./logs.tsx";
+import { Nodes } from "./nodes.tsx";
+import { startWriteProbe } from "./pulse.ts";
+import { Recorded } from "./recorded.tsx";
+import { Ring } from "./ring.tsx";
+import { recordEvents, timeline } from "./story.ts";
+import { EventList } from "./story-list.tsx";
 import "./quorum.css";
 
 /** Live, or as it was recorded. */

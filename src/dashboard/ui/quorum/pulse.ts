@@ -1,8 +1,8 @@
 import { signal } from "@preact/signals";
-import { NO_WRITE, SLOW_WRITE } from "../../server/feed/index.js";
-import { fetchJson, Refused } from "../api.js";
-import { failedRead, isTemporary, known, LOADING, type Read } from "../parts/read.js";
-import { sleep } from "../parts/sleep.js";
+import { NO_WRITE, SLOW_WRITE } from "../../server/feed/index.ts";
+import { fetchJson, Refused } from "../api.ts";
+import { failedRead, isTemporary, known, LOADING, type Read } from "../parts/read.ts";
+import { sleep } from "../parts/sleep.ts";
 
 // The write probe behind the dashboard's latency chart. The page keeps posting to /trimast/pulse, which commits an empty write through
 // Raft, and records how long each request takes.

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { QuorumFrame } from "../../server/feed/index.js";
-import { Logs } from "./logs.jsx";
-import { Ring } from "./ring.jsx";
-import { eventsBetween } from "./story.js";
-import { EventList } from "./story-list.jsx";
+import type { QuorumFrame } from "../../server/feed/index.ts";
+import { Logs } from "./logs.tsx";
+import { Ring } from "./ring.tsx";
+import { eventsBetween } from "./story.ts";
+import { EventList } from "./story-list.tsx";
 
 /** A second of the recording takes so long. */
 const PLAY_MS = 300;

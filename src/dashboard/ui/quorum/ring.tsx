@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
-import type { LinkFrame, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
-import { getDisplayState } from "../parts/masters.js";
+import type { LinkFrame, MemberFrame, QuorumFrame } from "../../server/feed/index.ts";
+import { getDisplayState } from "../parts/masters.ts";
 
 /** The ring is an ellipse, since screens are wider than they are high. */
 const RADIUS = { x: 140, y: 92 } as const;

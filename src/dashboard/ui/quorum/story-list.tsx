@@ -1,4 +1,4 @@
-import type { TimelineEvent } from "./story.js";
+import type { TimelineEvent } from "./story.ts";
 
 /** Lists the masters' timeline events, newest first. */
 export const EventList = ({ events }: { readonly events: readonly TimelineEvent[] }) => (

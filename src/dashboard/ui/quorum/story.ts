@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
-import type { QuorumFrame } from "../../server/feed/index.js";
-import { getDisplayState, remoteMasterNames } from "../parts/masters.js";
+import type { QuorumFrame } from "../../server/feed/index.ts";
+import { getDisplayState, remoteMasterNames } from "../parts/masters.ts";
 
 // Builds the dashboard's timeline, which tells the story of the cluster in events such as a master (control-plane process) going down
 // or a new leader. The events are derived by comparing consecutive status updates (`QuorumFrame`) from the server. They also appear as

@@ -1,11 +1,11 @@
 import { useRef } from "preact/hooks";
-import { isClusterComponent } from "../../../faults/table/index.js";
-import type { RequestRow, RequestsFrame, SeenRequest } from "../../server/feed/index.js";
-import { knownUnless } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { useRequests } from "../parts/requests.js";
-import { formatNumber } from "../parts/text.js";
-import { linkTo, linkToClient } from "../route.js";
+import { isClusterComponent } from "../../../faults/table/index.ts";
+import type { RequestRow, RequestsFrame, SeenRequest } from "../../server/feed/index.ts";
+import { knownUnless } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { useRequests } from "../parts/requests.ts";
+import { formatNumber } from "../parts/text.ts";
+import { linkTo, linkToClient } from "../route.ts";
 import "./requests.css";
 
 const SHOWN_MAX = 100;

@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
-import type { About } from "../../server/feed/index.js";
-import { shellQuote } from "../parts/text.js";
+import type { About } from "../../server/feed/index.ts";
+import { shellQuote } from "../parts/text.ts";
 
 /** Holds the cluster's name, version, data directory and settings. It stays undefined if the user may not read them. */
 export const clusterInfo = signal<About | undefined>(undefined);

@@ -1,8 +1,8 @@
 import { useEffect } from "preact/hooks";
-import { feed } from "../feed.js";
-import { summarizeQuorum } from "../parts/masters.js";
-import { linkTo } from "../route.js";
-import { followQuorum, quorum } from "./quorum.js";
+import { feed } from "../feed.ts";
+import { summarizeQuorum } from "../parts/masters.ts";
+import { linkTo } from "../route.ts";
+import { followQuorum, quorum } from "./quorum.ts";
 
 /** In a corner of every page: whether writes work, and what may still fail. */
 export function Health() {

@@ -1,6 +1,6 @@
 import { useEffect } from "preact/hooks";
-import { PAGES } from "../pages.js";
-import { go, linkTo } from "../route.js";
+import { PAGES } from "../pages.ts";
+import { go, linkTo } from "../route.ts";
 
 const G_MS = 1_500;
 export const isTyping = (target: EventTarget | null): boolean =>

@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { PAGES } from "../pages.js";
-import { Icon } from "../parts/icon.jsx";
-import { knownUnless, mapRead, type Read, readValue, useRead } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { sleep } from "../parts/sleep.js";
-import { go, linkTo } from "../route.js";
-import { isTyping } from "./keys.js";
+import { PAGES } from "../pages.ts";
+import { Icon } from "../parts/icon.tsx";
+import { knownUnless, mapRead, type Read, readValue, useRead } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { sleep } from "../parts/sleep.ts";
+import { go, linkTo } from "../route.ts";
+import { isTyping } from "./keys.ts";
 
 interface Found {
   readonly title: string;
@@ -121,7 +121,7 @@ function useFound(text: string): { readonly found: readonly Found[]; readonly re
   const [read] = useRead<readonly Found[]>(text, async (signal) => {
     if (text !== "") await sleep(WAIT_MS);
     signal.throwIfAborted();
-    const { findKinds, findObjects } = await import("../explorer/find.js");
+    const { findKinds, findObjects } = await import("../explorer/find.ts");
     setKinds(await findKinds());
     if (text.length < OBJECT_CHARS_MIN) return knownUnless([], `Objects are searched from ${OBJECT_CHARS_MIN} letters on.`);
     return findObjects(text, signal);

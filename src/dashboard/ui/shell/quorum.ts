@@ -1,8 +1,8 @@
 import { signal } from "@preact/signals";
-import type { QuorumFrame } from "../../server/feed/index.js";
-import { noteLeader } from "../api.js";
-import { followState } from "../parts/follow.js";
-import { LOADING, type Read } from "../parts/read.js";
+import type { QuorumFrame } from "../../server/feed/index.ts";
+import { noteLeader } from "../api.ts";
+import { followState } from "../parts/follow.ts";
+import { LOADING, type Read } from "../parts/read.ts";
 
 /** The masters now; followed by the frame of the page, so every page may read it. */
 export const quorum = signal<Read<QuorumFrame>>(LOADING);

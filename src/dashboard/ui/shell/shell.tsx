@@ -1,19 +1,19 @@
 import { useEffect } from "preact/hooks";
-import type { About } from "../../server/feed/index.js";
-import { feed } from "../feed.js";
+import type { About } from "../../server/feed/index.ts";
+import { feed } from "../feed.ts";
 import mark from "../icon.svg?no-inline";
-import { PAGES, pageAt } from "../pages.js";
-import { Icon } from "../parts/icon.jsx";
-import { Lazy } from "../parts/lazy.jsx";
-import { Notices } from "../parts/notices.jsx";
-import { readValue, useJson } from "../parts/read.js";
-import { linkTo, route } from "../route.js";
-import { session, signOut } from "../session.js";
-import { clusterInfo } from "./about.js";
-import { Health } from "./health.jsx";
-import { useKeys } from "./keys.js";
-import { Palette } from "./palette.jsx";
-import { SignIn } from "./sign-in.jsx";
+import { PAGES, pageAt } from "../pages.ts";
+import { Icon } from "../parts/icon.tsx";
+import { Lazy } from "../parts/lazy.tsx";
+import { Notices } from "../parts/notices.tsx";
+import { readValue, useJson } from "../parts/read.ts";
+import { linkTo, route } from "../route.ts";
+import { session, signOut } from "../session.ts";
+import { clusterInfo } from "./about.ts";
+import { Health } from "./health.tsx";
+import { useKeys } from "./keys.ts";
+import { Palette } from "./palette.tsx";
+import { SignIn } from "./sign-in.tsx";
 
 export function Shell() {
   const { value } = session;

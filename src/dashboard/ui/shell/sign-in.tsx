@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { signIn } from "../session.js";
+import { signIn } from "../session.ts";
 
 export function SignIn({ why }: { readonly why: string }) {
   const [token, setToken] = useState("");

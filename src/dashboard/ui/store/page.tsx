@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { indentJson, parseJson } from "../../../lib/base/json/index.js";
-import { FEED_LIMITS, type KeyHistory, type KeyLevel, type KeyState, type LeaseFrame, type StoreFrame } from "../../server/feed/index.js";
-import { feed } from "../feed.js";
-import { useFrame } from "../parts/follow.js";
-import { knownUnless, mapRead, readValue, useJson } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { formatAge, formatNumber, megabytes, pluralize } from "../parts/text.js";
-import { query, setQuery } from "../route.js";
+import { indentJson, parseJson } from "../../../lib/base/json/index.ts";
+import { FEED_LIMITS, type KeyHistory, type KeyLevel, type KeyState, type LeaseFrame, type StoreFrame } from "../../server/feed/index.ts";
+import { feed } from "../feed.ts";
+import { useFrame } from "../parts/follow.ts";
+import { knownUnless, mapRead, readValue, useJson } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { formatAge, formatNumber, megabytes, pluralize } from "../parts/text.ts";
+import { query, setQuery } from "../route.ts";
 import "./store.css";
 
 const REFRESH_MS = 2_000;

@@ -1,6 +1,6 @@
-import { type Asked, fetchJson, Refused } from "../api.js";
-import { withQuery } from "../parts/live.js";
-import { formatNumber } from "../parts/text.js";
+import { type Asked, fetchJson, Refused } from "../api.ts";
+import { withQuery } from "../parts/live.ts";
+import { formatNumber } from "../parts/text.ts";
 
 /** Lists objects as they were at a revision, or as they are now. */
 export async function listAt<T>(

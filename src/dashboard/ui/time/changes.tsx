@@ -1,5 +1,5 @@
-import type { Change } from "../../server/history/index.js";
-import { shortValue } from "./values.js";
+import type { Change } from "../../server/history/index.ts";
+import { shortValue } from "./values.ts";
 
 const SHOWN_MAX = 200;
 

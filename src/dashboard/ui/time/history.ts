@@ -1,8 +1,8 @@
 import { computed, signal } from "@preact/signals";
-import type { Change, HistoryPage } from "../../server/history/index.js";
-import { fetchJson } from "../api.js";
-import { failedRead, isTemporary, known, LOADING, type Read, readValue } from "../parts/read.js";
-import { sleep } from "../parts/sleep.js";
+import type { Change, HistoryPage } from "../../server/history/index.ts";
+import { fetchJson } from "../api.ts";
+import { failedRead, isTemporary, known, LOADING, type Read, readValue } from "../parts/read.ts";
+import { sleep } from "../parts/sleep.ts";
 
 /** Changes that the page keeps; a busy cluster writes more in an hour. The oldest ones go first. */
 const KEPT_MAX = 20_000;

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hideSecretValues } from "../../../kube/secrets/index.js";
-import { encodeJson } from "../../../lib/base/json/index.js";
-import { type Change, differences, type Value } from "../../server/history/index.js";
-import { groupOf, knownKinds, pathOf } from "../parts/kinds.js";
-import { known, useRead } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { listAt } from "./at-revision.js";
-import { describeTimeOf, loadedChanges } from "./history.js";
+import { hideSecretValues } from "../../../kube/secrets/index.ts";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import { type Change, differences, type Value } from "../../server/history/index.ts";
+import { groupOf, knownKinds, pathOf } from "../parts/kinds.ts";
+import { known, useRead } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { listAt } from "./at-revision.ts";
+import { describeTimeOf, loadedChanges } from "./history.ts";
 
 interface Found {
   readonly then: Value | undefined;

@@ -1,12 +1,12 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Change } from "../../server/history/index.js";
-import { Reading } from "../parts/reading.jsx";
-import { query, setQuery } from "../route.js";
-import { Changes } from "./changes.jsx";
-import { firstFrom, followHistory, history, type LoadedHistory, namespaces } from "./history.js";
-import { ObjectThen } from "./object.jsx";
-import { Then } from "./then.jsx";
-import { Timeline } from "./timeline.jsx";
+import type { Change } from "../../server/history/index.ts";
+import { Reading } from "../parts/reading.tsx";
+import { query, setQuery } from "../route.ts";
+import { Changes } from "./changes.tsx";
+import { firstFrom, followHistory, history, type LoadedHistory, namespaces } from "./history.ts";
+import { ObjectThen } from "./object.tsx";
+import { Then } from "./then.tsx";
+import { Timeline } from "./timeline.tsx";
 import "./time.css";
 
 /** These are the field managers of system components. A change whose writer is unknown may be a person's. */

@@ -1,10 +1,10 @@
-import { readEachKind } from "../parts/each-kind.js";
-import { discover, type Kind, pathOf } from "../parts/kinds.js";
-import { type Read, useRead } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { sleep } from "../parts/sleep.js";
-import { formatNumber } from "../parts/text.js";
-import { listAt } from "./at-revision.js";
+import { readEachKind } from "../parts/each-kind.ts";
+import { discover, type Kind, pathOf } from "../parts/kinds.ts";
+import { type Read, useRead } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { sleep } from "../parts/sleep.ts";
+import { formatNumber } from "../parts/text.ts";
+import { listAt } from "./at-revision.ts";
 
 interface Table {
   readonly metadata?: { readonly continue?: string };

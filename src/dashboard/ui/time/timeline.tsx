@@ -1,5 +1,5 @@
-import { formatNumber } from "../parts/text.js";
-import { describeTimeOf, type LoadedHistory, type OrderedChange } from "./history.js";
+import { formatNumber } from "../parts/text.ts";
+import { describeTimeOf, type LoadedHistory, type OrderedChange } from "./history.ts";
 
 const BARS = 96;
 const CHART_HEIGHT = 20;

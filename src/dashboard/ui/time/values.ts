@@ -1,5 +1,5 @@
-import { encodeJson } from "../../../lib/base/json/index.js";
-import type { Value } from "../../server/history/index.js";
+import { encodeJson } from "../../../lib/base/json/index.ts";
+import type { Value } from "../../server/history/index.ts";
 
 const CHARS_MAX = 60;
 /** A value in a line of text. */

@@ -1,9 +1,9 @@
-import { fetchJson } from "../api.js";
-import { readEachKind } from "../parts/each-kind.js";
-import { discover, pathOf } from "../parts/kinds.js";
-import { type Read, readValue, useRead } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { formatAge } from "../parts/text.js";
+import { fetchJson } from "../api.ts";
+import { readEachKind } from "../parts/each-kind.ts";
+import { discover, pathOf } from "../parts/kinds.ts";
+import { type Read, readValue, useRead } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { formatAge } from "../parts/text.ts";
 
 interface Metadata {
   readonly namespace?: string;

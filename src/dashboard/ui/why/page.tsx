@@ -1,10 +1,10 @@
-import type { SeenRequest } from "../../server/feed/index.js";
-import { knownUnless, mapRead, type Read, readValue, useJson } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { useRequests } from "../parts/requests.js";
-import { query, setQuery } from "../route.js";
-import { Ending } from "./ending.jsx";
-import { PodPlaces } from "./places.jsx";
+import type { SeenRequest } from "../../server/feed/index.ts";
+import { knownUnless, mapRead, type Read, readValue, useJson } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { useRequests } from "../parts/requests.ts";
+import { query, setQuery } from "../route.ts";
+import { Ending } from "./ending.tsx";
+import { PodPlaces } from "./places.tsx";
 import "./why.css";
 
 interface Pods {

@@ -1,7 +1,7 @@
-import { useJson } from "../parts/read.js";
-import { Reading } from "../parts/reading.jsx";
-import { commandFor } from "../shell/about.js";
-import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal } from "./advice.js";
+import { useJson } from "../parts/read.ts";
+import { Reading } from "../parts/reading.tsx";
+import { commandFor } from "../shell/about.ts";
+import { closestFittingNode, listRemedies, type NodeResult, type PluginRefusal } from "./advice.ts";
 
 /** As `trimast why --json` prints it. */
 interface Explanation {

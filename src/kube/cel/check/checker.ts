@@ -17,11 +17,11 @@ import {
   sameType,
   typeOf,
   UINT,
-} from "../celtypes.js";
-import { RESERVED } from "../escaping.js";
-import type { FunctionRow, Overload } from "../functions.js";
-import { FUNCTIONS, MUTATION_FUNCTIONS, TYPE_NAMES } from "../libraries.js";
-import { TYPE_PARTS_MAX } from "../limits.js";
+} from "../celtypes.ts";
+import { RESERVED } from "../escaping.ts";
+import type { FunctionRow, Overload } from "../functions.ts";
+import { FUNCTIONS, MUTATION_FUNCTIONS, TYPE_NAMES } from "../libraries.ts";
+import { TYPE_PARTS_MAX } from "../limits.ts";
 import {
   AND,
   type Call,
@@ -33,11 +33,11 @@ import {
   OR,
   type Select,
   type Struct,
-} from "../parse/ast.js";
-import type { Issue } from "../parse/errors.js";
-import type { Environment } from "../types.js";
-import { type CelValue, Uint } from "../values.js";
-import { mostGeneral, Substitution, unwrapOptional } from "./unify.js";
+} from "../parse/ast.ts";
+import type { Issue } from "../parse/errors.ts";
+import type { Environment } from "../types.ts";
+import { type CelValue, Uint } from "../values.ts";
+import { mostGeneral, Substitution, unwrapOptional } from "./unify.ts";
 
 /** What a name or call means. `typeValue`: the name denotes a type. */
 type Reference =

@@ -1,6 +1,6 @@
-import { type CelType, DYN, parameters } from "../celtypes.js";
-import { add, COST_MAX, estimateCall, fixed, LIST_COST, MAP_COST, multiply, SELECT_COST, STRUCT_COST, UNKNOWN, union } from "../cost.js";
-import type { CallEstimate, CostNode, FunctionRow } from "../functions.js";
+import { type CelType, DYN, parameters } from "../celtypes.ts";
+import { add, COST_MAX, estimateCall, fixed, LIST_COST, MAP_COST, multiply, SELECT_COST, STRUCT_COST, UNKNOWN, union } from "../cost.ts";
+import type { CallEstimate, CostNode, FunctionRow } from "../functions.ts";
 import {
   ACCU,
   AND,
@@ -14,10 +14,10 @@ import {
   OR,
   type Select,
   type Struct,
-} from "../parse/ast.js";
-import type { CostRange, SizeOf } from "../types.js";
-import { type CelValue, codePoints } from "../values.js";
-import type { Checked } from "./checker.js";
+} from "../parse/ast.ts";
+import type { CostRange, SizeOf } from "../types.ts";
+import { type CelValue, codePoints } from "../values.ts";
+import type { Checked } from "./checker.ts";
 
 /**
  * Estimates the worst-case cost of an expression over all values that its types allow. Follows cel-go's checker/cost.go step by step,

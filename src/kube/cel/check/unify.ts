@@ -1,4 +1,4 @@
-import { type CelType, DYN, isDyn, isOptional, listOf, mapOf, parameters, sameType, typeName, typeOf } from "../celtypes.js";
+import { type CelType, DYN, isDyn, isOptional, listOf, mapOf, parameters, sameType, typeName, typeOf } from "../celtypes.ts";
 
 /** The types assigned to type parameters. Failed attempts leave no assignments. */
 export class Substitution {

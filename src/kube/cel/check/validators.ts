@@ -1,12 +1,12 @@
-import { type CelType, DYN, formatType, sameType } from "../celtypes.js";
-import { checkFormat } from "../libraries/format-check.js";
-import { compileRegex } from "../libraries/regex.js";
-import { type Call, children, type Expr, type ListExpr, type MapExpr } from "../parse/ast.js";
-import type { Issue } from "../parse/errors.js";
-import { invoke } from "../run/invoke.js";
-import { CelError, type CelValue, isError } from "../values.js";
-import type { Checked } from "./checker.js";
-import { unwrapOptional } from "./unify.js";
+import { type CelType, DYN, formatType, sameType } from "../celtypes.ts";
+import { checkFormat } from "../libraries/format-check.ts";
+import { compileRegex } from "../libraries/regex.ts";
+import { type Call, children, type Expr, type ListExpr, type MapExpr } from "../parse/ast.ts";
+import type { Issue } from "../parse/errors.ts";
+import { invoke } from "../run/invoke.ts";
+import { CelError, type CelValue, isError } from "../values.ts";
+import type { Checked } from "./checker.ts";
+import { unwrapOptional } from "./unify.ts";
 
 /** Errors in an expression whose types are correct: literals that always fail at run time, and aggregates of mixed types. */
 export function validate(checked: Checked): readonly Issue[] {

@@ -1,6 +1,6 @@
-import { BYTES, type CelType, DOUBLE, DURATION, INT, listOf, param, STRING, TIMESTAMP, UINT } from "../celtypes.js";
-import { type FunctionRow, global, type Overload } from "../functions.js";
-import { CelError, CelList, type CelValue, Duration, NO_SUCH_OVERLOAD, type Result, Timestamp, Uint } from "../values.js";
+import { BYTES, type CelType, DOUBLE, DURATION, INT, listOf, param, STRING, TIMESTAMP, UINT } from "../celtypes.ts";
+import { type FunctionRow, global, type Overload } from "../functions.ts";
+import { CelError, CelList, type CelValue, Duration, NO_SUCH_OVERLOAD, type Result, Timestamp, Uint } from "../values.ts";
 
 const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;

@@ -1,9 +1,9 @@
-import { dnsLabelErrors, dnsSubdomainErrors } from "../../meta/index.js";
-import { BOOL, type CelType, objectType, STRING } from "../celtypes.js";
-import { add, fixed, LIST_COST, NOMINAL, STRUCT_COST, scale, TRAVERSAL } from "../cost.js";
-import { type FunctionCost, type FunctionRow, type Implementation, member } from "../functions.js";
-import type { AuthorizationDecision, AuthorizationQuestion, Authorize, CostRange, UserJson } from "../types.js";
-import { actualSize, CelError, type CelValue, Opaque, type Result } from "../values.js";
+import { dnsLabelErrors, dnsSubdomainErrors } from "../../meta/index.ts";
+import { BOOL, type CelType, objectType, STRING } from "../celtypes.ts";
+import { add, fixed, LIST_COST, NOMINAL, STRUCT_COST, scale, TRAVERSAL } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, type Implementation, member } from "../functions.ts";
+import type { AuthorizationDecision, AuthorizationQuestion, Authorize, CostRange, UserJson } from "../types.ts";
+import { actualSize, CelError, type CelValue, Opaque, type Result } from "../values.ts";
 
 const type = (name: string): CelType => objectType(`kubernetes.authorization.${name}`);
 export const AUTHORIZER = type("Authorizer");

@@ -1,6 +1,6 @@
-import { BOOL, BYTES, type CelType, DOUBLE, DURATION, INT, listOf, mapOf, param, STRING, TIMESTAMP, UINT } from "../celtypes.js";
-import { fixed } from "../cost.js";
-import { type FunctionCost, type FunctionRow, global, member, type Overload } from "../functions.js";
+import { BOOL, BYTES, type CelType, DOUBLE, DURATION, INT, listOf, mapOf, param, STRING, TIMESTAMP, UINT } from "../celtypes.ts";
+import { fixed } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, global, member, type Overload } from "../functions.ts";
 import {
   CelError,
   CelList,
@@ -16,7 +16,7 @@ import {
   Opaque,
   type Result,
   Timestamp,
-} from "../values.js";
+} from "../values.ts";
 
 /** -1, 0 or 1. */
 export function compareValues(a: CelValue, b: CelValue): number | CelError {

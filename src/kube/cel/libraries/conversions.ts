@@ -1,7 +1,7 @@
-import { parseDuration } from "../../meta/index.js";
-import { BOOL, BYTES, type CelType, DOUBLE, DURATION, DYN, INT, param, STRING, TIMESTAMP, typeName, typeOf, UINT } from "../celtypes.js";
-import { type FunctionRow, global, type Implementation } from "../functions.js";
-import { CelError, type CelValue, Duration, NO_SUCH_OVERLOAD, type Result, Timestamp, TypeValue, typeNameOf, Uint } from "../values.js";
+import { parseDuration } from "../../meta/index.ts";
+import { BOOL, BYTES, type CelType, DOUBLE, DURATION, DYN, INT, param, STRING, TIMESTAMP, typeName, typeOf, UINT } from "../celtypes.ts";
+import { type FunctionRow, global, type Implementation } from "../functions.ts";
+import { CelError, type CelValue, Duration, NO_SUCH_OVERLOAD, type Result, Timestamp, TypeValue, typeNameOf, Uint } from "../values.ts";
 import {
   INT_OVERFLOW,
   intOrOverflow,
@@ -10,9 +10,9 @@ import {
   TIMESTAMP_SECONDS_MIN,
   UINT_OVERFLOW,
   uintOrOverflow,
-} from "./arithmetic.js";
-import { formatDouble, parseBool, parseDouble, parseInteger } from "./numbers.js";
-import { formatSeconds, formatTimestamp, parseTimestamp } from "./times.js";
+} from "./arithmetic.ts";
+import { formatDouble, parseBool, parseDouble, parseInteger } from "./numbers.ts";
+import { formatSeconds, formatTimestamp, parseTimestamp } from "./times.ts";
 
 const failed = (value: CelValue, to: CelType): CelError =>
   new CelError(`type conversion error from '${typeNameOf(value)}' to '${typeName(to)}'`);

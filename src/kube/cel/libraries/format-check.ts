@@ -1,7 +1,7 @@
-import { lookupTable } from "../../../lib/base/index.js";
-import { type CelType, typeName } from "../celtypes.js";
-import type { Expr } from "../parse/ast.js";
-import { type Clause, FormatFailure, parseClause } from "./format-string.js";
+import { lookupTable } from "../../../lib/base/index.ts";
+import { type CelType, typeName } from "../celtypes.ts";
+import type { Expr } from "../parse/ast.ts";
+import { type Clause, FormatFailure, parseClause } from "./format-string.ts";
 
 interface FormatProblem {
   readonly message: string;

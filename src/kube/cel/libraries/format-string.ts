@@ -12,10 +12,10 @@ import {
   TypeValue,
   typeNameOf,
   Uint,
-} from "../values.js";
-import { toText } from "./conversions.js";
-import { goQuote } from "./go-quote.js";
-import { formatDouble, parseDouble } from "./numbers.js";
+} from "../values.ts";
+import { toText } from "./conversions.ts";
+import { goQuote } from "./go-quote.ts";
+import { formatDouble, parseDouble } from "./numbers.ts";
 
 /** text.format(args) of cel-go's string extension, version 2 (locale en_US). */
 

@@ -1,10 +1,10 @@
-import { dnsLabelErrors, dnsSubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../../meta/index.js";
-import { listOf, objectType, optionalOf, STRING } from "../celtypes.js";
-import { NOMINAL, REGEX, scale, TRAVERSAL } from "../cost.js";
-import { type FunctionCost, type FunctionRow, global, member } from "../functions.js";
-import { FORMAT_REGEX_MAX } from "../limits.js";
-import { ArrayList, actualSize, type CelValue, Opaque, Optional } from "../values.js";
-import { parseUrl } from "./go-url.js";
+import { dnsLabelErrors, dnsSubdomainErrors, labelValueErrors, qualifiedNameErrors } from "../../meta/index.ts";
+import { listOf, objectType, optionalOf, STRING } from "../celtypes.ts";
+import { NOMINAL, REGEX, scale, TRAVERSAL } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, global, member } from "../functions.ts";
+import { FORMAT_REGEX_MAX } from "../limits.ts";
+import { ArrayList, actualSize, type CelValue, Opaque, Optional } from "../values.ts";
+import { parseUrl } from "./go-url.ts";
 
 const FORMAT = objectType("kubernetes.NamedFormat");
 

@@ -1,6 +1,6 @@
-import { pushAll } from "../../../lib/base/index.js";
-import { goQuote } from "./go-quote.js";
-import { parseAddress } from "./netip.js";
+import { pushAll } from "../../../lib/base/index.ts";
+import { goQuote } from "./go-quote.ts";
+import { parseAddress } from "./netip.ts";
 /** URLs as Go's net/url reads them: what is a URL, and the text of why not, is on the wire. */
 export interface GoUrl {
   readonly scheme: string;

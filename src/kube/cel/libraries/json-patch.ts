@@ -1,6 +1,6 @@
-import { STRING } from "../celtypes.js";
-import { reads, TRAVERSAL } from "../cost.js";
-import { type FunctionRow, global } from "../functions.js";
+import { STRING } from "../celtypes.ts";
+import { reads, TRAVERSAL } from "../cost.ts";
+import { type FunctionRow, global } from "../functions.ts";
 
 /** Only mutation policies have it. */
 export const JSON_PATCH: readonly FunctionRow[] = [

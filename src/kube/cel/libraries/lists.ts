@@ -1,8 +1,8 @@
-import { BOOL, BYTES, type CelType, DOUBLE, DURATION, DYN, INT, listOf, param, STRING, TIMESTAMP, typeName, UINT } from "../celtypes.js";
-import { add, COST_MAX, fixed, LIST_COST, multiply, scale, TRAVERSAL } from "../cost.js";
-import { type CallEstimate, type CostNode, type FunctionCost, type FunctionRow, global, member, type Overload } from "../functions.js";
-import { LIST_ELEMENTS_MAX } from "../limits.js";
-import type { CostRange } from "../types.js";
+import { BOOL, BYTES, type CelType, DOUBLE, DURATION, DYN, INT, listOf, param, STRING, TIMESTAMP, typeName, UINT } from "../celtypes.ts";
+import { add, COST_MAX, fixed, LIST_COST, multiply, scale, TRAVERSAL } from "../cost.ts";
+import { type CallEstimate, type CostNode, type FunctionCost, type FunctionRow, global, member, type Overload } from "../functions.ts";
+import { LIST_ELEMENTS_MAX } from "../limits.ts";
+import type { CostRange } from "../types.ts";
 import {
   ArrayList,
   actualSize,
@@ -17,10 +17,10 @@ import {
   type Result,
   typeNameOf,
   Uint,
-} from "../values.js";
-import { addValues } from "./arithmetic.js";
-import { compareValues, isComparable } from "./comparison.js";
-import { elementwise } from "./strings.js";
+} from "../values.ts";
+import { addValues } from "./arithmetic.ts";
+import { compareValues, isComparable } from "./comparison.ts";
+import { elementwise } from "./strings.ts";
 
 /** Kubernetes' lists library, cel-go's lists (version 3) and sets. */
 

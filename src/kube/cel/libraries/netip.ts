@@ -1,4 +1,4 @@
-import { goQuote } from "./go-quote.js";
+import { goQuote } from "./go-quote.ts";
 /** IP addresses as Go's net/netip reads and prints them. */
 export interface Address {
   readonly bits: 32 | 128;

@@ -1,9 +1,9 @@
-import { BOOL, INT, opaque, STRING } from "../celtypes.js";
-import { add, NOMINAL, reads, scale, TRAVERSAL } from "../cost.js";
-import { type FunctionCost, type FunctionRow, global, member } from "../functions.js";
-import { actualSize, CelError, type CelValue, Opaque, type Result } from "../values.js";
-import { goQuote } from "./go-quote.js";
-import { type Address, containsAddress, formatAddress, is4in6, masked, type Prefix, parseAddress, parsePrefix } from "./netip.js";
+import { BOOL, INT, opaque, STRING } from "../celtypes.ts";
+import { add, NOMINAL, reads, scale, TRAVERSAL } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, global, member } from "../functions.ts";
+import { actualSize, CelError, type CelValue, Opaque, type Result } from "../values.ts";
+import { goQuote } from "./go-quote.ts";
+import { type Address, containsAddress, formatAddress, is4in6, masked, type Prefix, parseAddress, parsePrefix } from "./netip.ts";
 
 const IP = opaque("net.IP");
 const CIDR = opaque("net.CIDR");

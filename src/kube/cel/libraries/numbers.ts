@@ -1,4 +1,4 @@
-import { trimEndOf } from "../../../lib/base/index.js";
+import { trimEndOf } from "../../../lib/base/index.ts";
 /** Numbers as Go prints and reads them. */
 
 /** %g: the shortest text, with an exponent from a million on. */

@@ -1,5 +1,5 @@
-import { BOOL, DYN, INT, listOf, mapOf, optionalOf, param, STRING } from "../celtypes.js";
-import { type FunctionRow, global, member } from "../functions.js";
+import { BOOL, DYN, INT, listOf, mapOf, optionalOf, param, STRING } from "../celtypes.ts";
+import { type FunctionRow, global, member } from "../functions.ts";
 import {
   ArrayList,
   CelError,
@@ -17,7 +17,7 @@ import {
   type Result,
   Timestamp,
   Uint,
-} from "../values.js";
+} from "../values.ts";
 
 const K = param("K");
 const V = param("V");

@@ -1,7 +1,7 @@
-import { BOOL, type CelType, INT } from "../celtypes.js";
-import { NOMINAL } from "../cost.js";
-import { type FunctionRow, member } from "../functions.js";
-import type { CelValue } from "../values.js";
+import { BOOL, type CelType, INT } from "../celtypes.ts";
+import { NOMINAL } from "../cost.ts";
+import { type FunctionRow, member } from "../functions.ts";
+import type { CelValue } from "../values.ts";
 
 /** Functions for a type whose values are compared with functions, not operators. `prefix` starts the overloads' ids. */
 export function ordering(type: CelType, prefix: string, compare: (a: CelValue, b: CelValue) => number): readonly FunctionRow[] {

@@ -8,12 +8,12 @@ import {
   quantityOf,
   signOf,
   subtractQuantities,
-} from "../../meta/index.js";
-import { BOOL, DOUBLE, INT, objectType, STRING } from "../celtypes.js";
-import { NOMINAL, reads } from "../cost.js";
-import { type FunctionRow, global, type Implementation, member } from "../functions.js";
-import { CelError, type CelValue, Opaque } from "../values.js";
-import { ordering } from "./ordering.js";
+} from "../../meta/index.ts";
+import { BOOL, DOUBLE, INT, objectType, STRING } from "../celtypes.ts";
+import { NOMINAL, reads } from "../cost.ts";
+import { type FunctionRow, global, type Implementation, member } from "../functions.ts";
+import { CelError, type CelValue, Opaque } from "../values.ts";
+import { ordering } from "./ordering.ts";
 
 /** The type of quantity(). */
 export const QUANTITY = objectType("kubernetes.Quantity");

@@ -1,8 +1,8 @@
 import { RE2JS } from "re2js";
-import { BOOL, INT, listOf, STRING } from "../celtypes.js";
-import { add, fixed, multiply, REGEX, scale, TRAVERSAL } from "../cost.js";
-import { type FunctionCost, type FunctionRow, global, member } from "../functions.js";
-import { ArrayList, actualSize, CelError, type CelValue, NO_SUCH_OVERLOAD, type Result } from "../values.js";
+import { BOOL, INT, listOf, STRING } from "../celtypes.ts";
+import { add, fixed, multiply, REGEX, scale, TRAVERSAL } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, global, member } from "../functions.ts";
+import { ArrayList, actualSize, CelError, type CelValue, NO_SUCH_OVERLOAD, type Result } from "../values.ts";
 
 /** RE2, as in Go: linear time for any pattern. The error text is that of Go's parser. */
 export function compileRegex(pattern: string): RE2JS | CelError {

@@ -1,9 +1,9 @@
-import { BOOL, INT, objectType, STRING } from "../celtypes.js";
-import { NOMINAL, reads } from "../cost.js";
-import { type FunctionRow, global, type Implementation, member } from "../functions.js";
-import { CelError, type CelValue, Opaque } from "../values.js";
-import { goQuote } from "./go-quote.js";
-import { ordering } from "./ordering.js";
+import { BOOL, INT, objectType, STRING } from "../celtypes.ts";
+import { NOMINAL, reads } from "../cost.ts";
+import { type FunctionRow, global, type Implementation, member } from "../functions.ts";
+import { CelError, type CelValue, Opaque } from "../values.ts";
+import { goQuote } from "./go-quote.ts";
+import { ordering } from "./ordering.ts";
 
 /** The type of semver(). */
 const SEMVER = objectType("kubernetes.Semver");

@@ -1,9 +1,9 @@
-import { trimOf } from "../../../lib/base/index.js";
-import { BOOL, DYN, INT, listOf, STRING } from "../celtypes.js";
-import { add, COST_MAX, multiply, reads, scale, TRAVERSAL } from "../cost.js";
-import { type FunctionCost, type FunctionRow, global, type Implementation, member } from "../functions.js";
-import { TEXT_MAX } from "../limits.js";
-import type { CostRange } from "../types.js";
+import { trimOf } from "../../../lib/base/index.ts";
+import { BOOL, DYN, INT, listOf, STRING } from "../celtypes.ts";
+import { add, COST_MAX, multiply, reads, scale, TRAVERSAL } from "../cost.ts";
+import { type FunctionCost, type FunctionRow, global, type Implementation, member } from "../functions.ts";
+import { TEXT_MAX } from "../limits.ts";
+import type { CostRange } from "../types.ts";
 import {
   ArrayList,
   actualSize,
@@ -14,8 +14,8 @@ import {
   formatValue,
   NO_SUCH_OVERLOAD,
   type Result,
-} from "../values.js";
-import { formatString } from "./format-string.js";
+} from "../values.ts";
+import { formatString } from "./format-string.ts";
 
 /** cel-go's string extension, version 2. Positions are code points. */
 

@@ -1,8 +1,8 @@
-import { lookupTable, trimEndOf } from "../../../lib/base/index.js";
-import { DURATION, INT, STRING, TIMESTAMP } from "../celtypes.js";
-import { type FunctionRow, member, type Overload } from "../functions.js";
-import { CelError, type CelValue, type Duration, type Result, type Timestamp } from "../values.js";
-import { timestampOrOverflow } from "./arithmetic.js";
+import { lookupTable, trimEndOf } from "../../../lib/base/index.ts";
+import { DURATION, INT, STRING, TIMESTAMP } from "../celtypes.ts";
+import { type FunctionRow, member, type Overload } from "../functions.ts";
+import { CelError, type CelValue, type Duration, type Result, type Timestamp } from "../values.ts";
+import { timestampOrOverflow } from "./arithmetic.ts";
 
 const MILLISECOND_NS = 1_000_000n;
 const SECOND_NS = 1_000_000_000n;

@@ -1,8 +1,8 @@
-import { BOOL, listOf, mapOf, objectType, STRING } from "../celtypes.js";
-import { NOMINAL, reads, TRAVERSAL } from "../cost.js";
-import { type FunctionRow, global, member } from "../functions.js";
-import { ArrayList, CelError, type CelValue, EntryMap, Opaque, type Result } from "../values.js";
-import { escapedPath, type GoUrl, hostName, parseUrl, portOf, queryOf } from "./go-url.js";
+import { BOOL, listOf, mapOf, objectType, STRING } from "../celtypes.ts";
+import { NOMINAL, reads, TRAVERSAL } from "../cost.ts";
+import { type FunctionRow, global, member } from "../functions.ts";
+import { ArrayList, CelError, type CelValue, EntryMap, Opaque, type Result } from "../values.ts";
+import { escapedPath, type GoUrl, hostName, parseUrl, portOf, queryOf } from "./go-url.ts";
 
 const URL_TYPE = objectType("kubernetes.URL");
 

@@ -1,4 +1,4 @@
-import type { Issue } from "./errors.js";
+import type { Issue } from "./errors.ts";
 
 /** `kind` is the token's own text, or the grammar's name of its class. */
 export interface Token {

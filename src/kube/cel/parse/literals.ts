@@ -1,6 +1,6 @@
-import { type CelValue, Uint } from "../values.js";
-import type { Token } from "./lexer.js";
-import { unquote } from "./strings.js";
+import { type CelValue, Uint } from "../values.ts";
+import type { Token } from "./lexer.ts";
+import { unquote } from "./strings.ts";
 
 const INT_MAX = 2n ** 63n - 1n;
 /** The value of a token, or what is wrong with it. `sign`: "-" or nothing. */

@@ -1,5 +1,5 @@
-import { RECURSION_MAX } from "../limits.js";
-import type { CelValue } from "../values.js";
+import { RECURSION_MAX } from "../limits.ts";
+import type { CelValue } from "../values.ts";
 import {
   ACCU,
   AND,
@@ -15,7 +15,7 @@ import {
   NOT_STRICTLY_FALSE,
   OLD_ACCU,
   OR,
-} from "./ast.js";
+} from "./ast.ts";
 
 /** A macro is expanded by the parser: `fail` ends it with an error at a node. undefined: an ordinary call after all. */
 type Macro = (use: MacroUse) => Expr;

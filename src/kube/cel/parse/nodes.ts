@@ -1,9 +1,9 @@
-import { maxOf } from "../../../lib/base/index.js";
-import { COPIED_NODES_MAX } from "../limits.js";
-import { type Expr, NEGATE, NOT } from "./ast.js";
-import type { Issue } from "./errors.js";
-import type { Token } from "./lexer.js";
-import { bindMacro, MacroError, macroFor } from "./macros.js";
+import { maxOf } from "../../../lib/base/index.ts";
+import { COPIED_NODES_MAX } from "../limits.ts";
+import { type Expr, NEGATE, NOT } from "./ast.ts";
+import type { Issue } from "./errors.ts";
+import type { Token } from "./lexer.ts";
+import { bindMacro, MacroError, macroFor } from "./macros.ts";
 
 /** Placeholder for a part that could not be parsed; the expression is refused anyway. */
 export const brokenAt = (at: number): Expr => ({ kind: "literal", at, value: "<<error>>" });

@@ -1,6 +1,6 @@
-import { RESERVED } from "../escaping.js";
-import { ERRORS_MAX, EXPRESSION_CODE_POINTS_MAX, RECURSION_MAX } from "../limits.js";
-import { codePoints } from "../values.js";
+import { RESERVED } from "../escaping.ts";
+import { ERRORS_MAX, EXPRESSION_CODE_POINTS_MAX, RECURSION_MAX } from "../limits.ts";
+import { codePoints } from "../values.ts";
 import {
   AND,
   CONDITIONAL,
@@ -14,12 +14,12 @@ import {
   OPT_SELECT,
   OR,
   type StructField,
-} from "./ast.js";
-import type { Issue } from "./errors.js";
-import { type Token, tokenize } from "./lexer.js";
-import { literalValue } from "./literals.js";
-import { brokenAt, Nodes, type Syntax } from "./nodes.js";
-import { ParseAborted, Reader } from "./recovery.js";
+} from "./ast.ts";
+import type { Issue } from "./errors.ts";
+import { type Token, tokenize } from "./lexer.ts";
+import { literalValue } from "./literals.ts";
+import { brokenAt, Nodes, type Syntax } from "./nodes.ts";
+import { ParseAborted, Reader } from "./recovery.ts";
 
 type Parsed = { readonly kind: "expr"; readonly expr: Expr } | { readonly kind: "errors"; readonly issues: readonly Issue[] };
 

@@ -1,7 +1,7 @@
-import { pushAll } from "../../../lib/base/index.js";
-import { RECOVERIES_MAX, RECURSION_MAX, SKIPPED_TOKENS_MAX } from "../limits.js";
-import type { Issue } from "./errors.js";
-import type { Lexed, Span, Token } from "./lexer.js";
+import { pushAll } from "../../../lib/base/index.ts";
+import { RECOVERIES_MAX, RECURSION_MAX, SKIPPED_TOKENS_MAX } from "../limits.ts";
+import type { Issue } from "./errors.ts";
+import type { Lexed, Span, Token } from "./lexer.ts";
 
 /**
  * Reads tokens for the parser. On a syntax error it reports and skips exactly what ANTLR's default strategy does, because clients see the

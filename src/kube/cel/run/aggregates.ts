@@ -1,8 +1,8 @@
-import { LIST_COST, MAP_COST, STRUCT_COST } from "../cost.js";
-import type { Expr, ListExpr, MapExpr, Struct } from "../parse/ast.js";
-import { ArrayList, CelError, type CelValue, ConstructedObject, EntryMap, formatValue, isError, Optional, type Result } from "../values.js";
-import { type ComprehensionScope, spend } from "./frame.js";
-import { constant, isConstant, type Step } from "./step.js";
+import { LIST_COST, MAP_COST, STRUCT_COST } from "../cost.ts";
+import type { Expr, ListExpr, MapExpr, Struct } from "../parse/ast.ts";
+import { ArrayList, CelError, type CelValue, ConstructedObject, EntryMap, formatValue, isError, Optional, type Result } from "../values.ts";
+import { type ComprehensionScope, spend } from "./frame.ts";
+import { constant, isConstant, type Step } from "./step.ts";
 
 export type Planner = (expr: Expr) => Step;
 

@@ -1,9 +1,9 @@
-import { callCost } from "../cost.js";
-import { compileRegex } from "../libraries/regex.js";
-import { CelError, CelList, type CelValue, EntryMap, elements, isError, NO_SUCH_OVERLOAD, Optional, type Result, Uint } from "../values.js";
-import { type ComprehensionScope, spend } from "./frame.js";
-import { invoke } from "./invoke.js";
-import { constant, isConstant, type Step } from "./step.js";
+import { callCost } from "../cost.ts";
+import { compileRegex } from "../libraries/regex.ts";
+import { CelError, CelList, type CelValue, EntryMap, elements, isError, NO_SUCH_OVERLOAD, Optional, type Result, Uint } from "../values.ts";
+import { type ComprehensionScope, spend } from "./frame.ts";
+import { invoke } from "./invoke.ts";
+import { constant, isConstant, type Step } from "./step.ts";
 
 type Target = { readonly row: Parameters<typeof invoke>[0]; readonly overloads: Parameters<typeof invoke>[1]; readonly id: string };
 

@@ -1,5 +1,5 @@
-import type { Authorize } from "../types.js";
-import type { CelValue, Result } from "../values.js";
+import type { Authorize } from "../types.ts";
+import type { CelValue, Result } from "../values.ts";
 
 /**
  * The variables and the cost meter of a running expression. Each comprehension adds a level, and names are looked up from the innermost

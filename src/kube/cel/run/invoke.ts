@@ -1,5 +1,5 @@
-import { type CelType, typeName } from "../celtypes.js";
-import type { FunctionRow, Overload } from "../functions.js";
+import { type CelType, typeName } from "../celtypes.ts";
+import type { FunctionRow, Overload } from "../functions.ts";
 import {
   CelError,
   CelList,
@@ -14,7 +14,7 @@ import {
   Timestamp,
   TypeValue,
   typeNameOf,
-} from "../values.js";
+} from "../values.ts";
 
 /** Calls a function: the resolved overload, or the first one that fits the run-time types of dynamic arguments. */
 export function invoke(row: FunctionRow, overloads: readonly Overload[], args: readonly CelValue[]): Result {

@@ -1,4 +1,4 @@
-import { ACCU, type Comprehension } from "../parse/ast.js";
+import { ACCU, type Comprehension } from "../parse/ast.ts";
 import {
   ArrayList,
   CelError,
@@ -14,10 +14,10 @@ import {
   type Result,
   TypeValue,
   typeNameOf,
-} from "../values.js";
-import type { Planner } from "./aggregates.js";
-import { LoopScope } from "./scope.js";
-import type { Step } from "./step.js";
+} from "../values.ts";
+import type { Planner } from "./aggregates.ts";
+import { LoopScope } from "./scope.ts";
+import type { Step } from "./step.ts";
 
 export function loopStep(expr: Comprehension, plan: Planner): Step {
   const [range, init, condition, step, result] = [expr.range, expr.init, expr.condition, expr.step, expr.result].map(plan) as [

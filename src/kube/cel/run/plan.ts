@@ -1,14 +1,14 @@
-import { typeName } from "../celtypes.js";
-import type { Checked } from "../check/checker.js";
-import { SELECT_COST } from "../cost.js";
-import { AND, type Call, CONDITIONAL, type Expr, INDEX, OPT_INDEX, OPT_SELECT, OR, type Select } from "../parse/ast.js";
-import { CelError, isError, NO_SUCH_OVERLOAD, Optional, type Result, TypeValue } from "../values.js";
-import { listStep, mapStep, structStep } from "./aggregates.js";
-import { conditional, logical, optimized, optionalOr, strictCall } from "./calls.js";
-import { spend } from "./frame.js";
-import { loopStep } from "./loop.js";
-import { qualify } from "./qualify.js";
-import { constant, type Step } from "./step.js";
+import { typeName } from "../celtypes.ts";
+import type { Checked } from "../check/checker.ts";
+import { SELECT_COST } from "../cost.ts";
+import { AND, type Call, CONDITIONAL, type Expr, INDEX, OPT_INDEX, OPT_SELECT, OR, type Select } from "../parse/ast.ts";
+import { CelError, isError, NO_SUCH_OVERLOAD, Optional, type Result, TypeValue } from "../values.ts";
+import { listStep, mapStep, structStep } from "./aggregates.ts";
+import { conditional, logical, optimized, optionalOr, strictCall } from "./calls.ts";
+import { spend } from "./frame.ts";
+import { loopStep } from "./loop.ts";
+import { qualify } from "./qualify.ts";
+import { constant, type Step } from "./step.ts";
 
 /** A checked expression as one closure, or why there cannot be one. */
 export function planProgram(checked: Checked): Step["run"] | CelError {

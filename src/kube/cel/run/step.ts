@@ -1,5 +1,5 @@
-import type { CelError, CelValue, Result } from "../values.js";
-import type { ComprehensionScope } from "./frame.js";
+import type { CelError, CelValue, Result } from "../values.ts";
+import type { ComprehensionScope } from "./frame.ts";
 
 /**
  * A node as a closure. `constant`: its value, if already known. `attribute`: a variable's path, from which further selections cost less.

@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import { LRUCache } from "lru-cache";
-import { listKey } from "../../../lib/base/index.js";
-import { EVENT_BURST, EVENT_CACHE_ENTRIES, EVENTS_ALIKE_MAX, EVENTS_ALIKE_MS, EVENTS_PER_SECOND } from "../limits.js";
-import { timeText } from "../times.js";
-import type { CoreEvent } from "./types.js";
+import { listKey } from "../../../lib/base/index.ts";
+import { EVENT_BURST, EVENT_CACHE_ENTRIES, EVENTS_ALIKE_MAX, EVENTS_ALIKE_MS, EVENTS_PER_SECOND } from "../limits.ts";
+import { timeText } from "../times.ts";
+import type { CoreEvent } from "./types.ts";
 
 /** The result for an event: create a new object, increase the count of an existing one, or drop it. */
 type Verdict =

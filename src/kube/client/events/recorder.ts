@@ -1,14 +1,14 @@
-import { listKey, type Random, trimEndOf } from "../../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import type { ApiObject } from "../../api/index.js";
-import { RESOURCES } from "../../api/index.js";
-import { isNotFound } from "../errors.js";
-import { EVENT_NOTE_BYTES_MAX, SERIES_LOOK_MS, SERIES_OVER_MS, SERIES_WRITE_MS } from "../limits.js";
-import type { RestClient } from "../rest.js";
-import { microTimeText, timeText } from "../times.js";
-import { EventCorrelator } from "./correlator.js";
-import { type CoreEvent, type GroupEvent, type ObjectReference, referenceTo } from "./types.js";
-import { EventWriter } from "./writer.js";
+import { listKey, type Random, trimEndOf } from "../../../lib/base/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import type { ApiObject } from "../../api/index.ts";
+import { RESOURCES } from "../../api/index.ts";
+import { isNotFound } from "../errors.ts";
+import { EVENT_NOTE_BYTES_MAX, SERIES_LOOK_MS, SERIES_OVER_MS, SERIES_WRITE_MS } from "../limits.ts";
+import type { RestClient } from "../rest.ts";
+import { microTimeText, timeText } from "../times.ts";
+import { EventCorrelator } from "./correlator.ts";
+import { type CoreEvent, type GroupEvent, type ObjectReference, referenceTo } from "./types.ts";
+import { EventWriter } from "./writer.ts";
 
 /** Records events about objects. Never waits and never fails: events are best effort. */
 export interface EventRecorder {

@@ -1,4 +1,4 @@
-import type { ApiObject } from "../../api/index.js";
+import type { ApiObject } from "../../api/index.ts";
 
 /** What an event is about. */
 export interface ObjectReference {

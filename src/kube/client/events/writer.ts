@@ -1,7 +1,7 @@
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { StatusError } from "../../meta/index.js";
-import { isAlreadyExists, isNamespaceTerminating } from "../errors.js";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { StatusError } from "../../meta/index.ts";
+import { isAlreadyExists, isNamespaceTerminating } from "../errors.ts";
 import {
   EVENT_CALM_MS,
   EVENT_HELD_LOOK_MS,
@@ -10,7 +10,7 @@ import {
   EVENT_STOP_MS,
   EVENT_WRITES_MAX,
   EVENTS_FEW,
-} from "../limits.js";
+} from "../limits.ts";
 
 const TRIES_MAX = 12;
 const TRY_AGAIN_MS = 10_000;

@@ -1,6 +1,6 @@
 // Exports are listed by name, so that additions for Trimast's own controllers do not become public API by accident.
 
-export { pause } from "../../../lib/host/index.js";
+export { pause } from "../../../lib/host/index.ts";
 export {
   type ApiObject,
   ApiServers,
@@ -106,4 +106,4 @@ export {
   WorkQueue,
   type WorkQueueOptions,
   type WriteOptions,
-} from "../index.js";
+} from "../index.ts";

@@ -1,2 +1,2 @@
-export { driverOf, limitedDriverOf, limitedInPod, limitedVolume, MIGRATED_PLUGINS, reachableFrom } from "./places.js";
-export { volumeInPod, volumeOfDriver } from "./translate.js";
+export { driverOf, limitedDriverOf, limitedInPod, limitedVolume, MIGRATED_PLUGINS, reachableFrom } from "./places.ts";
+export { volumeInPod, volumeOfDriver } from "./translate.ts";

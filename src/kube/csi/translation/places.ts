@@ -1,5 +1,5 @@
-import type { CSIPersistentVolumeSource, NodeSelectorTerm, PersistentVolume, PersistentVolumeSpec, Volume } from "../../api/index.js";
-import { type CloudField, FIELDS, MANY_ZONES, TRANSLATIONS, volumeInPod, volumeOfDriver } from "./translate.js";
+import type { CSIPersistentVolumeSource, NodeSelectorTerm, PersistentVolume, PersistentVolumeSpec, Volume } from "../../api/index.ts";
+import { type CloudField, FIELDS, MANY_ZONES, TRANSLATIONS, volumeInPod, volumeOfDriver } from "./translate.ts";
 
 const ROWS = FIELDS.map((field) => TRANSLATIONS[field]);
 const BY_PLUGIN = new Map(ROWS.map((row) => [row.plugin, row]));

@@ -1,4 +1,4 @@
-import type { CSIPersistentVolumeSource, PersistentVolume, PersistentVolumeSpec, Volume } from "../../api/index.js";
+import type { CSIPersistentVolumeSource, PersistentVolume, PersistentVolumeSpec, Volume } from "../../api/index.ts";
 
 type Source = Omit<CSIPersistentVolumeSource, "driver">;
 type Modes = NonNullable<PersistentVolumeSpec["accessModes"]>;

@@ -1,5 +1,5 @@
-import { copyJson, isObject, type Json, setKey } from "../../meta/index.js";
-import { additionalNode, type Structural } from "./structural.js";
+import { copyJson, isObject, type Json, setKey } from "../../meta/index.ts";
+import { additionalNode, type Structural } from "./structural.ts";
 
 const isFilled = (value: Json | undefined, schema: Structural): boolean => value === null && !schema.nullable;
 

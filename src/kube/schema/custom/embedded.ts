@@ -1,8 +1,8 @@
-import { invalid, isObject, type Json, type JsonObject, textOf } from "../../meta/index.js";
-import { findBuiltin } from "../build.js";
-import { DecodeError } from "../errors.js";
-import { Decoding, normalize } from "../normalize.js";
-import { additionalNode, type Structural } from "./structural.js";
+import { invalid, isObject, type Json, type JsonObject, textOf } from "../../meta/index.ts";
+import { findBuiltin } from "../build.ts";
+import { DecodeError } from "../errors.ts";
+import { Decoding, normalize } from "../normalize.ts";
+import { additionalNode, type Structural } from "./structural.ts";
 
 const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 

@@ -1,11 +1,11 @@
-import type { GroupVersionKind, Json, JsonObject, KubeObject } from "../../meta/index.js";
-import { DecodeError } from "../errors.js";
-import type { KindSchema, ObjectSchema } from "../types.js";
-import { applySchemaDefaults } from "./defaults.js";
-import { coerceEmbedded } from "./embedded.js";
-import { prune, pruneNulls } from "./prune.js";
-import { NOTHING, type Structural } from "./structural.js";
-import { objectOf } from "./typed.js";
+import type { GroupVersionKind, Json, JsonObject, KubeObject } from "../../meta/index.ts";
+import { DecodeError } from "../errors.ts";
+import type { KindSchema, ObjectSchema } from "../types.ts";
+import { applySchemaDefaults } from "./defaults.ts";
+import { coerceEmbedded } from "./embedded.ts";
+import { prune, pruneNulls } from "./prune.ts";
+import { NOTHING, type Structural } from "./structural.ts";
+import { objectOf } from "./typed.ts";
 
 /** One version of a kind's definition. Its parts are read at their first use, because most kinds are never used. */
 interface CustomSource {

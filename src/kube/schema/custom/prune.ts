@@ -1,5 +1,5 @@
-import { isObject, type Json } from "../../meta/index.js";
-import { additionalNode, NOTHING, type Structural } from "./structural.js";
+import { isObject, type Json } from "../../meta/index.ts";
+import { additionalNode, NOTHING, type Structural } from "./structural.ts";
 
 /** Keys that the system keeps at the root of every resource, embedded ones too. */
 const HEADER_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../meta/index.js";
+import { isObject, type Json, type JsonObject } from "../../meta/index.ts";
 
 /** A rule of x-kubernetes-validations. */
 export interface SchemaRule {

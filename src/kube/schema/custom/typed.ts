@@ -1,6 +1,6 @@
-import { lookupTable } from "../../../lib/base/index.js";
-import type { AnySchema, FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarSchema, ScalarType, Schema } from "../types.js";
-import { additionalNode, type Structural } from "./structural.js";
+import { lookupTable } from "../../../lib/base/index.ts";
+import type { AnySchema, FieldSchema, ListSchema, MapSchema, ObjectSchema, ScalarSchema, ScalarType, Schema } from "../types.ts";
+import { additionalNode, type Structural } from "./structural.ts";
 
 const ANY: AnySchema = { kind: "any" };
 const scalar = (type: ScalarType): ScalarSchema => ({ kind: "scalar", type });

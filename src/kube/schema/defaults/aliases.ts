@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from "../../meta/index.js";
-import { child, inside, isZeroOrAbsent, objects, type Row, type Rows } from "./rows.js";
+import type { Json, JsonObject } from "../../meta/index.ts";
+import { child, inside, isZeroOrAbsent, objects, type Row, type Rows } from "./rows.ts";
 
 /**
  * Pairs of fields that are a single field in Kubernetes' internal version. Every object is converted to that version, so the two always

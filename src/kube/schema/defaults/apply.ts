@@ -1,12 +1,12 @@
-import type { JsonObject, KubeObject } from "../../meta/index.js";
-import { CustomKind } from "../custom/kind.js";
-import type { KindSchema } from "../types.js";
-import { ALIASES } from "./aliases.js";
-import { CORE } from "./core.js";
-import { RowEngine } from "./engine.js";
-import { OTHERS } from "./others.js";
-import { PODS } from "./pods.js";
-import { WORKLOADS } from "./workloads.js";
+import type { JsonObject, KubeObject } from "../../meta/index.ts";
+import { CustomKind } from "../custom/kind.ts";
+import type { KindSchema } from "../types.ts";
+import { ALIASES } from "./aliases.ts";
+import { CORE } from "./core.ts";
+import { RowEngine } from "./engine.ts";
+import { OTHERS } from "./others.ts";
+import { PODS } from "./pods.ts";
+import { WORKLOADS } from "./workloads.ts";
 
 const DEFAULTS = new RowEngine([PODS, CORE, WORKLOADS, ...OTHERS], { amounts: true });
 const MIRRORS = new RowEngine([ALIASES], { amounts: false });

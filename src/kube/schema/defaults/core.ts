@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from "../../meta/index.js";
+import { isObject, type JsonObject } from "../../meta/index.ts";
 import {
   both,
   child,
@@ -12,7 +12,7 @@ import {
   type Row,
   type Rows,
   values,
-} from "./rows.js";
+} from "./rows.ts";
 
 function sessionAffinity(spec: JsonObject): void {
   if (spec["sessionAffinity"] !== "ClientIP") {

@@ -1,7 +1,7 @@
-import { formatQuantity, isObject, type Json, type JsonObject, parseQuantity, roundQuantityUp } from "../../meta/index.js";
-import { type BuiltinField, BuiltinSchema } from "../build.js";
-import type { KindSchema, Schema } from "../types.js";
-import type { Row, Rows } from "./rows.js";
+import { formatQuantity, isObject, type Json, type JsonObject, parseQuantity, roundQuantityUp } from "../../meta/index.ts";
+import { type BuiltinField, BuiltinSchema } from "../build.ts";
+import type { KindSchema, Schema } from "../types.ts";
+import type { Row, Rows } from "./rows.ts";
 
 /** The work to do on values of a schema; undefined for most, so that types without rules are never visited. */
 type Plan = ObjectPlan | { readonly kind: "each"; readonly plan: Plan } | { readonly kind: "amounts" };

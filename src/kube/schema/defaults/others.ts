@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from "../../meta/index.js";
+import { isObject, type JsonObject } from "../../meta/index.ts";
 import {
   both,
   child,
@@ -13,7 +13,7 @@ import {
   type Row,
   type Rows,
   values,
-} from "./rows.js";
+} from "./rows.ts";
 
 const RBAC_GROUP = "rbac.authorization.k8s.io";
 const rbac = (version: string): Rows => ({

@@ -1,5 +1,5 @@
-import { canonicalQuantity, containerAmounts, formatQuantity, isObject, type JsonObject } from "../../meta/index.js";
-import { child, childOrNew, isEmptyMap } from "./rows.js";
+import { canonicalQuantity, containerAmounts, formatQuantity, isObject, type JsonObject } from "../../meta/index.ts";
+import { child, childOrNew, isEmptyMap } from "./rows.ts";
 
 const isHugePage = (name: string): boolean => name.startsWith("hugepages-");
 const isOvercommittable = (name: string): boolean => name === "cpu" || name === "memory";

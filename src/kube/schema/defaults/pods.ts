@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../meta/index.js";
-import { pullPolicyOf } from "./image.js";
-import { fillPodLevelResources } from "./pod-resources.js";
-import { child, childOrNew, empty, isAbsent, isZeroOrAbsent, objects, pointers, type Row, type Rows, values } from "./rows.js";
+import type { JsonObject } from "../../meta/index.ts";
+import { pullPolicyOf } from "./image.ts";
+import { fillPodLevelResources } from "./pod-resources.ts";
+import { child, childOrNew, empty, isAbsent, isZeroOrAbsent, objects, pointers, type Row, type Rows, values } from "./rows.ts";
 
 const text = (o: JsonObject, field: string): string => {
   const value = o[field];

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../meta/index.js";
+import { isObject, type Json, type JsonObject } from "../../meta/index.ts";
 
 /**
  * A defaulting rule: fills in one object of its type, in place. It runs before the rules for nested objects. `now`: RFC 3339, or undefined

@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../meta/index.js";
-import { labelsFromTemplate } from "./core.js";
-import { both, child, childOrNew, inside, isAbsent, isEmptyList, isZeroOrAbsent, pointers, type Row, type Rows, values } from "./rows.js";
+import type { JsonObject } from "../../meta/index.ts";
+import { labelsFromTemplate } from "./core.ts";
+import { both, child, childOrNew, inside, isAbsent, isEmptyList, isZeroOrAbsent, pointers, type Row, type Rows, values } from "./rows.ts";
 
 const rollingUpdate =
   (strategy: string, defaults: Readonly<Record<string, string | number>>): Row =>

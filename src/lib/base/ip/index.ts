@@ -10,4 +10,4 @@ export {
   parseCidr,
   parseIp,
   unmappedBytes,
-} from "./ip.js";
+} from "./ip.ts";

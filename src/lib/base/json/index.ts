@@ -1,3 +1,3 @@
-export { encodeJson, indentJson } from "./encode.js";
-export { bigintIfAltered, parseJson } from "./parse.js";
-export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./reader.js";
+export { encodeJson, indentJson } from "./encode.ts";
+export { bigintIfAltered, parseJson } from "./parse.ts";
+export { type JsonEntry, JsonFaultError, JsonReader, type JsonShapes } from "./reader.ts";

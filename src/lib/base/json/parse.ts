@@ -1,4 +1,4 @@
-import { JsonReader } from "./reader.js";
+import { JsonReader } from "./reader.ts";
 
 /** A double holds every integer with fewer digits. */
 const LONG_DIGITS = 16;

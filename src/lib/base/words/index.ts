@@ -1,3 +1,3 @@
-export { formatAge, formatExactDuration } from "./durations.js";
-export { pluralize } from "./pluralize.js";
-export { scriptQuote, shellQuote } from "./shell-quote.js";
+export { formatAge, formatExactDuration } from "./durations.ts";
+export { pluralize } from "./pluralize.ts";
+export { scriptQuote, shellQuote } from "./shell-quote.ts";

@@ -1,6 +1,6 @@
 import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "yaml";
-import { nearest } from "../index.js";
-import { describeLookalike } from "./lookalikes.js";
+import { nearest } from "../index.ts";
+import { describeLookalike } from "./lookalikes.ts";
 
 // Helpers that validate the structure of a parsed YAML configuration file. Their errors include the line and column.
 

@@ -1,6 +1,6 @@
-export { listAliasedPaths } from "./anchors.js";
-export { listOverridden } from "./duplicates.js";
-export { errorAt, expectKeys, expectMapping, type YamlFile } from "./fields.js";
+export { listAliasedPaths } from "./anchors.ts";
+export { listOverridden } from "./duplicates.ts";
+export { errorAt, expectKeys, expectMapping, type YamlFile } from "./fields.ts";
 export {
   readYaml,
   readYamlDocuments,
@@ -9,4 +9,4 @@ export {
   YAML_TOKENS_MAX,
   type YamlReadError,
   type YamlReadResult,
-} from "./read.js";
+} from "./read.ts";

@@ -10,11 +10,11 @@ import {
   type SchemaOptions,
   type YAMLError,
 } from "yaml";
-import { runAll, type Steps } from "../index.js";
-import { splitAsGo } from "./go-lexemes.js";
-import { createGoLexer, isAcceptedByGo } from "./go-syntax.js";
-import { describeLookalike } from "./lookalikes.js";
-import { findGoMisread, findMisread } from "./misreads.js";
+import { runAll, type Steps } from "../index.ts";
+import { splitAsGo } from "./go-lexemes.ts";
+import { createGoLexer, isAcceptedByGo } from "./go-syntax.ts";
+import { describeLookalike } from "./lookalikes.ts";
+import { findGoMisread, findMisread } from "./misreads.ts";
 
 // Wraps the `yaml` library so that untrusted input cannot overflow the stack or block the event loop for long. Errors
 // are returned, not thrown.

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, normalize, relative } from "node:path";
-import { CGROUP_ROOT, delegatedGroup } from "./delegated.js";
+import { CGROUP_ROOT, delegatedGroup } from "./delegated.ts";
 
 export interface CgroupUsage {
   readonly cpuNanos: number;

@@ -7,6 +7,6 @@ export {
   type GroupLimits,
   type GroupPressure,
   type Pressure,
-} from "./cgroups.js";
-export { DELEGATED_GROUP, delegatedControllers, delegatedGroup, divideGroupOf, type GroupStarter, groupStarter } from "./delegated.js";
-export { type GroupMaker, Slices, type SlicesOptions } from "./slices.js";
+} from "./cgroups.ts";
+export { DELEGATED_GROUP, delegatedControllers, delegatedGroup, divideGroupOf, type GroupStarter, groupStarter } from "./delegated.ts";
+export { type GroupMaker, Slices, type SlicesOptions } from "./slices.ts";

@@ -1,6 +1,6 @@
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Cgroups, type GroupLimits, weightOf } from "./cgroups.js";
+import { type Cgroups, type GroupLimits, weightOf } from "./cgroups.ts";
 
 /** What makes groups in others, and gives them their names. */
 export type GroupMaker = Pick<Cgroups, "pathIn" | "limit" | "limits" | "below" | "remove">;

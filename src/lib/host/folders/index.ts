@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-export { errnoName } from "./errno-name.js";
-export { isSpecialFile } from "./special-file.js";
-export { useNodeUmask } from "./umask.js";
-export { requireExecution, requireFileOwners, UnfitDisk } from "./unfit.js";
-export { classifyWriteFailure, existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure, withFailedPath } from "./write-failure.js";
+export { errnoName } from "./errno-name.ts";
+export { isSpecialFile } from "./special-file.ts";
+export { useNodeUmask } from "./umask.ts";
+export { requireExecution, requireFileOwners, UnfitDisk } from "./unfit.ts";
+export { classifyWriteFailure, existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure, withFailedPath } from "./write-failure.ts";
 
 /** Written before anything else: what lies beside it may be tidied and removed. */
 export const FOLDER_MARK = ".trimast.json";
@@ -36,4 +36,4 @@ export function takeFolder(folder: string, { owner, prepared = [], isFormer }: F
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   writeFileSync(join(folder, FOLDER_MARK), `${JSON.stringify({ formatVersion: 1 })}\n`, { mode: 0o600 });
 }
-export { resolveIfOutsideCwd } from "./outside-cwd.js";
+export { resolveIfOutsideCwd } from "./outside-cwd.ts";

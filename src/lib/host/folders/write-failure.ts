@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { errnoName } from "./errno-name.js";
+import { errnoName } from "./errno-name.ts";
 
 /** Why files cannot be written, where the machine's owner can mend it. */
 export type WriteFailure = "noRoom" | "notWritable" | "unfit";

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import { basename, parse } from "node:path";
-import { type Child, signalChild, startChild } from "../programs/index.js";
-import { HELPER_PROGRAM, type Outcome, type Query, type Reply } from "./helper-program.js";
-import { HELPER_IDLE_MS, HELPER_LOOKUPS_MAX, HELPER_PING_MS, HELPER_PINGS_MAX } from "./limits.js";
+import { type Child, signalChild, startChild } from "../programs/index.ts";
+import { HELPER_PROGRAM, type Outcome, type Query, type Reply } from "./helper-program.ts";
+import { HELPER_IDLE_MS, HELPER_LOOKUPS_MAX, HELPER_PING_MS, HELPER_PINGS_MAX } from "./limits.ts";
 
 /** Under Bun, Deno or Electron, and in a single executable application, the executable is not Node.js and could start the application again. */
 export const canStartHelper = (): boolean =>

@@ -1,1 +1,1 @@
-export { lookup, lookupAll, replaceNodeLookup } from "./lookup.js";
+export { lookup, lookupAll, replaceNodeLookup } from "./lookup.ts";

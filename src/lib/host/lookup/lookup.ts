@@ -1,6 +1,6 @@
 import dns, { type LookupAddress, type LookupOptions } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
-import { nodeLookup, Resolver } from "./resolver.js";
+import { nodeLookup, Resolver } from "./resolver.ts";
 
 type Callback = Parameters<LookupFunction>[2];
 

@@ -1,7 +1,7 @@
 import dns, { type LookupAddress } from "node:dns";
-import { canStartHelper, Helper } from "./helper.js";
-import type { Outcome, Query } from "./helper-program.js";
-import { HELPER_RETRY_MS, HELPERS_MAX } from "./limits.js";
+import { canStartHelper, Helper } from "./helper.ts";
+import type { Outcome, Query } from "./helper-program.ts";
+import { HELPER_RETRY_MS, HELPERS_MAX } from "./limits.ts";
 
 /** This is Node's own function, taken before `replaceNodeLookup` can replace it. */
 export const nodeLookup = dns.lookup;

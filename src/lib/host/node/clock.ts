@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../index.js";
+import type { Clock, Timer } from "../index.ts";
 
 /** From this delay on, an extra millisecond does not matter. */
 const LONG_MS = 20;

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
-import type { Bytes } from "../../base/index.js";
-import type { DiskFile } from "../index.js";
-import { call } from "./errno.js";
+import type { Bytes } from "../../base/index.ts";
+import type { DiskFile } from "../index.ts";
+import { call } from "./errno.ts";
 
 /** O_DSYNC saves a trip through the thread pool (measured: 127 against 139 us). Only on Linux is it known to reach the physical disk. */
 const HAS_DSYNC = process.platform === "linux" && fs.constants.O_DSYNC !== undefined && fs.existsSync("/proc/self/fd");

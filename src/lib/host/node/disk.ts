@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
-import { type Bytes, check } from "../../base/index.js";
-import type { Disk, DiskFile, DiskLock, DiskLockHeld } from "../index.js";
-import { NodeDiskFile } from "./disk-file.js";
-import { call, callIfPresent } from "./errno.js";
-import { lockDirectory } from "./lock.js";
+import { type Bytes, check } from "../../base/index.ts";
+import type { Disk, DiskFile, DiskLock, DiskLockHeld } from "../index.ts";
+import { NodeDiskFile } from "./disk-file.ts";
+import { call, callIfPresent } from "./errno.ts";
+import { lockDirectory } from "./lock.ts";
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL } = fs.constants;
 const FLAGS = { read: O_RDONLY, write: O_RDWR, create: O_RDWR | O_CREAT | O_EXCL } as const;

@@ -1,5 +1,5 @@
-import { errnoName } from "../folders/index.js";
-import { DiskError } from "../index.js";
+import { errnoName } from "../folders/index.ts";
+import { DiskError } from "../index.ts";
 
 type Failure = NodeJS.ErrnoException | null | undefined;
 

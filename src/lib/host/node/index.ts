@@ -1,18 +1,18 @@
-export { createNodeClock } from "./clock.js";
-export { createNodeDisk } from "./disk.js";
-export { isFakeTimer, requireRealTimers } from "./fake-timers.js";
-export { type EtcdCaller, PEER_PROTOCOL_ADVICE } from "./foreign-peer.js";
-export { joinSockets, resetSocket } from "./join-sockets.js";
-export { isDirectoryLocked } from "./lock.js";
-export { createNodeLog, type NodeLogOptions, withSourceStacks } from "./log.js";
-export { openAtEachAddress } from "./name-addresses.js";
-export type { NetLimits, PeerPortCalls } from "./net.js";
-export { grpcNet } from "./net-lazily.js";
-export { testOwnConnection } from "./own-connection.js";
-export { createNodeRandom } from "./random.js";
-export { compareAddresses } from "./same-address.js";
-export { type AdmitSocket, type AllowedUsers, createLocalUserFilter, readAllowedUsers } from "./socket-owner.js";
-export { canAddIpv6, IPV4_WILDCARD } from "./wildcard.js";
+export { createNodeClock } from "./clock.ts";
+export { createNodeDisk } from "./disk.ts";
+export { isFakeTimer, requireRealTimers } from "./fake-timers.ts";
+export { type EtcdCaller, PEER_PROTOCOL_ADVICE } from "./foreign-peer.ts";
+export { joinSockets, resetSocket } from "./join-sockets.ts";
+export { isDirectoryLocked } from "./lock.ts";
+export { createNodeLog, type NodeLogOptions, withSourceStacks } from "./log.ts";
+export { openAtEachAddress } from "./name-addresses.ts";
+export type { NetLimits, PeerPortCalls } from "./net.ts";
+export { grpcNet } from "./net-lazily.ts";
+export { testOwnConnection } from "./own-connection.ts";
+export { createNodeRandom } from "./random.ts";
+export { compareAddresses } from "./same-address.ts";
+export { type AdmitSocket, type AllowedUsers, createLocalUserFilter, readAllowedUsers } from "./socket-owner.ts";
+export { canAddIpv6, IPV4_WILDCARD } from "./wildcard.ts";
 export {
   callPeerPort,
   type PeerQuestion,
@@ -20,4 +20,4 @@ export {
   probeEtcdVersion,
   type WireNetOptions,
   wireNet,
-} from "./wire-net.js";
+} from "./wire-net.ts";

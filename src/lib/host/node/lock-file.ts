@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { classifyWriteFailure } from "../folders/index.js";
-import { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock } from "../process/index.js";
-import { call } from "./errno.js";
+import { classifyWriteFailure } from "../folders/index.ts";
+import { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock } from "../process/index.ts";
+import { call } from "./errno.ts";
 
 const FILE_MODE = 0o600;
 

@@ -2,11 +2,11 @@ import * as fs from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { omitUndefined } from "../../base/index.js";
-import type { DiskLock, DiskLockHeld } from "../index.js";
-import { FLOCK_RETRY_MS, formatRef, getProcessRef, isFlocked, type ProcessRef, parseRef, stateOf } from "../process/index.js";
-import { call, callIfPresent, diskError } from "./errno.js";
-import { lockFile } from "./lock-file.js";
+import { omitUndefined } from "../../base/index.ts";
+import type { DiskLock, DiskLockHeld } from "../index.ts";
+import { FLOCK_RETRY_MS, formatRef, getProcessRef, isFlocked, type ProcessRef, parseRef, stateOf } from "../process/index.ts";
+import { call, callIfPresent, diskError } from "./errno.ts";
+import { lockFile } from "./lock-file.ts";
 
 /** This file names the owner, for messages. On Linux it also carries the lock. */
 const OWNER_FILE = "LOCK";

@@ -1,6 +1,6 @@
-import { escapeControls } from "../../base/index.js";
-import type { Log, LogFields, LogLevel } from "../index.js";
-import { applySourceMaps, writeLogLine } from "../start/index.js";
+import { escapeControls } from "../../base/index.ts";
+import type { Log, LogFields, LogLevel } from "../index.ts";
+import { applySourceMaps, writeLogLine } from "../start/index.ts";
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { debug: 10, info: 20, warn: 30, error: 40 };
 

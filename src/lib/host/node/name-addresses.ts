@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
-import type { Endpoint } from "../index.js";
-import { lookupAll } from "../lookup/index.js";
+import type { Endpoint } from "../index.ts";
+import { lookupAll } from "../lookup/index.ts";
 
 /** Errors of an address that this machine has in a file of names and not on a device: ::1 without IPv6. */
 const ABSENT: ReadonlySet<string | undefined> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);

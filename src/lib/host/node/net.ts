@@ -1,9 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
-import type { Bytes } from "../../base/index.js";
-import { endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
-import { ADMISSION_MS_MAX } from "./limits.js";
-import { openPeerPort } from "./peer-port.js";
-import { type AdmitSocket, isLoopback } from "./socket-owner.js";
+import type { Bytes } from "../../base/index.ts";
+import { endpointOf, type Link, type LinkHandlers, type Net } from "../index.ts";
+import { ADMISSION_MS_MAX } from "./limits.ts";
+import { openPeerPort } from "./peer-port.ts";
+import { type AdmitSocket, isLoopback } from "./socket-owner.ts";
 
 export interface NetLimits {
   readonly linkQueueBytesMax: number;

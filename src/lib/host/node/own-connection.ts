@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import type { AdmitSocket } from "./socket-owner.js";
+import type { AdmitSocket } from "./socket-owner.ts";
 
 const HOST = "127.0.0.1";
 

@@ -1,9 +1,9 @@
 import { createServer, type Socket } from "node:net";
-import { addressOf, type Endpoint } from "../index.js";
-import { PEER_CONNECTIONS_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
-import { openAtEachAddress } from "./name-addresses.js";
-import type { AdmitSocket } from "./socket-owner.js";
-import { admitByProof } from "./user-proof.js";
+import { addressOf, type Endpoint } from "../index.ts";
+import { PEER_CONNECTIONS_MAX, TCP_KEEP_ALIVE_MS } from "./limits.ts";
+import { openAtEachAddress } from "./name-addresses.ts";
+import type { AdmitSocket } from "./socket-owner.ts";
+import { admitByProof } from "./user-proof.ts";
 
 interface PeerPortOptions {
   /**

@@ -1,5 +1,5 @@
-import { endpointOf } from "../index.js";
-import { lookupAll } from "../lookup/index.js";
+import { endpointOf } from "../index.ts";
+import { lookupAll } from "../lookup/index.ts";
 
 /** Compares the ports of two URLs and the addresses of their hosts, but not their schemes. "unknown" means that a name does not resolve. */
 export async function compareAddresses(firstUrl: string, secondUrl: string): Promise<"same" | "different" | "unknown"> {

@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Log } from "../index.js";
-import { socketsOfContainers } from "./containers.js";
-import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE, OWNER_WARNING_MS } from "./limits.js";
-import { type ListClientUsers, listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "./socket-programs.js";
-import { type AddressPairs, findClients, type ReadTable, readSocketTable, toAddressPairs } from "./socket-table.js";
+import type { Log } from "../index.ts";
+import { socketsOfContainers } from "./containers.ts";
+import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE, OWNER_WARNING_MS } from "./limits.ts";
+import { type ListClientUsers, listWithLsof, listWithNetstat, OWN_WINDOWS_USER, toConnection } from "./socket-programs.ts";
+import { type AddressPairs, findClients, type ReadTable, readSocketTable, toAddressPairs } from "./socket-table.ts";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
 export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { userInfo } from "node:os";
-import { OWNER_OUTPUT_BYTES_MAX, OWNER_PROGRAM_MS_MAX } from "./limits.js";
+import { OWNER_OUTPUT_BYTES_MAX, OWNER_PROGRAM_MS_MAX } from "./limits.ts";
 
 /** Windows has no UIDs, so this number stands for the user of this process there. */
 export const OWN_WINDOWS_USER = -1;

@@ -5,8 +5,8 @@ import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
 import { promisify } from "node:util";
-import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.js";
-import { TABLE_READ_BYTES, TABLE_SLICE_BYTES } from "./limits.js";
+import { type Ip, parseIp, unmappedBytes } from "../../base/ip/index.ts";
+import { TABLE_READ_BYTES, TABLE_SLICE_BYTES } from "./limits.ts";
 
 const IPV6_TABLE = "/proc/net/tcp6";
 const TABLES = ["/proc/net/tcp", IPV6_TABLE] as const;

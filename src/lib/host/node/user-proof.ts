@@ -1,9 +1,9 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { existsSync, readlinkSync } from "node:fs";
 import { connect, type NetConnectOpts, type Socket } from "node:net";
-import { PROOF_WAIT_MS } from "./limits.js";
-import { type AdmitSocket, isLoopback } from "./socket-owner.js";
-import { readOrCreateUserKey } from "./user-key.js";
+import { PROOF_WAIT_MS } from "./limits.ts";
+import { type AdmitSocket, isLoopback } from "./socket-owner.ts";
+import { readOrCreateUserKey } from "./user-key.ts";
 
 /*
  * A store port without TLS admits local clients by their OS user. Looking up the owner of a client's socket is slow, so a store member

@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import type { Log } from "../index.js";
+import type { Log } from "../index.ts";
 
 /** In Go this address includes IPv6, but in Node.js only `::` does. */
 export const IPV4_WILDCARD = "0.0.0.0";

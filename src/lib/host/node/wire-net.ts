@@ -1,16 +1,16 @@
 import { connect, Socket } from "node:net";
-import type { Bytes } from "../../base/index.js";
-import { type CallHandler, type GrpcCall, GrpcClientSession, GrpcServerSession } from "../../wire/grpc/index.js";
-import { UNHEARD } from "../../wire/http/index.js";
-import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
-import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
-import { lookup } from "../lookup/index.js";
-import { type EtcdCaller, etcdVersionAt, explainDialError, explainHttp1Response, refuseHttp1 } from "./foreign-peer.js";
-import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.js";
-import type { NetLimits, PeerPortCalls } from "./net.js";
-import { openPeerPort } from "./peer-port.js";
-import { type AdmitSocket, isLoopback } from "./socket-owner.js";
-import { connectWithProof, receiveFromAdmittedListener, respondWithProof } from "./user-proof.js";
+import type { Bytes } from "../../base/index.ts";
+import { type CallHandler, type GrpcCall, GrpcClientSession, GrpcServerSession } from "../../wire/grpc/index.ts";
+import { UNHEARD } from "../../wire/http/index.ts";
+import { type Http2Connection, writeOutput } from "../../wire/http2/index.ts";
+import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.ts";
+import { lookup } from "../lookup/index.ts";
+import { type EtcdCaller, etcdVersionAt, explainDialError, explainHttp1Response, refuseHttp1 } from "./foreign-peer.ts";
+import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.ts";
+import type { NetLimits, PeerPortCalls } from "./net.ts";
+import { openPeerPort } from "./peer-port.ts";
+import { type AdmitSocket, isLoopback } from "./socket-owner.ts";
+import { connectWithProof, receiveFromAdmittedListener, respondWithProof } from "./user-proof.ts";
 
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";
 const UNKNOWN = 2;

@@ -1,6 +1,6 @@
-export { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock, flockDirectory, isFlocked } from "./flock.js";
-export { usableMemoryBytes } from "./memory.js";
-export { activeResources, processFamilies } from "./process.js";
+export { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock, flockDirectory, isFlocked } from "./flock.ts";
+export { usableMemoryBytes } from "./memory.ts";
+export { activeResources, processFamilies } from "./process.ts";
 export {
   descendantsOf,
   formatRef,
@@ -20,5 +20,5 @@ export {
   startedWith,
   stateOf,
   withPrefetchedStates,
-} from "./process-ref.js";
-export { listWindowsProcesses, selectWindowsTree } from "./windows-tree.js";
+} from "./process-ref.ts";
+export { listWindowsProcesses, selectWindowsTree } from "./windows-tree.ts";

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { counter, type Family, gauge } from "../../base/index.js";
+import { counter, type Family, gauge } from "../../base/index.ts";
 
 const NOBODY = {} as const;
 /** Metrics of this process as a whole. Values that the machine does not provide are left out. */

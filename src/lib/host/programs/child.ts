@@ -2,11 +2,11 @@ import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process"
 import { existsSync, statSync } from "node:fs";
 import { resolve as resolvePath } from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { buildBatchCommand, findBatchFile } from "./batch-files.js";
-import { withSearchPath } from "./find-program.js";
-import { notFound } from "./packages.js";
-import { ProgramError } from "./program-error.js";
-import { findCwdReplacement } from "./working-directory.js";
+import { buildBatchCommand, findBatchFile } from "./batch-files.ts";
+import { withSearchPath } from "./find-program.ts";
+import { notFound } from "./packages.ts";
+import { ProgramError } from "./program-error.ts";
+import { findCwdReplacement } from "./working-directory.ts";
 
 /**
  * A program that runs beside this one. It has no `kill`: for a program that could not start, Node sends the signal to process 0, which is the whole

@@ -1,6 +1,6 @@
-import type { Bytes } from "../../base/index.js";
-import { startProgram } from "./child.js";
-import { ProgramError, type ProgramResult } from "./program-error.js";
+import type { Bytes } from "../../base/index.ts";
+import { startProgram } from "./child.ts";
+import { ProgramError, type ProgramResult } from "./program-error.ts";
 
 export interface ProgramOptions {
   /** Standard input; none by default. */

@@ -1,1 +1,1 @@
-export { buildNoProxyVariables, configuredProxy, type Environment, type Protocol, proxyAdvice, proxyFor } from "./variables.js";
+export { buildNoProxyVariables, configuredProxy, type Environment, type Protocol, proxyAdvice, proxyFor } from "./variables.ts";

@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { contains, formatIp, type Ip, parseCidr, parseIp, unmappedBytes } from "../../base/ip/index.js";
+import { contains, formatIp, type Ip, parseCidr, parseIp, unmappedBytes } from "../../base/ip/index.ts";
 
 // Interprets the environment variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY, mostly as Go's net/http does.
 

@@ -1,7 +1,7 @@
-import { type Bytes, copyBytes, equalBytes, type Random } from "../../base/index.js";
-import { type Disk, DiskError, type DiskFile, type DiskLock, type DiskLockHeld } from "../index.js";
-import { SimFiles } from "./files.js";
-import { SimInode } from "./inode.js";
+import { type Bytes, copyBytes, equalBytes, type Random } from "../../base/index.ts";
+import { type Disk, DiskError, type DiskFile, type DiskLock, type DiskLockHeld } from "../index.ts";
+import { SimFiles } from "./files.ts";
+import { SimInode } from "./inode.ts";
 
 export type SimOperation = "read" | "write" | "sync" | "directory";
 

@@ -1,6 +1,6 @@
-import type { Random } from "../../base/index.js";
-import { DiskError } from "../index.js";
-import { SimInode } from "./inode.js";
+import type { Random } from "../../base/index.ts";
+import { DiskError } from "../index.ts";
+import { SimInode } from "./inode.ts";
 
 type Entry = SimInode | "directory";
 type Tree = Map<string, Entry>;

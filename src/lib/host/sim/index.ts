@@ -1,3 +1,3 @@
-export { SimDisk, type SimDiskOptions, type SimOperation } from "./disk.js";
-export { SimNet, type SimNetOptions } from "./net.js";
-export { Schedule, SimClock } from "./schedule.js";
+export { SimDisk, type SimDiskOptions, type SimOperation } from "./disk.ts";
+export { SimNet, type SimNetOptions } from "./net.ts";
+export { Schedule, SimClock } from "./schedule.ts";

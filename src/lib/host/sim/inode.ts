@@ -1,4 +1,4 @@
-import type { Bytes, Random } from "../../base/index.js";
+import type { Bytes, Random } from "../../base/index.ts";
 
 /** The unit that a disk writes atomically. */
 export const SECTOR_BYTES = 512;

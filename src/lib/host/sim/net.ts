@@ -1,6 +1,6 @@
-import type { Bytes, Random } from "../../base/index.js";
-import type { Link, LinkHandlers, Net } from "../index.js";
-import type { SimClock } from "./schedule.js";
+import type { Bytes, Random } from "../../base/index.ts";
+import type { Link, LinkHandlers, Net } from "../index.ts";
+import type { SimClock } from "./schedule.ts";
 
 /** The simulator's `Schedule` fits this. For a network without latency, so does anything that runs events in order. */
 interface Schedule {

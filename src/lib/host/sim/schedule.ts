@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../index.js";
+import type { Clock, Timer } from "../index.ts";
 
 interface Event {
   readonly atMs: number;

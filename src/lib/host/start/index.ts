@@ -1,5 +1,5 @@
-export { getOwnArchive } from "./archive.js";
-export { handlePendingSignals } from "./init-signals.js";
-export { dieOfStopSignal, ignoreHangupWithoutTerminal, ignoreSignalsAsGoDoes, ignoresHangup } from "./script-signals.js";
-export { applySourceMaps } from "./source-maps.js";
-export { keepPipeModes, writeLogLine } from "./standard-streams.js";
+export { getOwnArchive } from "./archive.ts";
+export { handlePendingSignals } from "./init-signals.ts";
+export { dieOfStopSignal, ignoreHangupWithoutTerminal, ignoreSignalsAsGoDoes, ignoresHangup } from "./script-signals.ts";
+export { applySourceMaps } from "./source-maps.ts";
+export { keepPipeModes, writeLogLine } from "./standard-streams.ts";

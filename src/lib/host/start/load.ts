@@ -2,13 +2,13 @@ import { createRequire, isBuiltin } from "node:module";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
-import { Archive, setOwnArchive } from "./archive.js";
-import { type CodeCache, openCodeCache } from "./code-cache.js";
-import { exitOnSignalsAsInit } from "./init-signals.js";
-import { applySourceMaps } from "./source-maps.js";
+import { Archive, setOwnArchive } from "./archive.ts";
+import { type CodeCache, openCodeCache } from "./code-cache.ts";
+import { exitOnSignalsAsInit } from "./init-signals.ts";
+import { applySourceMaps } from "./source-maps.ts";
 
 // The build writes the archive with these.
-export { archiveName, packArchive } from "./archive.js";
+export { archiveName, packArchive } from "./archive.ts";
 
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;

@@ -1,2 +1,2 @@
-export { readSecretFile } from "./read-secret.js";
-export { FileNotText, readText } from "./read-text.js";
+export { readSecretFile } from "./read-secret.ts";
+export { FileNotText, readText } from "./read-text.ts";

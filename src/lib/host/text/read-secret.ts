@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { NotText, textOf } from "../../base/index.js";
+import { NotText, textOf } from "../../base/index.ts";
 
 /**
  * Reads a password or a token from a file, or from standard input for 0. Only the final line ends are removed, because a password may

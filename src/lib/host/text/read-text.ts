@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { NotText, textOf } from "../../base/index.js";
+import { NotText, textOf } from "../../base/index.ts";
 
 /** Its message names the file and the line. `reason` has neither, for callers that name them in their own form. */
 export class FileNotText extends NotText {

@@ -1,1 +1,1 @@
-export { clientTrustOptions, machineTrust } from "./machine-trust.js";
+export { clientTrustOptions, machineTrust } from "./machine-trust.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import tls, { type SecureContext } from "node:tls";
-import { tlsTrustOptions } from "../../base/index.js";
+import { tlsTrustOptions } from "../../base/index.ts";
 
 /** Where systems keep the authorities that their administrators trust. Source: Go's crypto/x509/root_linux.go. */
 const BUNDLES = [

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../base/index.js";
-import { TAG } from "./der-write.js";
+import type { Bytes } from "../../base/index.ts";
+import { TAG } from "./der-write.ts";
 
 /** The message has the words of Go's asn1 package: answers of the API contain it. */
 export class DerError extends Error {

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../base/index.js";
+import type { Bytes } from "../../base/index.ts";
 
 /** Identifier bytes of DER (X.690), as many of them as certificates need. */
 export const TAG = {

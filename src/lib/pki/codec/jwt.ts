@@ -1,4 +1,4 @@
-import type { Bytes } from "../../base/index.js";
+import type { Bytes } from "../../base/index.ts";
 
 /** A JSON Web Token (RFC 7519), whose signature is not verified yet. */
 export interface ReadJwt {

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../base/index.js";
+import type { Bytes } from "../../base/index.ts";
 
 /** One "-----BEGIN type-----" block. */
 export interface PemBlock {

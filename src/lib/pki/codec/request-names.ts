@@ -1,9 +1,9 @@
-import { type Bytes, equalBytes, latin1, utf8Text } from "../../base/index.js";
-import { type DerElement, elementsIn, readElements } from "./der-read.js";
-import { oid, TAG, tagged } from "./der-write.js";
-import { OBJECT_IDS } from "./object-ids.js";
-import type { CertificateRequest } from "./request.js";
-import { namesOfExtendedUsage, namesOfKeyUsage } from "./usages.js";
+import { type Bytes, equalBytes, latin1, utf8Text } from "../../base/index.ts";
+import { type DerElement, elementsIn, readElements } from "./der-read.ts";
+import { oid, TAG, tagged } from "./der-write.ts";
+import { OBJECT_IDS } from "./object-ids.ts";
+import type { CertificateRequest } from "./request.ts";
+import { namesOfExtendedUsage, namesOfKeyUsage } from "./usages.ts";
 
 /** What a certificate request asks to have certified. */
 export interface RequestedNames {

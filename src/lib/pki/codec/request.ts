@@ -1,6 +1,6 @@
-import type { Bytes } from "../../base/index.js";
-import { BIT_STRING, type DerElement, DerError, INTEGER, OBJECT_ID, objectIdText, readDer, readFields, SEQUENCE } from "./der-read.js";
-import { pemBlocks } from "./pem.js";
+import type { Bytes } from "../../base/index.ts";
+import { BIT_STRING, type DerElement, DerError, INTEGER, OBJECT_ID, objectIdText, readDer, readFields, SEQUENCE } from "./der-read.ts";
+import { pemBlocks } from "./pem.ts";
 
 /** The parts of a certificate request (PKCS #10). */
 export interface CertificateRequest {

@@ -1,7 +1,7 @@
-import { type Bytes, latin1 } from "../../base/index.js";
-import { elementsIn, readElements } from "./der-read.js";
-import { TAG } from "./der-write.js";
-import { readPem } from "./pem.js";
+import { type Bytes, latin1 } from "../../base/index.ts";
+import { elementsIn, readElements } from "./der-read.ts";
+import { TAG } from "./der-write.ts";
+import { readPem } from "./pem.ts";
 
 /**
  * The serial numbers in a revocation list (DER or PEM), in upper-case hexadecimal without leading zeros; undefined if the file is no such

@@ -1,6 +1,6 @@
-import type { Bytes } from "../../base/index.js";
-import { type DerElement, elementsIn, objectIdText } from "./der-read.js";
-import { bits, oid, sequence } from "./der-write.js";
+import type { Bytes } from "../../base/index.ts";
+import { type DerElement, elementsIn, objectIdText } from "./der-read.ts";
+import { bits, oid, sequence } from "./der-write.ts";
 
 /** Kubernetes' names of the bits of KeyUsage, the first bit highest (RFC 5280 4.2.1.3). "signing" is another name of the first. */
 const KEY_USAGES: readonly (readonly [name: string, bit: number])[] = [

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import type { Answers, AnswersOptions, ServedCall } from "./types.js";
+import type { Answers, AnswersOptions, ServedCall } from "./types.ts";
 
 /** Answers the calls of the connections that it gets. */
 export function answerCalls(served: readonly ServedCall[], options: AnswersOptions): Answers {
@@ -7,7 +7,7 @@ export function answerCalls(served: readonly ServedCall[], options: AnswersOptio
   let isClosed = false;
   return {
     take: (connection: Duplex): void => {
-      loading ??= import("./grpc-answers.js").then(({ grpcAnswers }) => grpcAnswers(served, options));
+      loading ??= import("./grpc-answers.ts").then(({ grpcAnswers }) => grpcAnswers(served, options));
       loading.then(
         (answers) => {
           if (isClosed) connection.destroy();

@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer } from "../../base/index.js";
-import { Reader } from "../index.js";
-import type { Answers, AnswersOptions, ServedCall } from "./types.js";
+import { asBuffer } from "../../base/index.ts";
+import { Reader } from "../index.ts";
+import type { Answers, AnswersOptions, ServedCall } from "./types.ts";
 
 const identity = (bytes: Buffer): Buffer => bytes;
 

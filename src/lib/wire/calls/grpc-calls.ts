@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer } from "../../base/index.js";
-import { Reader } from "../index.js";
-import type { Following, SocketCallsOptions, SocketMethod, SocketPlace } from "./types.js";
+import { asBuffer } from "../../base/index.ts";
+import { Reader } from "../index.ts";
+import type { Following, SocketCallsOptions, SocketMethod, SocketPlace } from "./types.ts";
 
 const RECONNECT_MS = { min: 100, max: 3_000 };
 const identity = (bytes: Buffer): Buffer => bytes;

@@ -1,4 +1,4 @@
-export { answerCalls } from "./answers.js";
-export { SocketCalls } from "./socket-calls.js";
-export { STATUS, statusName } from "./status.js";
-export type { ServedCall, ServiceError } from "./types.js";
+export { answerCalls } from "./answers.ts";
+export { SocketCalls } from "./socket-calls.ts";
+export { STATUS, statusName } from "./status.ts";
+export type { ServedCall, ServiceError } from "./types.ts";

@@ -1,5 +1,5 @@
-import type { GrpcCalls } from "./grpc-calls.js";
-import type { Following, SocketCallsOptions, SocketMethod, SocketPlace } from "./types.js";
+import type { GrpcCalls } from "./grpc-calls.ts";
+import type { Following, SocketCallsOptions, SocketMethod, SocketPlace } from "./types.ts";
 
 /** gRPC calls over a unix socket, or to a port. */
 export class SocketCalls {
@@ -39,7 +39,7 @@ export class SocketCalls {
     );
   }
   #open(): Promise<GrpcCalls> {
-    this.#calls ??= import("./grpc-calls.js").then(({ GrpcCalls }) => {
+    this.#calls ??= import("./grpc-calls.ts").then(({ GrpcCalls }) => {
       const calls = new GrpcCalls(this.#place, this.#options);
       if (this.#isClosed) calls.close();
       return calls;

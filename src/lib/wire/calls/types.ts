@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import type { Reader, Writer } from "../index.js";
+import type { Reader, Writer } from "../index.ts";
 
 /** The path of a unix socket, or HOST:PORT. */
 export type SocketPlace = string | { readonly address: string };

@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/cri/runtime.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readCounter, readInt64, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readCounter, readInt64, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.ts";
 
 export const CgroupDriver = { SYSTEMD: 0, CGROUPFS: 1 } as const;
 

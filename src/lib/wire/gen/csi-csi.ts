@@ -1,5 +1,5 @@
 // Made by scripts/generate-codecs.mjs from proto/csi/csi.proto. Do not edit.
-import { Reader, readSigned, Writer, writeCounter } from "../protobuf.js";
+import { Reader, readSigned, Writer, writeCounter } from "../protobuf.ts";
 
 export interface Pair {
   key: string;

@@ -1,5 +1,5 @@
 // Made by scripts/generate-codecs.mjs from proto/dra/dra.proto. Do not edit.
-import { Reader, Writer } from "../protobuf.js";
+import { Reader, Writer } from "../protobuf.ts";
 
 export interface Claim {
   namespace: string;

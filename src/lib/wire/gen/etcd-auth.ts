@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/etcd/auth.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, Writer } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, Writer } from "../protobuf.ts";
 
 export const PermissionType = { READ: 0, WRITE: 1, READWRITE: 2 } as const;
 

@@ -1,8 +1,8 @@
 // Made by scripts/generate-codecs.mjs from proto/etcd/election.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../protobuf.js";
-import { KeyValue, type KeyValueInit } from "./etcd-kv.js";
-import { ResponseHeader, type ResponseHeaderInit } from "./etcd-rpc.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../protobuf.ts";
+import { KeyValue, type KeyValueInit } from "./etcd-kv.ts";
+import { ResponseHeader, type ResponseHeaderInit } from "./etcd-rpc.ts";
 
 export interface CampaignRequest {
   name: Bytes;

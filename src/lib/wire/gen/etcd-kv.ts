@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/etcd/kv.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../protobuf.ts";
 
 export const EventEventType = { PUT: 0, DELETE: 1 } as const;
 

@@ -1,7 +1,7 @@
 // Made by scripts/generate-codecs.mjs from proto/etcd/lock.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readInt64, Writer, writeId } from "../protobuf.js";
-import { ResponseHeader, type ResponseHeaderInit } from "./etcd-rpc.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readInt64, Writer, writeId } from "../protobuf.ts";
+import { ResponseHeader, type ResponseHeaderInit } from "./etcd-rpc.ts";
 
 export interface LockRequest {
   name: Bytes;

@@ -1,8 +1,8 @@
 // Made by scripts/generate-codecs.mjs from proto/etcd/rpc.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readCounter, readInt64, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
-import { Permission, UserAddOptions, type PermissionInit, type UserAddOptionsInit } from "./etcd-auth.js";
-import { Event, KeyValue, type EventInit, type KeyValueInit } from "./etcd-kv.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readCounter, readInt64, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.ts";
+import { Permission, UserAddOptions, type PermissionInit, type UserAddOptionsInit } from "./etcd-auth.ts";
+import { Event, KeyValue, type EventInit, type KeyValueInit } from "./etcd-kv.ts";
 
 export const RangeRequestSortOrder = { NONE: 0, ASCEND: 1, DESCEND: 2 } as const;
 

@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/grpc/reflection.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { Reader, Writer } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { Reader, Writer } from "../protobuf.ts";
 
 export interface ServerReflectionRequest {
   host: string;

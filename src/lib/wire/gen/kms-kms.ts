@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/kms/kms.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, Writer } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, Writer } from "../protobuf.ts";
 
 export interface Annotation {
   key: string;

@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/otlp/trace.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readFixed64, readSigned, Writer, writeCounter, writeFixed64 } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readFixed64, readSigned, Writer, writeCounter, writeFixed64 } from "../protobuf.ts";
 
 export interface ExportTraceServiceRequest {
   resourceSpans: readonly ResourceSpans[];

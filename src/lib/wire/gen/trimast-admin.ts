@@ -1,5 +1,5 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/admin.proto. Do not edit.
-import { Reader, Writer } from "../protobuf.js";
+import { Reader, Writer } from "../protobuf.ts";
 
 export interface BackUpRequest {
 }

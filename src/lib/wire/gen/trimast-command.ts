@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/command.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.ts";
 
 export const MembershipCommandKind = { NONE: 0, ADD_VOTER: 1, ADD_LEARNER: 2, PROMOTE: 3, REMOVE: 4, UPDATE: 5, DEMOTE: 6 } as const;
 

@@ -1,8 +1,8 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/peer.proto. Do not edit.
-import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readBytes, readCounter, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
-import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./trimast-command.js";
-import { Incarnation, type IncarnationInit } from "./trimast-promise.js";
+import type { Bytes } from "../../base/index.ts";
+import { EMPTY, Reader, readBytes, readCounter, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.ts";
+import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./trimast-command.ts";
+import { Incarnation, type IncarnationInit } from "./trimast-promise.ts";
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 

@@ -1,5 +1,5 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/promise.proto. Do not edit.
-import { Reader, readCounter, readFixed64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.js";
+import { Reader, readCounter, readFixed64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.ts";
 
 export interface StoredPromise {
   writeCount: number;

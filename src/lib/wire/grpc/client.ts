@@ -1,6 +1,6 @@
-import type { Bytes } from "../../base/index.js";
-import { ERROR, encodeHeaders, type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.js";
-import { decodeMessage, MessageReader, messageHead } from "./messages.js";
+import type { Bytes } from "../../base/index.ts";
+import { ERROR, encodeHeaders, type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.ts";
+import { decodeMessage, MessageReader, messageHead } from "./messages.ts";
 
 export interface ClientStreamHandlers {
   /** The server accepted the call. */

@@ -1,4 +1,4 @@
-import { type Bytes, borrowBuffer, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.js";
+import { type Bytes, borrowBuffer, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.ts";
 
 /** A gRPC message in a stream of data has a header of one flag byte and four bytes of length. */
 export const MESSAGE_HEAD_BYTES = 5;

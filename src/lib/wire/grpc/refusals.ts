@@ -1,5 +1,5 @@
-import type { HttpHead } from "../http/index.js";
-import { timeoutMs } from "./messages.js";
+import type { HttpHead } from "../http/index.ts";
+import { timeoutMs } from "./messages.ts";
 
 /** The response to a call that is refused because of its headers. */
 export interface Refusal {

@@ -1,5 +1,5 @@
-import { type Bytes, NO_BYTES, POOLED_BYTES_MIN } from "../../base/index.js";
-import { HttpExchange, type HttpHandler, type HttpHead, headOf, type Part } from "../http/index.js";
+import { type Bytes, NO_BYTES, POOLED_BYTES_MIN } from "../../base/index.ts";
+import { HttpExchange, type HttpHandler, type HttpHead, headOf, type Part } from "../http/index.ts";
 import {
   ERROR,
   encodeHeaders,
@@ -10,10 +10,10 @@ import {
   type Http2Stream,
   heapBytesOf,
   repeatedBlock,
-} from "../http2/index.js";
-import { ExpiryBudget } from "./expiries.js";
-import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, messageHead, timeoutMs } from "./messages.js";
-import { findRefusal, type Refusal } from "./refusals.js";
+} from "../http2/index.ts";
+import { ExpiryBudget } from "./expiries.ts";
+import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, messageHead, timeoutMs } from "./messages.ts";
+import { findRefusal, type Refusal } from "./refusals.ts";
 
 export interface CallStatus {
   readonly code: number;

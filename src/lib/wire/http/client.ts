@@ -1,5 +1,5 @@
-import { type Bytes, NO_BYTES } from "../../base/index.js";
-import { ERROR, encodeHeaders, type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.js";
+import { type Bytes, NO_BYTES } from "../../base/index.ts";
+import { ERROR, encodeHeaders, type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.ts";
 
 /** Receives the response to a request. Either `ended` or `failed` is called last, once. */
 export interface AnswerHandlers {

@@ -1,7 +1,7 @@
-import { ByteCollector, type Bytes, NO_BYTES } from "../../base/index.js";
-import { ERROR, encodeHeaders, type HeaderList, HTTP2_LIMITS, type Http2Connection, type Http2Stream } from "../http2/index.js";
-import type { HttpHead } from "./head.js";
-import { LATE_BYTES_MAX } from "./limits.js";
+import { ByteCollector, type Bytes, NO_BYTES } from "../../base/index.ts";
+import { ERROR, encodeHeaders, type HeaderList, HTTP2_LIMITS, type Http2Connection, type Http2Stream } from "../http2/index.ts";
+import type { HttpHead } from "./head.ts";
+import { LATE_BYTES_MAX } from "./limits.ts";
 
 /** Handles one request. */
 export interface HttpHandler {

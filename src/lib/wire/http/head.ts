@@ -1,4 +1,4 @@
-import type { HeaderList } from "../http2/index.js";
+import type { HeaderList } from "../http2/index.ts";
 
 /**
  * The headers of a request. All requests of a connection with the same header block share one object, so derived data may be cached with

@@ -1,5 +1,5 @@
-export { type AnswerHandlers, HttpClientSession, type HttpRequest, type RequestToSend } from "./client.js";
-export { HttpExchange, type HttpHandler, type Part, UNHEARD, WholeBody } from "./exchange.js";
-export { type HttpHead, headOf } from "./head.js";
-export { judgePage, type PagePolicy, type PageRequest, type PageVerdict } from "./pages.js";
-export { HttpServerSession } from "./session.js";
+export { type AnswerHandlers, HttpClientSession, type HttpRequest, type RequestToSend } from "./client.ts";
+export { HttpExchange, type HttpHandler, type Part, UNHEARD, WholeBody } from "./exchange.ts";
+export { type HttpHead, headOf } from "./head.ts";
+export { judgePage, type PagePolicy, type PageRequest, type PageVerdict } from "./pages.ts";
+export { HttpServerSession } from "./session.ts";

@@ -1,4 +1,4 @@
-import { HTTP2_LIMITS } from "../http2/index.js";
+import { HTTP2_LIMITS } from "../http2/index.ts";
 
 /**
  * After a response, this much of the request's body is read and discarded before the client is told to stop. A client that is stopped right

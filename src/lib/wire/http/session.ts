@@ -1,7 +1,7 @@
-import { NO_BYTES } from "../../base/index.js";
-import { type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.js";
-import { type ExchangeHost, HttpExchange, type HttpHandler, type Part } from "./exchange.js";
-import { type HttpHead, headOf } from "./head.js";
+import { NO_BYTES } from "../../base/index.ts";
+import { type HeaderList, Http2Connection, type Http2Stream } from "../http2/index.ts";
+import { type ExchangeHost, HttpExchange, type HttpHandler, type Part } from "./exchange.ts";
+import { type HttpHead, headOf } from "./head.ts";
 
 export interface HttpServerHandlers {
   /** A request arrived; its body follows. */

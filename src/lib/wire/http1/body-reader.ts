@@ -1,6 +1,6 @@
-import { asBuffer, type Bytes } from "../../base/index.js";
-import { type Fields, partLines, readFields } from "./fields.js";
-import { HEAD_BYTES_MAX, SIZE_LINE_BYTES_MAX } from "./limits.js";
+import { asBuffer, type Bytes } from "../../base/index.ts";
+import { type Fields, partLines, readFields } from "./fields.ts";
+import { HEAD_BYTES_MAX, SIZE_LINE_BYTES_MAX } from "./limits.ts";
 
 /** How a message says where its body ends. `close`: with the connection. */
 export type Framing = { readonly kind: "length"; readonly bytes: number } | { readonly kind: "chunked" } | { readonly kind: "close" };

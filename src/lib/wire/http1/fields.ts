@@ -1,4 +1,4 @@
-import { trimOf } from "../../base/index.js";
+import { trimOf } from "../../base/index.ts";
 
 /** Names in lower case. */
 export type Fields = Readonly<Record<string, string | string[] | undefined>>;

@@ -1,4 +1,4 @@
-import { type Bytes, keptBytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.js";
+import { type Bytes, keptBytes, NO_BYTES, NumberMap, noteGarbage, releaseBuffer, utf8Text } from "../../base/index.ts";
 import {
   DEFAULT_MAX_FRAME,
   DEFAULT_WINDOW,
@@ -10,10 +10,10 @@ import {
   PREFACE,
   SETTING,
   WINDOW_MAX,
-} from "./constants.js";
-import { COST, FloodGuard } from "./flood.js";
-import { type HeaderList, HpackDecoder, heapBytesOf } from "./hpack.js";
-import { DEFAULT_TABLE_BYTES, HpackEncoder, type RepeatedBlock } from "./hpack-encoder.js";
+} from "./constants.ts";
+import { COST, FloodGuard } from "./flood.ts";
+import { type HeaderList, HpackDecoder, heapBytesOf } from "./hpack.ts";
+import { DEFAULT_TABLE_BYTES, HpackEncoder, type RepeatedBlock } from "./hpack-encoder.ts";
 import {
   BURST_BYTES,
   CONNECTION_WINDOW_BYTES,
@@ -29,10 +29,10 @@ import {
   STREAM_OVERHEAD_BYTES,
   STREAM_WINDOW_BYTES,
   STREAMS_MAX,
-} from "./limits.js";
-import { OutBuffer } from "./out-buffer.js";
-import { PingPolicy } from "./ping-policy.js";
-import { type HeaderBlock, Http2Stream, type Pending } from "./stream.js";
+} from "./limits.ts";
+import { OutBuffer } from "./out-buffer.ts";
+import { PingPolicy } from "./ping-policy.ts";
+import { type HeaderBlock, Http2Stream, type Pending } from "./stream.ts";
 
 export interface Http2Handlers<App> {
   /** Request or response headers, or trailers. When the peer repeats a header block, `list` is the same object again. */

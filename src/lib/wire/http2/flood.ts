@@ -10,7 +10,7 @@ import {
   REPLIES_PER_FRAME,
   RESETS_MAX,
   STREAM_ERRORS_MAX,
-} from "./limits.js";
+} from "./limits.ts";
 
 /** What each kind of wasted work takes from the budget. */
 export const COST = {

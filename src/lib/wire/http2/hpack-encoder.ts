@@ -1,5 +1,5 @@
-import { type Bytes, keptBytes } from "../../base/index.js";
-import { encodeHeaders, FIELD_OVERHEAD, type HeaderList, indexedField, insertingField, STATIC, staticIndex } from "./hpack.js";
+import { type Bytes, keptBytes } from "../../base/index.ts";
+import { encodeHeaders, FIELD_OVERHEAD, type HeaderList, indexedField, insertingField, STATIC, staticIndex } from "./hpack.ts";
 
 /** RFC 7541 4.2: size of every peer's table until it announces another one. */
 export const DEFAULT_TABLE_BYTES = 4_096;

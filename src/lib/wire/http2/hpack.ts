@@ -1,7 +1,7 @@
-import { asBuffer, type Bytes, NO_BYTES } from "../../base/index.js";
-import { STATIC_TABLE } from "./hpack-tables.js";
-import { huffmanDecode } from "./huffman.js";
-import { HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from "./limits.js";
+import { asBuffer, type Bytes, NO_BYTES } from "../../base/index.ts";
+import { STATIC_TABLE } from "./hpack-tables.ts";
+import { huffmanDecode } from "./huffman.ts";
+import { HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from "./limits.ts";
 
 /** Names in lower case, values latin1, in the order of the wire. */
 export type HeaderList = readonly (readonly [string, string])[];

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../base/index.js";
-import { HUFFMAN_LENGTHS } from "./hpack-tables.js";
+import type { Bytes } from "../../base/index.ts";
+import { HUFFMAN_LENGTHS } from "./hpack-tables.ts";
 
 const EOS = 256;
 const LEAF = 0x1_0000;

@@ -1,5 +1,5 @@
-import { check } from "../../base/index.js";
-import { DEFAULT_MAX_FRAME } from "./constants.js";
+import { check } from "../../base/index.ts";
+import { DEFAULT_MAX_FRAME } from "./constants.ts";
 
 /** Largest frame payload that we accept and announce (the protocol's minimum). */
 export const FRAME_BYTES_MAX = DEFAULT_MAX_FRAME;

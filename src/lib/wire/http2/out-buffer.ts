@@ -1,5 +1,5 @@
-import { assertDefined, type Bytes, borrowBuffer, releaseBuffer } from "../../base/index.js";
-import { FRAME, FRAME_HEADER_BYTES } from "./constants.js";
+import { assertDefined, type Bytes, borrowBuffer, releaseBuffer } from "../../base/index.ts";
+import { FRAME, FRAME_HEADER_BYTES } from "./constants.ts";
 
 const FIRST_BYTES = 4 * 1024;
 const HINT_BYTES_MAX = 256 * 1024;

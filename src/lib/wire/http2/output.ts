@@ -1,4 +1,4 @@
-import { type Bytes, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.js";
+import { type Bytes, POOLED_BYTES_MIN, releaseBuffer } from "../../base/index.ts";
 
 /** The part of a socket that output is written to. */
 export interface OutputSink {

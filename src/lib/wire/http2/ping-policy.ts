@@ -1,4 +1,4 @@
-import { PING_STRIKES_MAX } from "./limits.js";
+import { PING_STRIKES_MAX } from "./limits.ts";
 
 /**
  * How often a client may send PINGs: grpc-go's rule, which etcd's --grpc-keepalive-min-time sets. A PING is a strike only if it comes too

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../base/index.js";
-import type { RepeatedBlock } from "./hpack-encoder.js";
+import type { Bytes } from "../../base/index.ts";
+import type { RepeatedBlock } from "./hpack-encoder.ts";
 
 /** An encoded header block, or a repeated one whose fields go into the peer's table. */
 export type HeaderBlock = Bytes | RepeatedBlock;

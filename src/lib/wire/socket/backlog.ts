@@ -1,6 +1,6 @@
 import type { Server } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ACCEPT_BACKLOG_MS_MAX, QUIET_TURN_MS_MAX } from "./limits.js";
+import { ACCEPT_BACKLOG_MS_MAX, QUIET_TURN_MS_MAX } from "./limits.ts";
 
 /**
  * Resolves at a good moment to close the listener: right after a short turn of the event loop that found no new connection. The kernel

@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { NEXT_REQUEST_MS_MAX } from "./limits.js";
+import { NEXT_REQUEST_MS_MAX } from "./limits.ts";
 
 type Connection = { readonly kind: "busy"; readonly response: ServerResponse } | { readonly kind: "idle"; readonly sinceMs: number };
 

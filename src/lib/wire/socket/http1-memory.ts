@@ -1,10 +1,10 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { clearLastReleasedParser, ParserSlots } from "./http1-parser.js";
-import { reportExceededLimit } from "./limit-log.js";
-import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
-import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
+import { clearLastReleasedParser, ParserSlots } from "./http1-parser.ts";
+import { reportExceededLimit } from "./limit-log.ts";
+import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.ts";
+import { type ConnectionMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.ts";
 
 // Charges the memory of each HTTP/1.1 connection to the budget that all connections share, so that slow or hostile clients cannot
 // exhaust the server's memory. Each connection has an account, and `budget.updateUsage(account)` makes the budget read the account's

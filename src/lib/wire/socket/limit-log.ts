@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { LIMIT_LOG_LINES_MAX, LIMIT_LOG_PERIOD_MS } from "./limits.js";
+import { LIMIT_LOG_LINES_MAX, LIMIT_LOG_PERIOD_MS } from "./limits.ts";
 
 interface LimitLog {
   warn(message: string, fields: Readonly<Record<string, string | number>>): void;

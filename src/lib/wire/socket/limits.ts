@@ -1,6 +1,6 @@
 // Timeouts and memory limits for the servers' HTTP/1.1, HTTP/2 and WebSocket connections.
 
-import { usableMemoryBytes } from "../../host/process/index.js";
+import { usableMemoryBytes } from "../../host/process/index.ts";
 
 const MIB = 1024 * 1024;
 /** Connections get a quarter of a small machine or container. The lower bound leaves room for the largest requests. */

@@ -1,5 +1,5 @@
-import { CONNECTIONS_BYTES_MAX, MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, UPLOAD_HEADROOM_FACTOR } from "./limits.js";
-import type { ThreadTotals } from "./thread-totals.js";
+import { CONNECTIONS_BYTES_MAX, MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, UPLOAD_HEADROOM_FACTOR } from "./limits.ts";
+import type { ThreadTotals } from "./thread-totals.ts";
 
 /** The memory account of one connection. */
 export interface MemoryAccount {

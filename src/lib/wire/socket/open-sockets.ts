@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
-import { reportExceededLimit } from "./limit-log.js";
-import { DESCRIPTORS_RESERVED } from "./limits.js";
+import { reportExceededLimit } from "./limit-log.ts";
+import { DESCRIPTORS_RESERVED } from "./limits.ts";
 
 /**
  * Tracks the connections of one listener, and enforces its connection limit and the process's file descriptor limit. At

@@ -1,5 +1,5 @@
-import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_SHARE, RESPONSES_SHARE_MAX, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.js";
-import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.js";
+import { MEMORY_POLL_MS, MEMORY_WAIT_MS_MAX, RESPONSES_SHARE, RESPONSES_SHARE_MAX, STALLED_BYTES_MIN, STALLED_MS_MAX } from "./limits.ts";
+import type { ConnectionMemoryBudget, MemoryAccount } from "./memory.ts";
 
 /** The state of one connection at the last poll. It is compared with the next poll to detect a client that has stopped reading. */
 interface Progress {

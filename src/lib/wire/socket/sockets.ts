@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.js";
-import { reportExceededLimit } from "./limit-log.js";
+import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.ts";
+import { reportExceededLimit } from "./limit-log.ts";
 import {
   COUNTED_BYTES_MIN,
   FLUSH_THRESHOLD_BYTES,
@@ -12,9 +12,9 @@ import {
   PAUSE_THRESHOLD_BYTES,
   RESPONSES_SHARE,
   UNSENT_BYTES_ALWAYS_ALLOWED,
-} from "./limits.js";
-import { type ConnectionMemoryBudget, getMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.js";
-import { totalStalledMs } from "./stalls.js";
+} from "./limits.ts";
+import { type ConnectionMemoryBudget, getMemoryBudget, type MemoryAccount, UNCOUNTED } from "./memory.ts";
+import { totalStalledMs } from "./stalls.ts";
 
 /** The protocol on a socket, without the socket: HTTP/2 and the layers above it. */
 export interface Session {

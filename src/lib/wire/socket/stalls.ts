@@ -1,4 +1,4 @@
-import { LATE_PERIODS_MAX, STALL_CHECK_MS } from "./limits.js";
+import { LATE_PERIODS_MAX, STALL_CHECK_MS } from "./limits.ts";
 
 let checkedMs: number | undefined;
 let totalMs = 0;

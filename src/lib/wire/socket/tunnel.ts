@@ -1,8 +1,8 @@
 import { request } from "node:http";
 import { request as secureRequest } from "node:https";
 import type { Socket } from "node:net";
-import { parseHostAndPort } from "../../base/index.js";
-import { lookup } from "../../host/lookup/index.js";
+import { parseHostAndPort } from "../../base/index.ts";
+import { lookup } from "../../host/lookup/index.ts";
 
 /** Why a proxy with this URL cannot be used; undefined: it can. */
 export function validateProxyUrl(url: string): string | undefined {

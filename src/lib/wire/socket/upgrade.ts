@@ -1,6 +1,6 @@
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { serveHttp1 } from "./http1.js";
+import { serveHttp1 } from "./http1.ts";
 
 /** A request to go on with another protocol. Node.js has left the socket alone since. */
 export interface Upgrade {

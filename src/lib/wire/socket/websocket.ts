@@ -1,10 +1,10 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
-import { type Bytes, utf8, utf8Text } from "../../base/index.js";
-import type * as Codec from "../websocket/index.js";
-import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.js";
-import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
+import { type Bytes, utf8, utf8Text } from "../../base/index.ts";
+import type * as Codec from "../websocket/index.ts";
+import { reportBufferedBytes, trackUpgradedMemory } from "./http1-memory.ts";
+import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.ts";
 
 /** Appended to a client's key before it is hashed for the handshake's answer. Source: RFC 6455, 1.3. */
 const WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -95,7 +95,7 @@ export class WebSocketStream extends Duplex {
   }
 
   override _construct(done: (error?: Error | null) => void): void {
-    import("../websocket/index.js").then(
+    import("../websocket/index.ts").then(
       (loaded) => {
         codec = loaded;
         const reader = new codec.WebSocketReader({ from: "client", ...this.#options });

@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, utf8 } from "../../base/index.js";
+import { type Bytes, concatBytes, utf8 } from "../../base/index.ts";
 
 /** Each word is preceded by its length in four bytes. */
 const WORDS =

@@ -1,5 +1,5 @@
-import { type Bytes, concatBytes, NO_BYTES } from "../../base/index.js";
-import { CONTROL_BYTES_MAX } from "./limits.js";
+import { type Bytes, concatBytes, NO_BYTES } from "../../base/index.ts";
+import { CONTROL_BYTES_MAX } from "./limits.ts";
 
 export const TYPE = { synStream: 1, synReply: 2, reset: 3, settings: 4, ping: 6, goAway: 7, headers: 8, windowUpdate: 9 } as const;
 export const FLAG_FIN = 1;

@@ -1,6 +1,6 @@
-import { type Bytes, concatBytes, NO_BYTES, utf8, utf8Text } from "../../base/index.js";
-import { Inflater } from "./inflate.js";
-import { HEADERS_BYTES_MAX, STORED_BYTES_MAX } from "./limits.js";
+import { type Bytes, concatBytes, NO_BYTES, utf8, utf8Text } from "../../base/index.ts";
+import { Inflater } from "./inflate.ts";
+import { HEADERS_BYTES_MAX, STORED_BYTES_MAX } from "./limits.ts";
 
 /** Names in lower case; the values of a repeated header are in one list. */
 export type StreamHeaders = ReadonlyMap<string, readonly string[]>;

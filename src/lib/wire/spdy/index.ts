@@ -1,2 +1,2 @@
-export type { StreamHeaders } from "./headers.js";
-export { type SpdyEvent, SpdySession } from "./session.js";
+export type { StreamHeaders } from "./headers.ts";
+export { type SpdyEvent, SpdySession } from "./session.ts";

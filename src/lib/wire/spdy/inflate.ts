@@ -1,7 +1,7 @@
 import { constants, inflateRawSync } from "node:zlib";
-import { type Bytes, concatBytes } from "../../base/index.js";
-import { DICTIONARY, DICTIONARY_ID } from "./dictionary.js";
-import { WINDOW_BYTES } from "./limits.js";
+import { type Bytes, concatBytes } from "../../base/index.ts";
+import { DICTIONARY, DICTIONARY_ID } from "./dictionary.ts";
+import { WINDOW_BYTES } from "./limits.ts";
 
 /** Decompresses header blocks. Every block ends with a flush, so the window is all that the next block needs of the earlier ones. */
 export class Inflater {

@@ -1,7 +1,7 @@
-import { type Bytes, concatBytes, NO_BYTES } from "../../base/index.js";
-import { controlFrame, dataFrame, FLAG_FIN, type Frame, FrameReader, TYPE, wordAt, words } from "./frames.js";
-import { HeaderReader, HeaderWriter, type StreamHeaders } from "./headers.js";
-import { DATA_BYTES_MAX, STREAMS_MAX } from "./limits.js";
+import { type Bytes, concatBytes, NO_BYTES } from "../../base/index.ts";
+import { controlFrame, dataFrame, FLAG_FIN, type Frame, FrameReader, TYPE, wordAt, words } from "./frames.ts";
+import { HeaderReader, HeaderWriter, type StreamHeaders } from "./headers.ts";
+import { DATA_BYTES_MAX, STREAMS_MAX } from "./limits.ts";
 
 export type SpdyEvent =
   | { readonly kind: "opened"; readonly stream: number; readonly headers: StreamHeaders }

@@ -1,6 +1,6 @@
 import { Receiver, Sender } from "ws";
-import { asBuffer, ByteCollector, type Bytes, concatBytes, utf8 } from "../../base/index.js";
-import { CONTROL_BYTES_MAX, FRAGMENTS_MAX, MESSAGE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.js";
+import { asBuffer, ByteCollector, type Bytes, concatBytes, utf8 } from "../../base/index.ts";
+import { CONTROL_BYTES_MAX, FRAGMENTS_MAX, MESSAGE_BYTES_MAX, PIECE_BYTES_MIN } from "./limits.ts";
 
 const OP = { text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
 const [PROTOCOL_ERROR, TOO_LARGE] = [1002, 1009];

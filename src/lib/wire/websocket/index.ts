@@ -7,4 +7,4 @@ export {
   textMessage,
   type WebSocketEvent,
   WebSocketReader,
-} from "./codec.js";
+} from "./codec.ts";

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
-import { utf8 } from "../../../lib/base/index.js";
-import { looksLikeDatabase, PAGE_BYTES_MIN } from "../../../store/bbolt/index.js";
-import { BackupUnreadable, READ_BYTES } from "../index.js";
-import type { BackupRecords } from "./backup-record.js";
-import { readDatabase } from "./database-file.js";
-import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.js";
+import { utf8 } from "../../../lib/base/index.ts";
+import { looksLikeDatabase, PAGE_BYTES_MIN } from "../../../store/bbolt/index.ts";
+import { BackupUnreadable, READ_BYTES } from "../index.ts";
+import type { BackupRecords } from "./backup-record.ts";
+import { readDatabase } from "./database-file.ts";
+import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.ts";
 
 /** Both formats end alike: with the SHA-256 of everything before, which is a multiple of 512 bytes long. */
 const SHA256_BYTES = 32;

@@ -1,5 +1,5 @@
-import type { Bytes, Index, Term } from "../../../lib/base/index.js";
-import type { Member } from "../../../store/etcd/api/index.js";
+import type { Bytes, Index, Term } from "../../../lib/base/index.ts";
+import type { Member } from "../../../store/etcd/api/index.ts";
 
 export interface BackupCheckpoint {
   readonly index: Index;

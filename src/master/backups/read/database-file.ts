@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { DatabaseDamaged, type PageSource } from "../../../store/bbolt/index.js";
-import { EtcdDatabase, type EtcdTail, NoEtcdDatabase } from "../../../store/etcd/database/index.js";
-import { BackupUnreadable } from "../index.js";
-import type { BackupRecord } from "./backup-record.js";
+import { DatabaseDamaged, type PageSource } from "../../../store/bbolt/index.ts";
+import { EtcdDatabase, type EtcdTail, NoEtcdDatabase } from "../../../store/etcd/database/index.ts";
+import { BackupUnreadable } from "../index.ts";
+import type { BackupRecord } from "./backup-record.ts";
 
 /** Thrown by the rooms that read it, for files that are damaged or not etcd's. */
 const DAMAGE = [DatabaseDamaged, NoEtcdDatabase, RangeError, SyntaxError] as const;

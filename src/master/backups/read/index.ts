@@ -1,3 +1,3 @@
-export * from "./backup-file.js";
-export * from "./backup-record.js";
-export * from "./database-file.js";
+export * from "./backup-file.ts";
+export * from "./backup-record.ts";
+export * from "./database-file.ts";

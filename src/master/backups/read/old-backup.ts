@@ -1,8 +1,8 @@
 import { createReadStream } from "node:fs";
-import { crc32c, index, latin1, term } from "../../../lib/base/index.js";
-import { ClusterMembers } from "../../../store/etcd/member/index.js";
-import { BackupUnreadable } from "../index.js";
-import type { BackupRecord } from "./backup-record.js";
+import { crc32c, index, latin1, term } from "../../../lib/base/index.ts";
+import { ClusterMembers } from "../../../store/etcd/member/index.ts";
+import { BackupUnreadable } from "../index.ts";
+import type { BackupRecord } from "./backup-record.ts";
 
 /** The backup of release 0.1.0: magic line, then records [u32 length of the rest][u32 crc32c][u8 kind][payload], zeros up to a multiple of 512
  *  bytes, SHA-256 of everything before. Kind 1: checkpoint (u64 index, u64 term, member state); 2: pair (u16 key length, key, value); 3: end

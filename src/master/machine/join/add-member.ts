@@ -1,7 +1,7 @@
-import { addLearner, NoRoomForLearner, remove, retryStoreRequest } from "../../../cluster/membership/index.js";
-import type { ClusterId } from "../../../lib/base/index.js";
-import type { EtcdApi, Member } from "../../../store/etcd/api/index.js";
-import { decideJoin, type JoinCandidate } from "./admission.js";
+import { addLearner, NoRoomForLearner, remove, retryStoreRequest } from "../../../cluster/membership/index.ts";
+import type { ClusterId } from "../../../lib/base/index.ts";
+import type { EtcdApi, Member } from "../../../store/etcd/api/index.ts";
+import { decideJoin, type JoinCandidate } from "./admission.ts";
 
 /** Thrown if a machine may not join as a master. The message gives the reason. */
 export class JoinRejectedError extends Error {}

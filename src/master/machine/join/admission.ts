@@ -1,7 +1,7 @@
-import { hasPeerUrl } from "../../../cluster/membership/index.js";
-import { hexId } from "../../../lib/base/index.js";
-import type { Member } from "../../../store/etcd/api/index.js";
-import { MASTERS_MAX } from "../limits.js";
+import { hasPeerUrl } from "../../../cluster/membership/index.ts";
+import { hexId } from "../../../lib/base/index.ts";
+import type { Member } from "../../../store/etcd/api/index.ts";
+import { MASTERS_MAX } from "../limits.ts";
 
 /**
  * A machine that requests to join as a master (control-plane member). `memberId` is set if it still has data from an

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { isConflict, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
-import { failure } from "../../../kube/meta/index.js";
-import type { MasterJoinRequest } from "./protocol.js";
-import { TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField, verifyMasterProof } from "./token.js";
+import { isConflict, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.ts";
+import { failure } from "../../../kube/meta/index.ts";
+import type { MasterJoinRequest } from "./protocol.ts";
+import { TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField, verifyMasterProof } from "./token.ts";
 
 // A machine that joins as a master (control-plane member) presents a Kubernetes bootstrap token, and an HMAC that proves that an existing
 // master issued it. Only one machine may use such a token. That machine claims the token with a random retry secret, and sends the same

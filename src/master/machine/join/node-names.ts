@@ -1,7 +1,7 @@
-import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.js";
-import { deleteByName, isNotFound, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.js";
-import { bindingName, canBind, NODE_BINDINGS, readBinding, toBindingConfigMap } from "../../../kube/meta/index.js";
-import { REVOKED_KEYS_MAX } from "../limits.js";
+import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.ts";
+import { deleteByName, isNotFound, type RestClient, retryOnUnknownOutcome } from "../../../kube/client/index.ts";
+import { bindingName, canBind, NODE_BINDINGS, readBinding, toBindingConfigMap } from "../../../kube/meta/index.ts";
+import { REVOKED_KEYS_MAX } from "../limits.ts";
 
 // When a node joins with a token, its name is bound to its public key, so that no other machine can get a certificate
 // for that name. Each binding is stored in a ConfigMap. This module checks and releases bindings.

@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
-import type { MasterSettings, NodeSettings } from "../../../cluster/directory/index.js";
-import type { SharedKeys } from "../../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../../cluster/settings/index.js";
-import { isRecord } from "../../../lib/base/index.js";
-import type { ListedMaster } from "../settings.js";
+import type { MasterSettings, NodeSettings } from "../../../cluster/directory/index.ts";
+import type { SharedKeys } from "../../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../../cluster/settings/index.ts";
+import { isRecord } from "../../../lib/base/index.ts";
+import type { ListedMaster } from "../settings.ts";
 
 // These are the JSON request and responses that `trimast join` exchanges with an existing master. A machine joins
 // either as a worker, or to run a master (a control-plane process with a store member).

@@ -1,26 +1,26 @@
-import { type MasterSettings, readClusterFile, readMachineFile } from "../../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import { sharedKeys } from "../../../cluster/pki/index.js";
-import type { Links } from "../../../cluster/processes/index.js";
-import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import type { RestClient } from "../../../kube/client/index.js";
-import { badRequest, failure } from "../../../kube/meta/index.js";
-import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
-import { httpsUrl } from "../address.js";
-import { deriveMasterSettings, readSettingsText } from "../settings.js";
-import { addJoiningMember, JoinRejectedError } from "./add-member.js";
-import { consumeToken, NEW_TOKEN_ADVICE, verifyMasterToken } from "./master-token.js";
-import { ignoreNotFound, isNameBound } from "./node-names.js";
+import { type MasterSettings, readClusterFile, readMachineFile } from "../../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import { sharedKeys } from "../../../cluster/pki/index.ts";
+import type { Links } from "../../../cluster/processes/index.ts";
+import { type Node, RESOURCES } from "../../../kube/api/index.ts";
+import type { RestClient } from "../../../kube/client/index.ts";
+import { badRequest, failure } from "../../../kube/meta/index.ts";
+import { hexId, omitUndefined, utf8Text } from "../../../lib/base/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.ts";
+import { httpsUrl } from "../address.ts";
+import { deriveMasterSettings, readSettingsText } from "../settings.ts";
+import { addJoiningMember, JoinRejectedError } from "./add-member.ts";
+import { consumeToken, NEW_TOKEN_ADVICE, verifyMasterToken } from "./master-token.ts";
+import { ignoreNotFound, isNameBound } from "./node-names.ts";
 import {
   type JoinRequest,
   type MasterJoinRequest,
   type MasterJoinResponse,
   parseJoinRequest,
   type WorkerJoinResponse,
-} from "./protocol.js";
-import type { TokenSecret } from "./token.js";
+} from "./protocol.ts";
+import type { TokenSecret } from "./token.ts";
 
 // This is the server side of `trimast join`, which runs on an existing master (control-plane process). The joining machine authenticates
 // with a Kubernetes bootstrap token, and asks for one of two roles:

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { sharedKeys } from "../../../cluster/pki/index.js";
+import { sharedKeys } from "../../../cluster/pki/index.ts";
 
 /**
  * A token for `trimast join` has the form `ID.SECRET:PIN`: a Kubernetes bootstrap token, and the SHA-256 pin of the

@@ -1,7 +1,7 @@
-import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.js";
-import type { Disposers } from "../../../lib/host/index.js";
-import { logExceededLimits } from "../../../lib/wire/socket/index.js";
-import { type Files, followFiles } from "../api/api-files.js";
+import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.ts";
+import type { Disposers } from "../../../lib/host/index.ts";
+import { logExceededLimits } from "../../../lib/wire/socket/index.ts";
+import { type Files, followFiles } from "../api/api-files.ts";
 
 export interface ApiConfig extends ApiServerOptions {
   readonly audit?: Auditor | undefined;

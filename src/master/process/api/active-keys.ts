@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import type { FrontProxy, Pki } from "../../../cluster/pki/index.js";
-import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { DelayedTask, type Host } from "../../../lib/host/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import type { FrontProxy, Pki } from "../../../cluster/pki/index.ts";
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.ts";
+import { DelayedTask, type Host } from "../../../lib/host/index.ts";
 
 type Api = Pick<RunningApiServer, "listeners" | "useKeys">;
 

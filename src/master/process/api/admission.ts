@@ -1,8 +1,8 @@
 import { dirname, resolve } from "node:path";
-import type { ClusterSpec } from "../../../cluster/settings/index.js";
-import { type Admission, type AdmissionFile, admissionSettings, parseAdmission } from "../../../control-plane/apiserver/index.js";
-import { readKubeconfig, readUsers } from "../../../kube/client/index.js";
-import { readText } from "../../../lib/host/text/index.js";
+import type { ClusterSpec } from "../../../cluster/settings/index.ts";
+import { type Admission, type AdmissionFile, admissionSettings, parseAdmission } from "../../../control-plane/apiserver/index.ts";
+import { readKubeconfig, readUsers } from "../../../kube/client/index.ts";
+import { readText } from "../../../lib/host/text/index.ts";
 
 /** Files are named relative to the configuration. Throws if something in them is wrong. */
 export function readAdmissionConfig(settings: Partial<ClusterSpec>): Admission {

@@ -7,10 +7,10 @@ import {
   parseAuthorization,
   parseEncryption,
   type RunningApiServer,
-} from "../../../control-plane/apiserver/index.js";
-import { readKubeconfig } from "../../../kube/client/index.js";
-import type { Host, Soon } from "../../../lib/host/index.js";
-import { readText } from "../../../lib/host/text/index.js";
+} from "../../../control-plane/apiserver/index.ts";
+import { readKubeconfig } from "../../../kube/client/index.ts";
+import type { Host, Soon } from "../../../lib/host/index.ts";
+import { readText } from "../../../lib/host/text/index.ts";
 
 /** What a file says, and how it is read again. */
 interface SettingsIn<T> {

@@ -1,9 +1,9 @@
-import type { MasterArguments } from "../../../cluster/settings/index.js";
-import type { InjectorRequest, InjectorResponse } from "../../../faults/injector/index.js";
-import type { FaultView } from "../../../faults/table/index.js";
-import type { LogFields, LogLevel } from "../../../lib/host/index.js";
-import type { Sickness } from "../../../store/etcd/member/index.js";
-import type { ApiSettings } from "./api-settings.js";
+import type { MasterArguments } from "../../../cluster/settings/index.ts";
+import type { InjectorRequest, InjectorResponse } from "../../../faults/injector/index.ts";
+import type { FaultView } from "../../../faults/table/index.ts";
+import type { LogFields, LogLevel } from "../../../lib/host/index.ts";
+import type { Sickness } from "../../../store/etcd/member/index.ts";
+import type { ApiSettings } from "./api-settings.ts";
 
 // A master is a control-plane process. It runs a member of the etcd-compatible store on its main thread, and a Kubernetes API server
 // on a worker thread (the API thread). This file defines the arguments and messages that pass between the two threads.

@@ -1,12 +1,12 @@
-import { portsOfCluster } from "../../../cluster/processes/index.js";
-import type { AuditWebhookSettings, ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
-import { Auditor, type AuditWebhook, parsePolicy, parseTracing } from "../../../control-plane/apiserver/index.js";
-import { readKubeconfig } from "../../../kube/client/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import { readText } from "../../../lib/host/text/index.js";
-import type { ApiConfig } from "../api-assembly/index.js";
-import { readAdmissionConfig } from "./admission.js";
-import { readFiles } from "./api-files.js";
+import { portsOfCluster } from "../../../cluster/processes/index.ts";
+import type { AuditWebhookSettings, ClusterSpec, MasterSpec } from "../../../cluster/settings/index.ts";
+import { Auditor, type AuditWebhook, parsePolicy, parseTracing } from "../../../control-plane/apiserver/index.ts";
+import { readKubeconfig } from "../../../kube/client/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import { readText } from "../../../lib/host/text/index.ts";
+import type { ApiConfig } from "../api-assembly/index.ts";
+import { readAdmissionConfig } from "./admission.ts";
+import { readFiles } from "./api-files.ts";
 
 // This module turns a cluster's settings into the API server's configuration, by reading the files that they refer to
 // (authentication, authorization, encryption, audit, admission and tracing).

@@ -1,15 +1,15 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
-import { connectedMajority, mastersDown, startThread } from "../../../cluster/processes/index.js";
-import type { InjectorResponse } from "../../../faults/injector/index.js";
-import type { FaultView } from "../../../faults/table/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import { usableMemoryBytes } from "../../../lib/host/process/index.js";
-import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
-import { AbsentPeers, type StoreMember } from "../../../store/etcd/member/index.js";
-import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
-import { serveThread } from "../../../store/etcd/thread/index.js";
-import type { ApiInjector } from "../../faults/index.js";
-import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
+import { connectedMajority, mastersDown, startThread } from "../../../cluster/processes/index.ts";
+import type { InjectorResponse } from "../../../faults/injector/index.ts";
+import type { FaultView } from "../../../faults/table/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import { usableMemoryBytes } from "../../../lib/host/process/index.ts";
+import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.ts";
+import { AbsentPeers, type StoreMember } from "../../../store/etcd/member/index.ts";
+import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.ts";
+import { serveThread } from "../../../store/etcd/thread/index.ts";
+import type { ApiInjector } from "../../faults/index.ts";
+import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.ts";
 
 // A master runs its store member on the main thread and its Kubernetes API server on a worker thread. This is the main
 // thread's side: it starts the worker, serves the store's RPCs to it over a MessagePort, and relays commands and

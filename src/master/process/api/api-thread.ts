@@ -1,18 +1,18 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
-import type { Links } from "../../../cluster/processes/index.js";
-import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../../faults/injector/index.js";
-import { startJournalFile } from "../../../faults/journal/index.js";
-import { targetsPath } from "../../../faults/table/index.js";
-import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.js";
-import { replaceNodeLookup } from "../../../lib/host/lookup/index.js";
-import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
-import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.js";
-import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
-import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
-import { ThreadCalls } from "../../../store/etcd/thread/index.js";
-import { offsetClock, openSharedCounters } from "../../faults/index.js";
-import { type ServeApiOptions, type ServedApi, serveApi } from "./api.js";
-import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.js";
+import type { Links } from "../../../cluster/processes/index.ts";
+import { handleInjectorRequest, Injector, type InjectorRequest, type InjectorResponse } from "../../../faults/injector/index.ts";
+import { startJournalFile } from "../../../faults/journal/index.ts";
+import { targetsPath } from "../../../faults/table/index.ts";
+import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.ts";
+import { replaceNodeLookup } from "../../../lib/host/lookup/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.ts";
+import { getMemoryBudget, ThreadTotals } from "../../../lib/wire/socket/index.ts";
+import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.ts";
+import { EtcdStub } from "../../../store/etcd/rpc/stub/index.ts";
+import { ThreadCalls } from "../../../store/etcd/thread/index.ts";
+import { offsetClock, openSharedCounters } from "../../faults/index.ts";
+import { type ServeApiOptions, type ServedApi, serveApi } from "./api.ts";
+import type { ApiArguments, ApiThreadCommand, ApiThreadEvent, LinkState } from "./api-messages.ts";
 
 // This is the entry point of the worker thread that runs the API server, controllers and scheduler of a master (a
 // control-plane process). The master's member of the etcd-compatible store has the main thread to itself, because

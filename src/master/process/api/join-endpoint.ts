@@ -1,10 +1,10 @@
-import { JOIN_PATH } from "../../../cluster/directory/index.js";
-import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { loopbackTransport, loopbackUser, RestClient } from "../../../kube/client/index.js";
-import { utf8 } from "../../../lib/base/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import { handleJoin, type JoinDependencies } from "../../machine/index.js";
-import { serveRoutes } from "../../routes/index.js";
+import { JOIN_PATH } from "../../../cluster/directory/index.ts";
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.ts";
+import { loopbackTransport, loopbackUser, RestClient } from "../../../kube/client/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import { handleJoin, type JoinDependencies } from "../../machine/index.ts";
+import { serveRoutes } from "../../routes/index.ts";
 
 const RESPONSE_HEADERS = new Map([
   ["content-type", "application/json"],

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { readClusterFile, readMachineFile } from "../../../cluster/directory/index.js";
-import { apiNames } from "../../../cluster/pki/index.js";
+import { readClusterFile, readMachineFile } from "../../../cluster/directory/index.ts";
+import { apiNames } from "../../../cluster/pki/index.ts";
 
 /**
  * Returns a certificate's DNS and IP SANs. Splitting at the separator is safe, because Node.js quotes any name that

@@ -1,7 +1,7 @@
-import { readClusterFile } from "../../../cluster/directory/index.js";
-import { apiAddress } from "../../../cluster/pki/index.js";
-import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { type EndpointSlice, RESOURCES } from "../../../kube/api/index.js";
+import { readClusterFile } from "../../../cluster/directory/index.ts";
+import { apiAddress } from "../../../cluster/pki/index.ts";
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.ts";
+import { type EndpointSlice, RESOURCES } from "../../../kube/api/index.ts";
 import {
   componentTransport,
   findReady,
@@ -10,10 +10,10 @@ import {
   loopbackUser,
   RestClient,
   serversOf,
-} from "../../../kube/client/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import type { ApiAddresses } from "./api-messages.js";
-import type { OtherMastersState } from "./step-aside.js";
+} from "../../../kube/client/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import type { ApiAddresses } from "./api-messages.ts";
+import type { OtherMastersState } from "./step-aside.ts";
 
 export interface OtherMastersOptions {
   readonly api: Pick<RunningApiServer, "server" | "isAnswering">;

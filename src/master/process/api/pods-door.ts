@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import { join } from "node:path";
-import { type Dial, dialTcp } from "../../../lib/http/index.js";
-import { throughDoor } from "../../../networking/network/index.js";
+import { type Dial, dialTcp } from "../../../lib/http/index.ts";
+import { throughDoor } from "../../../networking/network/index.ts";
 
 /** In the folder of the cluster's own node. */
 const DOOR = "node/pods.sock";

@@ -1,16 +1,16 @@
-import { DRAIN_MS_MAX } from "../../../cluster/limits/index.js";
-import type { Pki } from "../../../cluster/pki/index.js";
-import { SettingsRefused } from "../../../cluster/settings/index.js";
-import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { omitUndefined } from "../../../lib/base/index.js";
-import { resolvesWithin, startOrUnwind } from "../../../lib/host/index.js";
-import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
-import type { RemoteTls } from "../../../store/etcd/rpc/client/index.js";
-import { assembleApi } from "../api-assembly/index.js";
-import { ActiveKeys, reloadCertificatesPeriodically } from "./active-keys.js";
-import { addressOf, configureClusterApi } from "./api.js";
-import type { ApiSettings } from "./api-settings.js";
-import { connectStore } from "./store-wait.js";
+import { DRAIN_MS_MAX } from "../../../cluster/limits/index.ts";
+import type { Pki } from "../../../cluster/pki/index.ts";
+import { SettingsRefused } from "../../../cluster/settings/index.ts";
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.ts";
+import { omitUndefined } from "../../../lib/base/index.ts";
+import { resolvesWithin, startOrUnwind } from "../../../lib/host/index.ts";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.ts";
+import type { RemoteTls } from "../../../store/etcd/rpc/client/index.ts";
+import { assembleApi } from "../api-assembly/index.ts";
+import { ActiveKeys, reloadCertificatesPeriodically } from "./active-keys.ts";
+import { addressOf, configureClusterApi } from "./api.ts";
+import type { ApiSettings } from "./api-settings.ts";
+import { connectStore } from "./store-wait.ts";
 
 /** The options of `serveRemote`. */
 export interface ServeRemote {

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import type { Listener } from "../../../lib/http/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import type { Listener } from "../../../lib/http/index.ts";
 
 /** How long in-flight responses may take before the socket is closed. */
 const RELEASE_GRACE_MS = 100;

@@ -1,5 +1,5 @@
-import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
-import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
+import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.ts";
+import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.ts";
 
 // Moves API clients away from an unhealthy master (control-plane process). A master contains an API server and a member of the
 // etcd-compatible store. If the member is unhealthy, `health.sickness` gives the cause, such as "noLeader", "behind" or "diskStalled".

@@ -1,7 +1,7 @@
-import type { Clock, Disposers } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { type EtcdApi, isUnavailable, rangeRequest } from "../../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
+import type { Clock, Disposers } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { type EtcdApi, isUnavailable, rangeRequest } from "../../../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.ts";
 
 const AGAIN_MS = 250;
 /** As long as a store may take that is started together with its API. */

@@ -1,7 +1,7 @@
 // The body of the worker thread that `bcrypt.ts` starts. scripts/build.mjs bundles it into a file of its own.
 import { parentPort } from "node:worker_threads";
 import { encodeBase64, hashSync } from "bcryptjs";
-import type { BcryptJob } from "./bcrypt.js";
+import type { BcryptJob } from "./bcrypt.ts";
 
 parentPort?.on("message", ({ password, cost, salt }: BcryptJob) => {
   const encodedSalt = typeof salt === "string" ? salt : encodeBase64(salt, salt.length);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Worker } from "node:worker_threads";
-import { startThread } from "../../../cluster/processes/index.js";
-import type { Bytes } from "../../../lib/base/index.js";
+import { startThread } from "../../../cluster/processes/index.ts";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** An idle thread is stopped after this time: it has a heap of its own, and most clusters rarely hash a password. */
 const IDLE_MS = 10_000;

@@ -1,13 +1,13 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { parseDuration } from "../../../cluster/settings/index.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import type { AuthParts, Tokens } from "../../../store/etcd/member/index.js";
-import { AuthOptionsError, createJwt } from "./jwt.js";
-import { createPasswords } from "./passwords.js";
+import { parseDuration } from "../../../cluster/settings/index.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import type { AuthParts, Tokens } from "../../../store/etcd/member/index.ts";
+import { AuthOptionsError, createJwt } from "./jwt.ts";
+import { createPasswords } from "./passwords.ts";
 
-export { AuthOptionsError } from "./jwt.js";
-export { COST, createPasswords } from "./passwords.js";
+export { AuthOptionsError } from "./jwt.ts";
+export { COST, createPasswords } from "./passwords.ts";
 
 export interface AuthSettings {
   /** As etcd's --auth-token: `simple`, or `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`. */

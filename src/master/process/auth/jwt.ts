@@ -1,8 +1,8 @@
-import { unreachable } from "../../../lib/base/index.js";
-import { jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.js";
-import { createJwtSigner, JwtKeyError, type JwtKeyFault, type JwtKeys, type JwtSigner } from "../../../lib/pki/index.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import type { Tokens } from "../../../store/etcd/member/index.js";
+import { unreachable } from "../../../lib/base/index.ts";
+import { jwtText, readJwt, signedJwt } from "../../../lib/pki/codec/index.ts";
+import { createJwtSigner, JwtKeyError, type JwtKeyFault, type JwtKeys, type JwtSigner } from "../../../lib/pki/index.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import type { Tokens } from "../../../store/etcd/member/index.ts";
 
 type Signed = Extract<Tokens, { readonly kind: "signed" }>;
 type Identity = Parameters<Signed["sign"]>[0];

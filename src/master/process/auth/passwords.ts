@@ -1,8 +1,8 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
-import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { EtcdError } from "../../../store/etcd/api/index.js";
-import type { AuthParts } from "../../../store/etcd/member/index.js";
-import { BcryptThread } from "./bcrypt.js";
+import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { EtcdError } from "../../../store/etcd/api/index.ts";
+import type { AuthParts } from "../../../store/etcd/member/index.ts";
+import { BcryptThread } from "./bcrypt.ts";
 
 /** Matches version, cost, salt and hash. etcd stores the same format, so users survive a migration in either direction. */
 const BCRYPT = /^\$2[abxy]\$(\d\d)\$([./A-Za-z0-9]{22})([./A-Za-z0-9]{31})$/;

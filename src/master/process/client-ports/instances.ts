@@ -1,8 +1,8 @@
-import { type ClusterSpec, type MasterSpec, toOpenStoreUrl, toStoreBindUrl } from "../../../cluster/settings/index.js";
-import { readInstancePorts, toInstanceAddresses } from "../../../faults/journal/index.js";
-import type { EtcdApi } from "../../../store/etcd/api/index.js";
-import type { Secure } from "../../../store/etcd/rpc/index.js";
-import { acceptRelay } from "./relayed.js";
+import { type ClusterSpec, type MasterSpec, toOpenStoreUrl, toStoreBindUrl } from "../../../cluster/settings/index.ts";
+import { readInstancePorts, toInstanceAddresses } from "../../../faults/journal/index.ts";
+import type { EtcdApi } from "../../../store/etcd/api/index.ts";
+import type { Secure } from "../../../store/etcd/rpc/index.ts";
+import { acceptRelay } from "./relayed.ts";
 
 // Under `trimast run --chaos`, a master serves each replica of the application, and the user's check, on a port of its own.
 

@@ -1,12 +1,12 @@
-import { DEFAULT_STORE } from "../../../cluster/settings/index.js";
-import { assertDefined } from "../../../lib/base/index.js";
-import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../../lib/host/node/index.js";
-import type { EtcdApi } from "../../../store/etcd/api/index.js";
-import type { StoreMember } from "../../../store/etcd/member/index.js";
-import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES } from "../../../store/etcd/rpc/index.js";
-import { type HandleHttp, handleHttp } from "../http.js";
-import { Metrics } from "../metrics.js";
-import { openClientPorts } from "./ports.js";
+import { DEFAULT_STORE } from "../../../cluster/settings/index.ts";
+import { assertDefined } from "../../../lib/base/index.ts";
+import { createLocalUserFilter, createNodeLog, readAllowedUsers } from "../../../lib/host/node/index.ts";
+import type { EtcdApi } from "../../../store/etcd/api/index.ts";
+import type { StoreMember } from "../../../store/etcd/member/index.ts";
+import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES } from "../../../store/etcd/rpc/index.ts";
+import { type HandleHttp, handleHttp } from "../http.ts";
+import { Metrics } from "../metrics.ts";
+import { openClientPorts } from "./ports.ts";
 
 export interface LoopbackStore {
   readonly api: EtcdApi;

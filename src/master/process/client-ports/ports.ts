@@ -1,7 +1,7 @@
-import type { MasterSpec, ServingSettings } from "../../../cluster/settings/index.js";
-import { addressOf, endpointOf, isSecure, openAllOrNone } from "../../../lib/host/index.js";
-import { type AdmitSocket, openAtEachAddress } from "../../../lib/host/node/index.js";
-import type { PagePolicy } from "../../../lib/wire/http/index.js";
+import type { MasterSpec, ServingSettings } from "../../../cluster/settings/index.ts";
+import { addressOf, endpointOf, isSecure, openAllOrNone } from "../../../lib/host/index.ts";
+import { type AdmitSocket, openAtEachAddress } from "../../../lib/host/node/index.ts";
+import type { PagePolicy } from "../../../lib/wire/http/index.ts";
 import {
   type ClientPort,
   type ClientPortOptions,
@@ -18,10 +18,10 @@ import {
   openClientPort,
   type WireServerOptions,
   wireServer,
-} from "../../../store/etcd/rpc/index.js";
-import { headerTrace } from "../api/header-trace.js";
-import { type HandleHttp, httpListener, notFound, pagesOnly } from "../http.js";
-import type { Security } from "../security.js";
+} from "../../../store/etcd/rpc/index.ts";
+import { headerTrace } from "../api/header-trace.ts";
+import { type HandleHttp, httpListener, notFound, pagesOnly } from "../http.ts";
+import type { Security } from "../security.ts";
 
 export interface ServeClients {
   readonly admit: AdmitSocket | undefined;

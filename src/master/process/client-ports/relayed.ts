@@ -1,7 +1,7 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Socket } from "node:net";
-import type { RelayPreface } from "../../../faults/journal/index.js";
-import type { Secure } from "../../../store/etcd/rpc/index.js";
+import type { RelayPreface } from "../../../faults/journal/index.ts";
+import type { Secure } from "../../../store/etcd/rpc/index.ts";
 
 // Under `trimast run --chaos`, the relay ends a client's TLS with this master's own settings, so that it can see the calls. This takes the
 // place of the handshake on the ports behind the relay.

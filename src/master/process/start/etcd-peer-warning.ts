@@ -1,5 +1,5 @@
-import type { Log } from "../../../lib/host/index.js";
-import { type EtcdCaller, PEER_PROTOCOL_ADVICE } from "../../../lib/host/node/index.js";
+import type { Log } from "../../../lib/host/index.ts";
+import { type EtcdCaller, PEER_PROTOCOL_ADVICE } from "../../../lib/host/node/index.ts";
 
 /**
  * Trimast's peer protocol differs from etcd's, so a real etcd member cannot join a Trimast cluster. Returns a handler

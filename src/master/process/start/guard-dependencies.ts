@@ -1,18 +1,18 @@
 import { basename, dirname, join, resolve } from "node:path";
-import { findStoreFolder, lostDataError, readClusterFile } from "../../../cluster/directory/index.js";
-import { shellQuote } from "../../../cluster/settings/index.js";
-import { type Host, isSecure } from "../../../lib/host/index.js";
-import { type AdmitSocket, callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.js";
-import { openLevelBackend } from "../../../store/backend/index.js";
-import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
-import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.js";
-import { deriveTimeouts } from "../../../store/etcd/member/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
-import { openWal } from "../../../store/wal/index.js";
-import { createHostRecords } from "./host-records.js";
-import { clusterIdOf, listBootstrapMembers, memberIdOf } from "./ids.js";
-import type { LaunchMode } from "./launch-mode.js";
-import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } from "./start-context.js";
+import { findStoreFolder, lostDataError, readClusterFile } from "../../../cluster/directory/index.ts";
+import { shellQuote } from "../../../cluster/settings/index.ts";
+import { type Host, isSecure } from "../../../lib/host/index.ts";
+import { type AdmitSocket, callPeerPort, compareAddresses, type PeerSecurity, probeEtcdVersion } from "../../../lib/host/node/index.ts";
+import { openLevelBackend } from "../../../store/backend/index.ts";
+import { type StartRefused, type StartupFlags, WAL_DIRECTORY } from "../../../store/etcd/decision/index.ts";
+import type { GuardDeps, MessageContext } from "../../../store/etcd/guard/index.ts";
+import { deriveTimeouts } from "../../../store/etcd/member/index.ts";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.ts";
+import { openWal } from "../../../store/wal/index.ts";
+import { createHostRecords } from "./host-records.ts";
+import { clusterIdOf, listBootstrapMembers, memberIdOf } from "./ids.ts";
+import type { LaunchMode } from "./launch-mode.ts";
+import { enclosingClusterDir, type MasterStartContext, suggestFixForMaster } from "./start-context.ts";
 
 // The start guard checks a member's data directory against its configuration and its peers before the member may serve,
 // so that lost data or another cluster's data cannot cause a split brain. The guard does no I/O itself, so that it can

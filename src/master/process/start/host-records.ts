@@ -11,16 +11,16 @@ import {
   replaceFile,
   type StartRecord,
   writeStartRecord,
-} from "../../../cluster/directory/index.js";
-import { hexId } from "../../../lib/base/index.js";
-import { isSecure } from "../../../lib/host/index.js";
-import { createNodeDisk } from "../../../lib/host/node/index.js";
-import { IDENTITY_FILE, REMOVED_FILE, type Sibling, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
-import type { HostRecords } from "../../../store/etcd/guard/index.js";
-import { MemberApi, readMemberIdentity, type StoreMember } from "../../../store/etcd/member/index.js";
-import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
-import { isDerivedByRecovery } from "./ids.js";
-import { enclosingClusterDir, type MasterStartContext } from "./start-context.js";
+} from "../../../cluster/directory/index.ts";
+import { hexId } from "../../../lib/base/index.ts";
+import { isSecure } from "../../../lib/host/index.ts";
+import { createNodeDisk } from "../../../lib/host/node/index.ts";
+import { IDENTITY_FILE, REMOVED_FILE, type Sibling, WAL_DIRECTORY } from "../../../store/etcd/decision/index.ts";
+import type { HostRecords } from "../../../store/etcd/guard/index.ts";
+import { MemberApi, readMemberIdentity, type StoreMember } from "../../../store/etcd/member/index.ts";
+import { type RecoveryRecord, readRecovery } from "../../machine/index.ts";
+import { isDerivedByRecovery } from "./ids.ts";
+import { enclosingClusterDir, type MasterStartContext } from "./start-context.ts";
 
 // Before a master (a control-plane process with a store member) may serve, the store's start guard checks that the master's data is safe
 // to use. This module implements `HostRecords`, which gives the guard the evidence for three dangers:

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
-import type { ClusterSpec } from "../../../cluster/settings/index.js";
-import { type Bytes, type ClusterId, clusterId, type MemberId, memberId } from "../../../lib/base/index.js";
-import type { Member } from "../../../store/etcd/api/index.js";
+import type { ClusterSpec } from "../../../cluster/settings/index.ts";
+import { type Bytes, type ClusterId, clusterId, type MemberId, memberId } from "../../../lib/base/index.ts";
+import type { Member } from "../../../store/etcd/api/index.ts";
 
 export const sha1 = (data: Bytes | string): Buffer => createHash("sha1").update(data).digest();
 

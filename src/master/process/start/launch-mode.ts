@@ -1,4 +1,4 @@
-import type { MasterArguments, ServiceCommand } from "../../../cluster/settings/index.js";
+import type { MasterArguments, ServiceCommand } from "../../../cluster/settings/index.ts";
 
 // A master (a control-plane process with a store member) can be launched in three ways. The launch mode determines
 // which features are available, such as automatic backups and remote restarts.

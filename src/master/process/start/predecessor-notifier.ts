@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RivalStatus } from "../../../cluster/control/index.js";
-import { ignoresRecovery, markAsIgnoringRecovery, type OldMaster } from "../../../cluster/directory/index.js";
-import { isSuccessorOf } from "../../../store/etcd/decision/index.js";
-import type { StartGuard } from "../../../store/etcd/guard/index.js";
-import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
-import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord } from "../../machine/index.js";
-import { peersUseClusterCa, readOwnRecovery } from "./host-records.js";
-import type { MasterStartContext } from "./start-context.js";
+import type { RivalStatus } from "../../../cluster/control/index.ts";
+import { ignoresRecovery, markAsIgnoringRecovery, type OldMaster } from "../../../cluster/directory/index.ts";
+import { isSuccessorOf } from "../../../store/etcd/decision/index.ts";
+import type { StartGuard } from "../../../store/etcd/guard/index.ts";
+import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.ts";
+import { excludeCurrentMembers, hostOf, type RecoveryRecord, toOldMasters, updateRecoveryRecord } from "../../machine/index.ts";
+import { peersUseClusterCa, readOwnRecovery } from "./host-records.ts";
+import type { MasterStartContext } from "./start-context.ts";
 
 // `trimast recover` replaces a cluster that has lost its quorum (the predecessor) with a new cluster (the successor). If the predecessor's
 // control-plane processes, the old masters, come back, both clusters could accept writes. So the command lists their addresses in a

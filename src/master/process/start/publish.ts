@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { requestLimitWarning } from "../../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import { promote } from "../../../cluster/membership/index.js";
-import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/settings/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
-import { readIdentityFile } from "../../../store/etcd/guard/index.js";
-import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.js";
+import { requestLimitWarning } from "../../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import { promote } from "../../../cluster/membership/index.ts";
+import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/settings/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.ts";
+import { readIdentityFile } from "../../../store/etcd/guard/index.ts";
+import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.ts";
 
 // Like an etcd member, a master (control-plane process) publishes its name and client URLs through Raft on every startup. This module does
 // that. It also has the two startup checks that concern the size of Raft entries: the published entry must fit the size limits, and the

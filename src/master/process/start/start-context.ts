@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import { detectClusterKind } from "../../../cluster/directory/index.js";
+import { detectClusterKind } from "../../../cluster/directory/index.ts";
 import {
   advise,
   type ClusterKind,
@@ -7,8 +7,8 @@ import {
   type MasterArguments,
   type MasterSpec,
   type Problem,
-} from "../../../cluster/settings/index.js";
-import type { Log } from "../../../lib/host/index.js";
+} from "../../../cluster/settings/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
 
 /**
  * The configuration and directories of a master (control-plane process) that is starting.

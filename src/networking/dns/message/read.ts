@@ -1,6 +1,6 @@
-import { type Bytes, latin1 } from "../../../lib/base/index.js";
-import { NAME_BYTES_MAX } from "./limits.js";
-import { type Query, type ResourceRecord, TYPE } from "./types.js";
+import { type Bytes, latin1 } from "../../../lib/base/index.ts";
+import { NAME_BYTES_MAX } from "./limits.ts";
+import { type Query, type ResourceRecord, TYPE } from "./types.ts";
 
 export const HEADER_BYTES = 12;
 const RECORD_BYTES = 10;

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** Types of records that this server knows. Source: RFC 1035, 3596, 2782, 6891. */
 export const TYPE = { A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, TXT: 16, AAAA: 28, SRV: 33, OPT: 41, ANY: 255 } as const;

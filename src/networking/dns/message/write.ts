@@ -1,6 +1,6 @@
-import { type Bytes, fromLatin1, pushAll } from "../../../lib/base/index.js";
-import { LABEL_BYTES_MAX, MESSAGE_BYTES_MAX, PAYLOAD_BYTES_MAX, PLAIN_BYTES_MAX } from "./limits.js";
-import { type Answer, CODE, type Code, type Query, type Question, type ResourceRecord, TYPE } from "./types.js";
+import { type Bytes, fromLatin1, pushAll } from "../../../lib/base/index.ts";
+import { LABEL_BYTES_MAX, MESSAGE_BYTES_MAX, PAYLOAD_BYTES_MAX, PLAIN_BYTES_MAX } from "./limits.ts";
+import { type Answer, CODE, type Code, type Query, type Question, type ResourceRecord, TYPE } from "./types.ts";
 
 const [RESPONSE, AUTHORITATIVE, TRUNCATED, RECURSION, AVAILABLE] = [0x8000, 0x0400, 0x0200, 0x0100, 0x0080];
 const INTERNET = 1;

@@ -1,2 +1,2 @@
-export { nextNames } from "./search-path.js";
-export { answerFromZone, type ZoneData } from "./zone.js";
+export { nextNames } from "./search-path.ts";
+export { answerFromZone, type ZoneData } from "./zone.ts";

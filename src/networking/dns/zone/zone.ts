@@ -1,6 +1,6 @@
-import type { Endpoint, EndpointSlice, Service } from "../../../kube/api/index.js";
-import { formatIp, isV6, parseIp } from "../../../lib/base/ip/index.js";
-import { type Answer, CODE, type Question, type RecordData, type ResourceRecord, TYPE } from "../message/index.js";
+import type { Endpoint, EndpointSlice, Service } from "../../../kube/api/index.ts";
+import { formatIp, isV6, parseIp } from "../../../lib/base/ip/index.ts";
+import { type Answer, CODE, type Question, type RecordData, type ResourceRecord, TYPE } from "../message/index.ts";
 
 /** What the cluster's names are made of, as it is now. */
 export interface ZoneData {

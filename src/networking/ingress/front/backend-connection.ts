@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { BackendRequest, type Message } from "./backend-request.js";
-import { BACKEND_CONNECTION_MS } from "./limits.js";
-import type { SentHandlers } from "./messages.js";
+import { BackendRequest, type Message } from "./backend-request.ts";
+import { BACKEND_CONNECTION_MS } from "./limits.ts";
+import type { SentHandlers } from "./messages.ts";
 
 export interface ConnectionEvents {
   /** It may have another request. `idleMs`: as `RequestEvents` says. */

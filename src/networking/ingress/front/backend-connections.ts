@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import type { Clock } from "../../../lib/host/index.js";
-import { BackendConnection } from "./backend-connection.js";
-import { BACKEND_CONNECTION_MS, BACKEND_IDLE_SOCKETS_MAX, BACKEND_SOCKETS_MAX } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { BackendConnection } from "./backend-connection.ts";
+import { BACKEND_CONNECTION_MS, BACKEND_IDLE_SOCKETS_MAX, BACKEND_SOCKETS_MAX } from "./limits.ts";
 
 export interface ConnectionsOptions {
   readonly clock: Clock;

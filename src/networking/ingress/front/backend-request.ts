@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import { BodyReader, type Framing, readResponseHead, writeFields, writeRequestLine } from "../http1/index.js";
-import type { Source } from "./flow.js";
-import { HeaderLines } from "./headers.js";
-import { MessageWriter } from "./message-writer.js";
-import type { Headers, Outgoing, Sent, SentHandlers } from "./messages.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import { BodyReader, type Framing, readResponseHead, writeFields, writeRequestLine } from "../http1/index.ts";
+import type { Source } from "./flow.ts";
+import { HeaderLines } from "./headers.ts";
+import { MessageWriter } from "./message-writer.ts";
+import type { Headers, Outgoing, Sent, SentHandlers } from "./messages.ts";
 
 export interface RequestEvents extends SentHandlers {
   /** The answer is complete. `idleMs`: for so long the backend waits for another request; 0: for none; undefined: it says nothing of it. */

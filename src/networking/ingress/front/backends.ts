@@ -1,15 +1,15 @@
 import http, { type ClientRequest } from "node:http";
 import type { Socket } from "node:net";
 import tls from "node:tls";
-import type { Clock } from "../../../lib/host/index.js";
-import { asNewConnection } from "../../../lib/wire/socket/index.js";
-import type { AddressAndPort, NodeNetwork } from "../../network/index.js";
-import { BackendConnections } from "./backend-connections.js";
-import { CONNECT_TIMES, HEADER_BYTES_MAX, KEEP_ALIVE_MS } from "./limits.js";
-import type { Backend, Outgoing, Sent, SentHandlers } from "./messages.js";
-import { sendOver1 } from "./send-over1.js";
-import { sendOver2 } from "./send-over2.js";
-import { Sessions } from "./sessions.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { asNewConnection } from "../../../lib/wire/socket/index.ts";
+import type { AddressAndPort, NodeNetwork } from "../../network/index.ts";
+import { BackendConnections } from "./backend-connections.ts";
+import { CONNECT_TIMES, HEADER_BYTES_MAX, KEEP_ALIVE_MS } from "./limits.ts";
+import type { Backend, Outgoing, Sent, SentHandlers } from "./messages.ts";
+import { sendOver1 } from "./send-over1.ts";
+import { sendOver2 } from "./send-over2.ts";
+import { Sessions } from "./sessions.ts";
 
 export interface BackendsOptions {
   readonly clock: Clock;

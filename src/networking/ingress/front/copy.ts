@@ -1,6 +1,6 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { Sink, Source } from "./flow.js";
-import { STALLED_MS } from "./limits.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import type { Sink, Source } from "./flow.ts";
+import { STALLED_MS } from "./limits.ts";
 
 export interface CopyHandlers {
   /** All was handed over. */

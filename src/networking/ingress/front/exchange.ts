@@ -1,13 +1,13 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { writeFields } from "../http1/index.js";
-import { changeHeaders } from "../routes/index.js";
-import type { Backends } from "./backends.js";
-import { copy } from "./copy.js";
-import { sourceOf } from "./flow.js";
-import { asObject, HeaderLines, withoutClaims } from "./headers.js";
-import { STALLED_MS } from "./limits.js";
-import type { Answer, Directions, Outgoing, Received, Reply, Sent } from "./messages.js";
-import { mirror } from "./mirror.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { writeFields } from "../http1/index.ts";
+import { changeHeaders } from "../routes/index.ts";
+import type { Backends } from "./backends.ts";
+import { copy } from "./copy.ts";
+import { sourceOf } from "./flow.ts";
+import { asObject, HeaderLines, withoutClaims } from "./headers.ts";
+import { STALLED_MS } from "./limits.ts";
+import type { Answer, Directions, Outgoing, Received, Reply, Sent } from "./messages.ts";
+import { mirror } from "./mirror.ts";
 
 type Forward = Extract<Directions, { kind: "forward" }>;
 

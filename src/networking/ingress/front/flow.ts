@@ -1,5 +1,5 @@
 import type { Readable, Writable } from "node:stream";
-import type { Bytes } from "../../../lib/base/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** Where a body comes from. Streams of Node.js are made into one by `sourceOf`; an object of its own for each body would cost more than the rest. */
 export interface Source {

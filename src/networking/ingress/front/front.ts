@@ -2,15 +2,15 @@ import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import http2, { type Http2Server, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
-import type { Clock } from "../../../lib/host/index.js";
-import { selfSigned } from "../../../lib/pki/index.js";
-import { declineUpgradesWithBody, hasUnanswered, serveHttp1 } from "../../../lib/wire/socket/index.js";
-import { type Listener, type NodeNetwork, OpenSockets } from "../../network/index.js";
-import { type ReadTarget, readTarget } from "../routes/index.js";
-import { Backends } from "./backends.js";
-import { BAD_REQUEST, type Exchanges, exchange, refuse, UNAVAILABLE } from "./exchange.js";
-import { Reply1, received1, targetOf } from "./http1.js";
-import { Reply2, received2, targetOf2 } from "./http2.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { selfSigned } from "../../../lib/pki/index.ts";
+import { declineUpgradesWithBody, hasUnanswered, serveHttp1 } from "../../../lib/wire/socket/index.ts";
+import { type Listener, type NodeNetwork, OpenSockets } from "../../network/index.ts";
+import { type ReadTarget, readTarget } from "../routes/index.ts";
+import { Backends } from "./backends.ts";
+import { BAD_REQUEST, type Exchanges, exchange, refuse, UNAVAILABLE } from "./exchange.ts";
+import { Reply1, received1, targetOf } from "./http1.ts";
+import { Reply2, received2, targetOf2 } from "./http2.ts";
 import {
   CONNECTIONS_MAX,
   FIRST_BYTES_MS,
@@ -22,13 +22,13 @@ import {
   SESSION_MEMORY_MB,
   STREAMS_MAX,
   WINDOW_BYTES,
-} from "./limits.js";
-import type { Directions, Received, Reply } from "./messages.js";
-import { isHttp2, peek } from "./protocol.js";
-import { QuickConnection, type QuickOptions } from "./quick-connection.js";
-import { QuickRequest } from "./quick-request.js";
-import { readServerName } from "./server-name.js";
-import { asOrdinary, offersHttp2, upgrade } from "./upgrade.js";
+} from "./limits.ts";
+import type { Directions, Received, Reply } from "./messages.ts";
+import { isHttp2, peek } from "./protocol.ts";
+import { QuickConnection, type QuickOptions } from "./quick-connection.ts";
+import { QuickRequest } from "./quick-request.ts";
+import { readServerName } from "./server-name.ts";
+import { asOrdinary, offersHttp2, upgrade } from "./upgrade.ts";
 
 export interface HttpFrontOptions {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { IncomingHttpHeaders as Http2Headers } from "node:http2";
-import { hopByHop } from "../../../lib/http/index.js";
-import { isClaim, readFields } from "../http1/index.js";
-import type { Headers } from "./messages.js";
+import { hopByHop } from "../../../lib/http/index.ts";
+import { isClaim, readFields } from "../http1/index.ts";
+import type { Headers } from "./messages.ts";
 
 /** What is said to this server alone: it answered `expect` itself, and settings of HTTP/2 are about the connection. */
 const TO_US: ReadonlySet<string> = new Set(["expect", "http2-settings"]);

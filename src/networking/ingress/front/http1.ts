@@ -1,10 +1,10 @@
 import { type IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { hasBody } from "../../../lib/wire/socket/index.js";
-import { type ReadTarget, readTarget } from "../routes/index.js";
-import { type Sink, sinkOf } from "./flow.js";
-import { asObject, endToEnd } from "./headers.js";
-import type { Headers, Received, Reply, ResponseHead } from "./messages.js";
+import { hasBody } from "../../../lib/wire/socket/index.ts";
+import { type ReadTarget, readTarget } from "../routes/index.ts";
+import { type Sink, sinkOf } from "./flow.ts";
+import { asObject, endToEnd } from "./headers.ts";
+import type { Headers, Received, Reply, ResponseHead } from "./messages.ts";
 
 /** The target of a request over HTTP/1.1. */
 export const targetOf = ({ headersDistinct, url = "/" }: IncomingMessage): ReadTarget => readTarget(headersDistinct["host"] ?? [], url);

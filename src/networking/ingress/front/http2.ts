@@ -1,8 +1,8 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
-import { type ReadTarget, readTarget } from "../routes/index.js";
-import { type Sink, sinkOf } from "./flow.js";
-import { asObject, endToEnd } from "./headers.js";
-import type { Headers, Received, Reply, ResponseHead } from "./messages.js";
+import { type ReadTarget, readTarget } from "../routes/index.ts";
+import { type Sink, sinkOf } from "./flow.ts";
+import { asObject, endToEnd } from "./headers.ts";
+import type { Headers, Received, Reply, ResponseHead } from "./messages.ts";
 
 /** The target of a request over HTTP/2. One host may be named twice if both say the same. */
 export function targetOf2(headers: IncomingHttpHeaders): ReadTarget {

@@ -1,3 +1,3 @@
-export { type Entrance, HttpFront, type HttpFrontOptions, type ServerCertificate } from "./front.js";
-export type { Backend, Directions, Received } from "./messages.js";
-export { protocolOf } from "./protocol-of.js";
+export { type Entrance, HttpFront, type HttpFrontOptions, type ServerCertificate } from "./front.ts";
+export type { Backend, Directions, Received } from "./messages.ts";
+export { protocolOf } from "./protocol-of.ts";

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import { type Fields, type Framing, writeFields } from "../http1/index.js";
-import type { Sink } from "./flow.js";
-import { JOINED_BYTES_MAX } from "./limits.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import { type Fields, type Framing, writeFields } from "../http1/index.ts";
+import type { Sink } from "./flow.ts";
+import { JOINED_BYTES_MAX } from "./limits.ts";
 
 const CHUNK_END = "\r\n";
 

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
-import type { AddressAndPort } from "../../network/index.js";
-import type { HeaderChanges, Target } from "../routes/index.js";
-import type { Sink, Source } from "./flow.js";
-import type { HeaderLines } from "./headers.js";
+import type { AddressAndPort } from "../../network/index.ts";
+import type { HeaderChanges, Target } from "../routes/index.ts";
+import type { Sink, Source } from "./flow.ts";
+import type { HeaderLines } from "./headers.ts";
 
 /** Names in lower case, without those that are about one connection. */
 export type Headers = Readonly<IncomingHttpHeaders>;

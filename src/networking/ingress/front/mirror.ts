@@ -1,10 +1,10 @@
 import { PassThrough } from "node:stream";
-import type { Clock } from "../../../lib/host/index.js";
-import type { Backends } from "./backends.js";
-import { copy } from "./copy.js";
-import { sourceOf } from "./flow.js";
-import { MIRROR_BYTES_MAX } from "./limits.js";
-import type { Answer, Backend, Outgoing, Received } from "./messages.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { Backends } from "./backends.ts";
+import { copy } from "./copy.ts";
+import { sourceOf } from "./flow.ts";
+import { MIRROR_BYTES_MAX } from "./limits.ts";
+import type { Answer, Backend, Outgoing, Received } from "./messages.ts";
 
 /** Sends a copy of a request, whose body begins to flow in this turn. What becomes of it changes nothing for the client. */
 export function mirror(

@@ -1,4 +1,4 @@
-import type { Backend, Received } from "./messages.js";
+import type { Backend, Received } from "./messages.ts";
 
 export type Protocol = Pick<Backend, "isSecure" | "isHttp2">;
 

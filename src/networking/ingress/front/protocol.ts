@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import type { Clock } from "../../../lib/host/index.js";
-import { FIRST_BYTES_MS } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { FIRST_BYTES_MS } from "./limits.ts";
 
 /** How HTTP/2 begins, as far as no request of HTTP/1.1 does. Source: RFC 9113, 3.4. */
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n");

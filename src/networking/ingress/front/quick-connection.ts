@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
-import type { Clock } from "../../../lib/host/index.js";
-import { type RequestHead, readRequestHead } from "../http1/index.js";
-import { KEPT_MS } from "./limits.js";
-import type { Received } from "./messages.js";
-import { QuickReply } from "./quick-reply.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { type RequestHead, readRequestHead } from "../http1/index.ts";
+import { KEPT_MS } from "./limits.ts";
+import type { Received } from "./messages.ts";
+import { QuickReply } from "./quick-reply.ts";
 
 export interface QuickOptions {
   readonly clock: Clock;

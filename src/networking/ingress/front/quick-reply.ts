@@ -1,10 +1,10 @@
 import { STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
-import { writeFields } from "../http1/index.js";
-import type { Sink } from "./flow.js";
-import { HeaderLines } from "./headers.js";
-import { MessageWriter } from "./message-writer.js";
-import type { Headers, Reply, ResponseHead } from "./messages.js";
+import { writeFields } from "../http1/index.ts";
+import type { Sink } from "./flow.ts";
+import { HeaderLines } from "./headers.ts";
+import { MessageWriter } from "./message-writer.ts";
+import type { Headers, Reply, ResponseHead } from "./messages.ts";
 
 export interface QuickReplyOptions {
   readonly isHead: boolean;

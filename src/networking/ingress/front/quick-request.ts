@@ -1,7 +1,7 @@
-import { type RequestHead, readFields } from "../http1/index.js";
-import type { Target } from "../routes/index.js";
-import { endToEnd, HeaderLines } from "./headers.js";
-import type { Headers, Received } from "./messages.js";
+import { type RequestHead, readFields } from "../http1/index.ts";
+import type { Target } from "../routes/index.ts";
+import { endToEnd, HeaderLines } from "./headers.ts";
+import type { Headers, Received } from "./messages.ts";
 
 /** A request that `QuickConnection` received. */
 export class QuickRequest implements Received {

@@ -1,8 +1,8 @@
-import type { BackendConnection } from "./backend-connection.js";
-import { type BackendRequest, type Message, messageOf } from "./backend-request.js";
-import type { Sink } from "./flow.js";
-import { CONNECT_TIMES } from "./limits.js";
-import type { Headers, Outgoing, Sent, SentHandlers } from "./messages.js";
+import type { BackendConnection } from "./backend-connection.ts";
+import { type BackendRequest, type Message, messageOf } from "./backend-request.ts";
+import type { Sink } from "./flow.ts";
+import { CONNECT_TIMES } from "./limits.ts";
+import type { Headers, Outgoing, Sent, SentHandlers } from "./messages.ts";
 
 /** The connections that one request may use. */
 export interface ConnectionSource {

@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, constants } from "node:http2";
-import { sinkOf, sourceOf } from "./flow.js";
-import { asObject, endToEnd } from "./headers.js";
-import type { Backend, Headers, Outgoing, Sent, SentHandlers } from "./messages.js";
+import { sinkOf, sourceOf } from "./flow.ts";
+import { asObject, endToEnd } from "./headers.ts";
+import type { Backend, Headers, Outgoing, Sent, SentHandlers } from "./messages.ts";
 
 export interface SentStream {
   readonly stream: ClientHttp2Stream;

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** Limit of TLS' first message. Longer ones are left to the handshake, which refuses them. */
 export const HELLO_BYTES_MAX = 32 * 1024;

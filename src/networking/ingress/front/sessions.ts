@@ -1,6 +1,6 @@
 import http2, { type ClientHttp2Session, constants } from "node:http2";
 import type { Socket } from "node:net";
-import type { Clock } from "../../../lib/host/index.js";
+import type { Clock } from "../../../lib/host/index.ts";
 import {
   BACKEND_CANCELS_MAX,
   BACKEND_SESSION_MS,
@@ -12,9 +12,9 @@ import {
   SESSION_MEMORY_MB,
   STREAMS_MAX,
   WINDOW_BYTES,
-} from "./limits.js";
-import type { Backend, Sent } from "./messages.js";
-import type { SentStream } from "./send-over2.js";
+} from "./limits.ts";
+import type { Backend, Sent } from "./messages.ts";
+import type { SentStream } from "./send-over2.ts";
 
 interface Link {
   readonly connection: ClientHttp2Session;

@@ -1,11 +1,11 @@
 import type { ClientRequest, IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
-import { joinSockets } from "../../../lib/host/node/index.js";
-import { hasBody, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "../../../lib/wire/socket/index.js";
-import { changeHeaders } from "../routes/index.js";
-import { answerAtOnce, BAD_GATEWAY, BAD_REQUEST, type Exchanges, outgoing, refuse } from "./exchange.js";
-import { asObject, endToEnd } from "./headers.js";
-import { Reply1, received1, targetOf } from "./http1.js";
+import { joinSockets } from "../../../lib/host/node/index.ts";
+import { hasBody, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "../../../lib/wire/socket/index.ts";
+import { changeHeaders } from "../routes/index.ts";
+import { answerAtOnce, BAD_GATEWAY, BAD_REQUEST, type Exchanges, outgoing, refuse } from "./exchange.ts";
+import { asObject, endToEnd } from "./headers.ts";
+import { Reply1, received1, targetOf } from "./http1.ts";
 
 export const offersHttp2 = ({ headers }: IncomingMessage): boolean => /\bh2c?\b/i.test(headers.upgrade ?? "");
 

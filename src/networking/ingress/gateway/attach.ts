@@ -1,8 +1,8 @@
-import { fromLabelSelector, matchesLabels } from "../../../kube/meta/index.js";
-import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
-import { commonHosts } from "./hosts.js";
-import type { ReadListener } from "./listeners.js";
-import type { Gateway, HttpRoute, Listener, ParentRef } from "./types.js";
+import { fromLabelSelector, matchesLabels } from "../../../kube/meta/index.ts";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.ts";
+import { commonHosts } from "./hosts.ts";
+import type { ReadListener } from "./listeners.ts";
+import type { Gateway, HttpRoute, Listener, ParentRef } from "./types.ts";
 
 export type NamespaceLabels = (name: string) => Readonly<Record<string, string>> | undefined;
 

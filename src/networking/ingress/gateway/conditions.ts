@@ -1,4 +1,4 @@
-import type { Condition } from "./types.js";
+import type { Condition } from "./types.ts";
 
 /** What a condition says, before it is compared with the one that is there. */
 export type ConditionResult = Pick<Condition, "type" | "status" | "reason" | "message">;

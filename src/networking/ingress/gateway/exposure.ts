@@ -1,5 +1,5 @@
-import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
-import type { Gateway } from "./types.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.ts";
+import type { Gateway } from "./types.ts";
 
 // A Gateway is exposed either on the addresses of the node's machine ("machine"), or only at a cluster IP ("internal").
 // An annotation requests the exposure, and a status condition reports the one in effect.

@@ -1,6 +1,6 @@
-import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
-import { GATEWAY_GROUP, isAllowed } from "./references.js";
-import type { Gateway, Listener, ObjectRef, ReferenceGrant } from "./types.js";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.ts";
+import { GATEWAY_GROUP, isAllowed } from "./references.ts";
+import type { Gateway, Listener, ObjectRef, ReferenceGrant } from "./types.ts";
 
 export interface ListenerObjects {
   readonly grants: readonly ReferenceGrant[];

@@ -1,7 +1,7 @@
-import type { PortSource } from "../routes/index.js";
-import { readReportedExposure, readRequestedExposure } from "./exposure.js";
-import type { PlannedGateway } from "./plan.js";
-import type { Gateway } from "./types.js";
+import type { PortSource } from "../routes/index.ts";
+import { readReportedExposure, readRequestedExposure } from "./exposure.ts";
+import type { PlannedGateway } from "./plan.ts";
+import type { Gateway } from "./types.ts";
 
 export interface Places {
   readonly atMachine: readonly PlannedGateway[];

@@ -1,12 +1,12 @@
-import type { Ingress } from "../../../kube/api/index.js";
-import { ageOf, type PortSource, type Source } from "../routes/index.js";
-import { type Attached, attach, type NamespaceLabels } from "./attach.js";
-import type { ConditionResult } from "./conditions.js";
-import { toPattern } from "./hosts.js";
-import { type ListenerObjects, type ReadListener, readListener } from "./listeners.js";
-import { GATEWAY_GROUP } from "./references.js";
-import { type BackendObjects, type ReadRules, readRules } from "./rules.js";
-import type { Gateway, HttpRoute, ParentRef } from "./types.js";
+import type { Ingress } from "../../../kube/api/index.ts";
+import { ageOf, type PortSource, type Source } from "../routes/index.ts";
+import { type Attached, attach, type NamespaceLabels } from "./attach.ts";
+import type { ConditionResult } from "./conditions.ts";
+import { toPattern } from "./hosts.ts";
+import { type ListenerObjects, type ReadListener, readListener } from "./listeners.ts";
+import { GATEWAY_GROUP } from "./references.ts";
+import { type BackendObjects, type ReadRules, readRules } from "./rules.ts";
+import type { Gateway, HttpRoute, ParentRef } from "./types.ts";
 
 export interface GatewayObjects extends BackendObjects, ListenerObjects {
   /** Gateways of our class. */

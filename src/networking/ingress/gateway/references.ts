@@ -1,4 +1,4 @@
-import type { ObjectRef, ReferenceGrant } from "./types.js";
+import type { ObjectRef, ReferenceGrant } from "./types.ts";
 
 export const GATEWAY_GROUP = "gateway.networking.k8s.io";
 

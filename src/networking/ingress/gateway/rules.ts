@@ -1,9 +1,9 @@
-import type { Service } from "../../../kube/api/index.js";
-import { parseDuration } from "../../../kube/meta/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import type { Changes, Field, HeaderChanges, Mirror, Rewrite, Route, RouteBackend, Share } from "../routes/index.js";
-import { type ConditionResult, falseCondition, trueCondition } from "./conditions.js";
-import { isAllowed } from "./references.js";
+import type { Service } from "../../../kube/api/index.ts";
+import { parseDuration } from "../../../kube/meta/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import type { Changes, Field, HeaderChanges, Mirror, Rewrite, Route, RouteBackend, Share } from "../routes/index.ts";
+import { type ConditionResult, falseCondition, trueCondition } from "./conditions.ts";
+import { isAllowed } from "./references.ts";
 import type {
   BackendRef,
   HeaderFilter,
@@ -14,7 +14,7 @@ import type {
   RouteFilter,
   RouteMatch,
   RouteRule,
-} from "./types.js";
+} from "./types.ts";
 
 export interface BackendObjects {
   readonly grants: readonly ReferenceGrant[];

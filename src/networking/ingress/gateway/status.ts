@@ -1,9 +1,9 @@
-import { encodeJson } from "../../../kube/meta/index.js";
-import { type ConditionResult, conditionsAfter, falseCondition, trueCondition } from "./conditions.js";
-import { buildInternalCondition, INVALID_EXPOSURE, readRequestedExposure } from "./exposure.js";
-import { ROUTE_KIND } from "./listeners.js";
-import type { PlannedGateway, PlannedRoute } from "./plan.js";
-import type { Gateway, GatewayClass, HttpRoute } from "./types.js";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { type ConditionResult, conditionsAfter, falseCondition, trueCondition } from "./conditions.ts";
+import { buildInternalCondition, INVALID_EXPOSURE, readRequestedExposure } from "./exposure.ts";
+import { ROUTE_KIND } from "./listeners.ts";
+import type { PlannedGateway, PlannedRoute } from "./plan.ts";
+import type { Gateway, GatewayClass, HttpRoute } from "./types.ts";
 
 export const CONTROLLER = "trimast.dev/gateway";
 /** The CRD allows at most this many addresses in a status. */

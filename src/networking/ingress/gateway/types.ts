@@ -1,5 +1,5 @@
-import type { ApiObject } from "../../../kube/api/index.js";
-import type { JsonObject } from "../../../kube/meta/index.js";
+import type { ApiObject } from "../../../kube/api/index.ts";
+import type { JsonObject } from "../../../kube/meta/index.ts";
 
 /** The objects of the Gateway API, version 1, as far as they are carried out. */
 export interface Condition {

@@ -1,4 +1,4 @@
-export { BodyReader, type Fields, type Framing, readFields, writeFields, writeRequestLine } from "../../../lib/wire/http1/index.js";
-export { isClaim } from "./claims.js";
-export { type RequestHead, readRequestHead } from "./request-head.js";
-export { type ResponseHead, readResponseHead } from "./response-head.js";
+export { BodyReader, type Fields, type Framing, readFields, writeFields, writeRequestLine } from "../../../lib/wire/http1/index.ts";
+export { isClaim } from "./claims.ts";
+export { type RequestHead, readRequestHead } from "./request-head.ts";
+export { type ResponseHead, readResponseHead } from "./response-head.ts";

@@ -1,6 +1,6 @@
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.js";
-import { isClaim } from "./claims.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.ts";
+import { isClaim } from "./claims.ts";
 
 /** A request without a body. */
 export interface RequestHead {

@@ -1,6 +1,6 @@
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import type { Framing } from "../../../lib/wire/http1/index.js";
-import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import type { Framing } from "../../../lib/wire/http1/index.ts";
+import { HEAD_BYTES_MAX, partLines } from "../../../lib/wire/http1/index.ts";
 
 export interface ResponseHead {
   readonly status: number;

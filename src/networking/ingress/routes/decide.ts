@@ -7,8 +7,8 @@ import {
   type Route,
   type RouteBackend,
   type RouteTable,
-} from "./table.js";
-import type { Target } from "./target.js";
+} from "./table.ts";
+import type { Target } from "./target.ts";
 
 /** A request, with all that decides what becomes of it. */
 export interface Request {

@@ -1,6 +1,6 @@
-export { changeHeaders, type Decision, decide, type Request } from "./decide.js";
-export { ageOf, type Source, sourceOf } from "./ingresses.js";
-export { type Port, type PortSource, type Ports, portsOf, secretFor } from "./ports.js";
+export { changeHeaders, type Decision, decide, type Request } from "./decide.ts";
+export { ageOf, type Source, sourceOf } from "./ingresses.ts";
+export { type Port, type PortSource, type Ports, portsOf, secretFor } from "./ports.ts";
 export {
   type Changes,
   type Field,
@@ -15,5 +15,5 @@ export {
   type RouteTable,
   routeTable,
   type Share,
-} from "./table.js";
-export { type ReadTarget, readTarget, type Target } from "./target.js";
+} from "./table.ts";
+export { type ReadTarget, readTarget, type Target } from "./target.ts";

@@ -1,5 +1,5 @@
-import type { HTTPIngressPath, Ingress, IngressBackend } from "../../../kube/api/index.js";
-import type { Route, RouteBackend } from "./table.js";
+import type { HTTPIngressPath, Ingress, IngressBackend } from "../../../kube/api/index.ts";
+import type { Route, RouteBackend } from "./table.ts";
 
 /** What one object says. Older ones come first where two say the same, so that a host or path cannot be taken over. */
 export interface Source {

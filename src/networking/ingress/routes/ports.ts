@@ -1,5 +1,5 @@
-import type { Source } from "./ingresses.js";
-import { patternsOf, type RouteTable, routeTable } from "./table.js";
+import type { Source } from "./ingresses.ts";
+import { patternsOf, type RouteTable, routeTable } from "./table.ts";
 
 /** What is served at one port: whatever objects it came from. */
 export interface Port {

@@ -1,4 +1,4 @@
-import type { Target } from "./target.js";
+import type { Target } from "./target.ts";
 
 /** A port of a service, by number or name. */
 export interface RouteBackend {

@@ -1,6 +1,6 @@
-import type { Family } from "../rules/index.js";
-import { DIALECTS } from "./dialect.js";
-import type { TableContent } from "./table.js";
+import type { Family } from "../rules/index.ts";
+import { DIALECTS } from "./dialect.ts";
+import type { TableContent } from "./table.ts";
 
 export const NO_CONTENT: TableContent = { chains: new Map(), memories: new Map(), elements: new Map() };
 

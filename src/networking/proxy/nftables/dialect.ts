@@ -1,4 +1,4 @@
-import type { Backend, Family } from "../rules/index.js";
+import type { Backend, Family } from "../rules/index.ts";
 
 /** How nftables speaks of the addresses of one family. Each has a table of its own: `ip` and `ip6` in its name and its rules. */
 export interface Dialect {

@@ -1,6 +1,6 @@
-import type { Backend, Family } from "../rules/index.js";
-import { DIALECTS } from "./dialect.js";
-import { COLLECTIONS, MASQUERADE } from "./table.js";
+import type { Backend, Family } from "../rules/index.ts";
+import { DIALECTS } from "./dialect.ts";
+import { COLLECTIONS, MASQUERADE } from "./table.ts";
 
 export interface FrameFacts {
   readonly table: string;

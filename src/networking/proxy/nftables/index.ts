@@ -1,5 +1,5 @@
-export { NO_CONTENT, tableChanges } from "./changes.js";
-export { DIALECTS } from "./dialect.js";
-export { EXIT_MARK, type FrameFacts, tableFrame } from "./frame.js";
-export { policyContent, policyFrame } from "./policy-table.js";
-export { type ClusterRanges, MASQUERADE, type TableContent, tableContent } from "./table.js";
+export { NO_CONTENT, tableChanges } from "./changes.ts";
+export { DIALECTS } from "./dialect.ts";
+export { EXIT_MARK, type FrameFacts, tableFrame } from "./frame.ts";
+export { policyContent, policyFrame } from "./policy-table.ts";
+export { type ClusterRanges, MASQUERADE, type TableContent, tableContent } from "./table.ts";

@@ -1,8 +1,8 @@
-import type { Gate, Guard, Peers, PolicyRules, Ports, Way } from "../policies/index.js";
-import type { Family } from "../rules/index.js";
-import { DIALECTS, type Dialect } from "./dialect.js";
-import type { FrameFacts } from "./frame.js";
-import type { TableContent } from "./table.js";
+import type { Gate, Guard, Peers, PolicyRules, Ports, Way } from "../policies/index.ts";
+import type { Family } from "../rules/index.ts";
+import { DIALECTS, type Dialect } from "./dialect.ts";
+import type { FrameFacts } from "./frame.ts";
+import type { TableContent } from "./table.ts";
 
 /** After the translation to a pod's address, and before packets leave for the machine's own network. */
 const TRANSLATED = -85;

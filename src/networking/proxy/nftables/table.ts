@@ -1,5 +1,5 @@
-import type { Backend, Family, Protocol, ServiceRule, Target } from "../rules/index.js";
-import { DIALECTS, type Dialect } from "./dialect.js";
+import type { Backend, Family, Protocol, ServiceRule, Target } from "../rules/index.ts";
+import { DIALECTS, type Dialect } from "./dialect.ts";
 
 /** The content of a table that follows the API's objects. Its frame stays as it is. */
 export interface TableContent {

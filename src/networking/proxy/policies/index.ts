@@ -1,2 +1,2 @@
-export { policyRules } from "./policy-rules.js";
-export type { AddressBlock, Gate, Guard, NamedPlace, Peers, PolicyRules, Ports, Way } from "./types.js";
+export { policyRules } from "./policy-rules.ts";
+export type { AddressBlock, Gate, Guard, NamedPlace, Peers, PolicyRules, Ports, Way } from "./types.ts";

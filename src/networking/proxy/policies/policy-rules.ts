@@ -1,8 +1,8 @@
-import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Node, Pod } from "../../../kube/api/index.js";
-import { fromLabelSelector, type JsonObject, matchesLabels } from "../../../kube/meta/index.js";
-import { pushAll } from "../../../lib/base/index.js";
-import { admittedTunnelAddresses } from "./tunnel-addresses.js";
-import type { Gate, Guard, NamedPlace, Peers, PolicyRules, PortRange, Ports, Way } from "./types.js";
+import type { LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Node, Pod } from "../../../kube/api/index.ts";
+import { fromLabelSelector, type JsonObject, matchesLabels } from "../../../kube/meta/index.ts";
+import { pushAll } from "../../../lib/base/index.ts";
+import { admittedTunnelAddresses } from "./tunnel-addresses.ts";
+import type { Gate, Guard, NamedPlace, Peers, PolicyRules, PortRange, Ports, Way } from "./types.ts";
 
 export interface PoliciesInput {
   readonly policies: readonly NetworkPolicy[];

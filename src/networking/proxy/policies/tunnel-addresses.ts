@@ -1,5 +1,5 @@
-import type { Node } from "../../../kube/api/index.js";
-import { contains, formatIp, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.js";
+import type { Node } from "../../../kube/api/index.ts";
+import { contains, formatIp, masked, parseCidr, parseIp } from "../../../lib/base/ip/index.ts";
 
 interface Block {
   readonly cidr: string;

@@ -1,5 +1,5 @@
-import type { Endpoint, EndpointSlice, ServicePort } from "../../../kube/api/index.js";
-import type { Backend, Family, NodeTopology, Target } from "./types.js";
+import type { Endpoint, EndpointSlice, ServicePort } from "../../../kube/api/index.ts";
+import type { Backend, Family, NodeTopology, Target } from "./types.ts";
 
 /** An endpoint of one port of a service. */
 export interface PortEndpoint extends Backend {

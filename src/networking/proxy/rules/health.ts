@@ -1,7 +1,7 @@
-import type { EndpointSlice, Service } from "../../../kube/api/index.js";
-import { endpointsOf } from "./endpoints.js";
-import { keyOf, slicesByService } from "./rules.js";
-import { familyOf, type NodeTopology } from "./types.js";
+import type { EndpointSlice, Service } from "../../../kube/api/index.ts";
+import { endpointsOf } from "./endpoints.ts";
+import { keyOf, slicesByService } from "./rules.ts";
+import { familyOf, type NodeTopology } from "./types.ts";
 
 /** What balancers are told of a service that only nodes with endpoints serve. */
 export interface ServiceHealth {

@@ -1,6 +1,6 @@
-export { healthOf, type ServiceHealth } from "./health.js";
-export { keyOf, RuleBook, type RulesInput, ruleFor, rulesFor, withExpected } from "./rules.js";
-export { type SparedPorts, withoutSpared } from "./spared.js";
+export { healthOf, type ServiceHealth } from "./health.ts";
+export { keyOf, RuleBook, type RulesInput, ruleFor, rulesFor, withExpected } from "./rules.ts";
+export { type SparedPorts, withoutSpared } from "./spared.ts";
 export {
   type Backend,
   type Family,
@@ -10,4 +10,4 @@ export {
   type Protocol,
   type ServiceRule,
   type Target,
-} from "./types.js";
+} from "./types.ts";

@@ -1,6 +1,6 @@
-import type { EndpointSlice, Service, ServicePort } from "../../../kube/api/index.js";
-import { clusterTarget, endpointsOf, localTarget, machineTarget, servingOf } from "./endpoints.js";
-import { type Family, familyOf, type NodeTopology, type OwnServices, type Protocol, type ServiceRule, type Target } from "./types.js";
+import type { EndpointSlice, Service, ServicePort } from "../../../kube/api/index.ts";
+import { clusterTarget, endpointsOf, localTarget, machineTarget, servingOf } from "./endpoints.ts";
+import { type Family, familyOf, type NodeTopology, type OwnServices, type Protocol, type ServiceRule, type Target } from "./types.ts";
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 /** Another proxy carries out services with this label. */

@@ -1,4 +1,4 @@
-import type { ServiceRule } from "./types.js";
+import type { ServiceRule } from "./types.ts";
 
 /** Ports of the machine that belong to the cluster's masters, at all of its own addresses. */
 export interface SparedPorts {

@@ -1,6 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { ContainerEdits } from "./edits.js";
+import type { ContainerEdits } from "./edits.ts";
 
 /** Where a machine's devices are described; what stands in the later one wins. Source: the Container Device Interface. */
 export const CDI_FOLDERS = ["/etc/cdi", "/var/run/cdi"] as const;
@@ -53,7 +53,7 @@ async function devicesIn(folder: string): Promise<ReadonlyMap<string, Found>> {
   return devices;
 }
 async function fromYaml(text: string): Promise<unknown> {
-  const read = (await import("../../../lib/base/yaml/index.js")).readYaml(text);
+  const read = (await import("../../../lib/base/yaml/index.ts")).readYaml(text);
   return read.kind === "document" ? read.document.toJS() : {};
 }
 /** undefined: it is no description, and its devices are unknown. */

@@ -1,4 +1,4 @@
-import type { OciConfig, OciDevice, OciHook, OciMount } from "../oci/index.js";
+import type { OciConfig, OciDevice, OciHook, OciMount } from "../oci/index.ts";
 
 /** A device node, as a description names it: what it does not say is the machine's. */
 export interface DeviceNode {

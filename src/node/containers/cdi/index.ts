@@ -1,2 +1,2 @@
-export { CDI_FOLDERS, editsFor } from "./descriptions.js";
-export { withEdits } from "./edits.js";
+export { CDI_FOLDERS, editsFor } from "./descriptions.ts";
+export { withEdits } from "./edits.ts";

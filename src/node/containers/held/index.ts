@@ -1,2 +1,2 @@
-export { type HeldNamespaces, hasLivePods, holdNamespaces, releaseNamespaces } from "./namespaces.js";
-export { pauseProgram } from "./pause-program.js";
+export { type HeldNamespaces, hasLivePods, holdNamespaces, releaseNamespaces } from "./namespaces.ts";
+export { pauseProgram } from "./pause-program.ts";

@@ -1,13 +1,13 @@
 import { chmod, mkdir, readdir, readFile, readlink, rm, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { divideGroupOf, type GroupStarter, groupStarter } from "../../../lib/host/cgroups/index.js";
-import { requireExecution } from "../../../lib/host/folders/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { getProcessRef, identify, isAlive, type ProcessRef, reviveRef, signal } from "../../../lib/host/process/index.js";
-import { hasEnded, runProgram, signalChild, startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
-import { CriError } from "../../cri/api/index.js";
-import { pauseProgram } from "./pause-program.js";
+import { divideGroupOf, type GroupStarter, groupStarter } from "../../../lib/host/cgroups/index.ts";
+import { requireExecution } from "../../../lib/host/folders/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { getProcessRef, identify, isAlive, type ProcessRef, reviveRef, signal } from "../../../lib/host/process/index.ts";
+import { hasEnded, runProgram, signalChild, startProgram, waitForEnd } from "../../../lib/host/programs/index.ts";
+import { CriError } from "../../cri/api/index.ts";
+import { pauseProgram } from "./pause-program.ts";
 
 /** A user, mount and network namespace in which an ordinary user is root, and can run containers. */
 export interface HeldNamespaces {

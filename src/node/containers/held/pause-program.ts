@@ -1,4 +1,4 @@
-import { type Bytes, check } from "../../../lib/base/index.js";
+import { type Bytes, check } from "../../../lib/base/index.ts";
 
 /**
  * Process 1 of a process namespace that a pod's containers share: it must outlive them, and remove those that their parents left. SIGCHLD is ignored,

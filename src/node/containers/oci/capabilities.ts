@@ -1,4 +1,4 @@
-import type { SecurityContext } from "../../cri/api/index.js";
+import type { SecurityContext } from "../../cri/api/index.ts";
 
 /** What a container has unless it says otherwise, as with containerd and Docker. */
 const DEFAULT =

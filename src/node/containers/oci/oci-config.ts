@@ -1,11 +1,11 @@
-import type { ContainerConfig, Mount, PodSandboxConfig } from "../../cri/api/index.js";
-import type { ImageConfig } from "../../images/format/index.js";
-import { capabilitiesOf } from "./capabilities.js";
-import { openFilesLimit } from "./open-files.js";
-import { toOciResources } from "./resources.js";
-import { defaultSeccomp } from "./seccomp.js";
-import type { OciConfig, OciDevice, OciDeviceRule, OciLinux, OciMount, OciNamespace, OciProcess, OciUser } from "./types.js";
-import { mappingsOf, type OciUsers, userNamespace } from "./users.js";
+import type { ContainerConfig, Mount, PodSandboxConfig } from "../../cri/api/index.ts";
+import type { ImageConfig } from "../../images/format/index.ts";
+import { capabilitiesOf } from "./capabilities.ts";
+import { openFilesLimit } from "./open-files.ts";
+import { toOciResources } from "./resources.ts";
+import { defaultSeccomp } from "./seccomp.ts";
+import type { OciConfig, OciDevice, OciDeviceRule, OciLinux, OciMount, OciNamespace, OciProcess, OciUser } from "./types.ts";
+import { mappingsOf, type OciUsers, userNamespace } from "./users.ts";
 
 /** What a container is made of, besides what its pod says. */
 export interface ContainerParts {

@@ -1,4 +1,4 @@
-import type { OciLimit } from "./types.js";
+import type { OciLimit } from "./types.ts";
 
 /**
  * Servers that take the limit as they find it, such as Erlang's, Elasticsearch and nginx with many workers, need more than the usual 1024. Older programs

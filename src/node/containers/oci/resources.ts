@@ -1,5 +1,5 @@
-import type { LinuxResources } from "../../cri/api/index.js";
-import type { OciDeviceRule, OciResources } from "./types.js";
+import type { LinuxResources } from "../../cri/api/index.ts";
+import type { OciDeviceRule, OciResources } from "./types.ts";
 
 /** Zero is no limit in CRI, and a limit of nothing in OCI: such fields are left out. */
 export function toOciResources(limits: LinuxResources, devices?: readonly OciDeviceRule[]): OciResources {

@@ -1,4 +1,4 @@
-import { allowedCalls } from "./system-calls.js";
+import { allowedCalls } from "./system-calls.ts";
 
 /** Families of sockets: 38 reaches the kernel's cryptography, 40 the host of a virtual machine. All others are allowed. */
 const ALLOWED_FAMILIES = [

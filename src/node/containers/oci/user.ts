@@ -1,5 +1,5 @@
-import type { SecurityContext } from "../../cri/api/index.js";
-import type { OciUser } from "./types.js";
+import type { SecurityContext } from "../../cri/api/index.ts";
+import type { OciUser } from "./types.ts";
 
 /** Texts of /etc/passwd and /etc/group in the image; "" if they are missing. */
 export interface UserFiles {

@@ -1,5 +1,5 @@
-import type { IdRange, Namespaces } from "../../cri/api/index.js";
-import type { OciIdMapping, OciLinux, OciNamespace } from "./types.js";
+import type { IdRange, Namespaces } from "../../cri/api/index.ts";
+import type { OciIdMapping, OciLinux, OciNamespace } from "./types.ts";
 
 /** A user namespace, and which ids of the machine its own stand for. */
 export interface OciUsers extends NonNullable<Namespaces["users"]> {

@@ -16,7 +16,7 @@ import type {
   ProcessStreams,
   RegistryCredentials,
   RuntimeInfo,
-} from "./types.js";
+} from "./types.ts";
 
 /**
  * The one interface of containers and images: the operations of Kubernetes' Container Runtime Interface. A client of containerd or CRI-O is one,

@@ -1,2 +1,2 @@
-export { type CriApi, type CriCode, CriError } from "./cri-api.js";
-export type * from "./types.js";
+export { type CriApi, type CriCode, CriError } from "./cri-api.ts";
+export type * from "./types.ts";

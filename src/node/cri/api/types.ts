@@ -1,5 +1,5 @@
 import type { Readable, Writable } from "node:stream";
-import type { Bytes } from "../../../lib/base/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** Times are milliseconds since 1970; 0: not yet. */
 export type TimeMs = number;

@@ -6,9 +6,9 @@ import {
   type Image as ProtoImage,
   type PodSandbox as ProtoSandbox,
   type PodSandboxStatus as ProtoSandboxStatus,
-} from "../../../lib/wire/gen/cri-runtime.js";
-import type { Container, ContainerState, ContainerStatus, ContainerUsage, Image, PodSandbox, PodSandboxStatus } from "../api/index.js";
-import { labelsOf, mountOf, msOf, namespacesOf, resourcesOf } from "../messages/index.js";
+} from "../../../lib/wire/gen/cri-runtime.ts";
+import type { Container, ContainerState, ContainerStatus, ContainerUsage, Image, PodSandbox, PodSandboxStatus } from "../api/index.ts";
+import { labelsOf, mountOf, msOf, namespacesOf, resourcesOf } from "../messages/index.ts";
 
 /** The interface's messages as domain types. */
 

@@ -1,6 +1,6 @@
-import { type ServiceError, SocketCalls, STATUS } from "../../../lib/wire/calls/index.js";
-import { type CriCode, CriError } from "../api/index.js";
-import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.js";
+import { type ServiceError, SocketCalls, STATUS } from "../../../lib/wire/calls/index.ts";
+import { type CriCode, CriError } from "../api/index.ts";
+import { ANSWER_BYTES_MAX, CALL_MS_MAX } from "./limits.ts";
 
 const CODES: Readonly<Record<number, CriCode>> = {
   [STATUS.NOT_FOUND]: "notFound",

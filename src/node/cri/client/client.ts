@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import type { SocketCalls } from "../../../lib/wire/calls/index.js";
-import { ImageServiceService as IMAGES, RuntimeServiceService as RUNTIME } from "../../../lib/wire/gen/cri-runtime.js";
+import type { SocketCalls } from "../../../lib/wire/calls/index.ts";
+import { ImageServiceService as IMAGES, RuntimeServiceService as RUNTIME } from "../../../lib/wire/gen/cri-runtime.ts";
 import {
   type Container,
   type ContainerConfig,
@@ -19,13 +19,13 @@ import {
   type ProcessStreams,
   type RegistryCredentials,
   type RuntimeInfo,
-} from "../api/index.js";
-import { toEntries, toResources } from "../messages/index.js";
-import { containerOf, containerStatusOf, imageOf, sandboxOf, sandboxStatusOf, usageOf } from "./answers.js";
-import { runtimeCalls } from "./calls.js";
-import { EXTRA_MS, PULL_MS_MAX, SANDBOX_MS_MAX } from "./limits.js";
-import { cgroupDriver, containerConfig, sandboxConfig } from "./requests.js";
-import { followCommand, followPort } from "./streams.js";
+} from "../api/index.ts";
+import { toEntries, toResources } from "../messages/index.ts";
+import { containerOf, containerStatusOf, imageOf, sandboxOf, sandboxStatusOf, usageOf } from "./answers.ts";
+import { runtimeCalls } from "./calls.ts";
+import { EXTRA_MS, PULL_MS_MAX, SANDBOX_MS_MAX } from "./limits.ts";
+import { cgroupDriver, containerConfig, sandboxConfig } from "./requests.ts";
+import { followCommand, followPort } from "./streams.ts";
 
 /** Of containerd 1, whose own name for it has changed its letters. */
 const SYSTEMD_SETTING = /"SystemdCgroup":\s*true/i;

@@ -1,1 +1,1 @@
-export { RemoteCri } from "./client.js";
+export { RemoteCri } from "./client.ts";

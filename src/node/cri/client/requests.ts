@@ -7,9 +7,9 @@ import {
   SecurityProfileProfileType,
   Signal,
   SupplementalGroupsPolicy,
-} from "../../../lib/wire/gen/cri-runtime.js";
-import type { ContainerConfig, PodSandboxConfig, SecurityContext, SecurityProfile } from "../api/index.js";
-import { toEntries, toMount, toNamespaces, toResources } from "../messages/index.js";
+} from "../../../lib/wire/gen/cri-runtime.ts";
+import type { ContainerConfig, PodSandboxConfig, SecurityContext, SecurityProfile } from "../api/index.ts";
+import { toEntries, toMount, toNamespaces, toResources } from "../messages/index.ts";
 
 /** Domain types as the interface's messages. */
 

@@ -1,9 +1,9 @@
 import http from "node:http";
 import type { Duplex, Readable, Writable } from "node:stream";
-import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { SpdyConnection, type SpdyStream } from "../../../lib/http/index.js";
-import { CriError, type ProcessStreams } from "../api/index.js";
-import { CONNECT_MS_MAX, STATUS_BYTES_MAX } from "./limits.js";
+import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { SpdyConnection, type SpdyStream } from "../../../lib/http/index.ts";
+import { CriError, type ProcessStreams } from "../api/index.ts";
+import { CONNECT_MS_MAX, STATUS_BYTES_MAX } from "./limits.ts";
 
 /** Runs the streams of `exec` or `attach` over the address that the runtime answered. Resolves with the process's exit code. */
 export async function followCommand(url: string, streams: ProcessStreams): Promise<number> {

@@ -1,5 +1,5 @@
-export { labelsOf, toEntries } from "./labels.js";
-export { mountOf, toMount } from "./mounts.js";
-export { namespacesOf, toNamespaces } from "./namespaces.js";
-export { resourcesOf, toResources } from "./resources.js";
-export { msOf, toNanos } from "./times.js";
+export { labelsOf, toEntries } from "./labels.ts";
+export { mountOf, toMount } from "./mounts.ts";
+export { namespacesOf, toNamespaces } from "./namespaces.ts";
+export { resourcesOf, toResources } from "./resources.ts";
+export { msOf, toNanos } from "./times.ts";

@@ -1,5 +1,5 @@
-import { type MountInit, MountPropagation, type Mount as ProtoMount } from "../../../lib/wire/gen/cri-runtime.js";
-import type { Mount, Namespaces } from "../api/index.js";
+import { type MountInit, MountPropagation, type Mount as ProtoMount } from "../../../lib/wire/gen/cri-runtime.ts";
+import type { Mount, Namespaces } from "../api/index.ts";
 
 const { PROPAGATION_PRIVATE, PROPAGATION_HOST_TO_CONTAINER, PROPAGATION_BIDIRECTIONAL } = MountPropagation;
 const PROPAGATIONS = {

@@ -1,5 +1,5 @@
-import { type NamespaceOption, type NamespaceOptionInit, NamespaceMode as ProtoMode } from "../../../lib/wire/gen/cri-runtime.js";
-import { CriError, type NamespaceMode, type Namespaces } from "../api/index.js";
+import { type NamespaceOption, type NamespaceOptionInit, NamespaceMode as ProtoMode } from "../../../lib/wire/gen/cri-runtime.ts";
+import { CriError, type NamespaceMode, type Namespaces } from "../api/index.ts";
 
 const MODES = { pod: ProtoMode.POD, container: ProtoMode.CONTAINER, node: ProtoMode.NODE } as const;
 const NAMES: readonly NamespaceMode[] = ["pod", "container", "node"];

@@ -1,6 +1,6 @@
-import type { LinuxContainerResources, LinuxContainerResourcesInit } from "../../../lib/wire/gen/cri-runtime.js";
-import type { LinuxResources } from "../api/index.js";
-import { labelsOf, toEntries } from "./labels.js";
+import type { LinuxContainerResources, LinuxContainerResourcesInit } from "../../../lib/wire/gen/cri-runtime.ts";
+import type { LinuxResources } from "../api/index.ts";
+import { labelsOf, toEntries } from "./labels.ts";
 
 export const toResources = (limits: LinuxResources): LinuxContainerResourcesInit => ({
   cpuPeriod: limits.cpuPeriodMicros,

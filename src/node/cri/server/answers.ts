@@ -6,9 +6,9 @@ import {
   type PodSandboxInit,
   PodSandboxState,
   type PodSandboxStatusInit,
-} from "../../../lib/wire/gen/cri-runtime.js";
-import type { Container, ContainerState, ContainerStatus, ContainerUsage, Image, PodSandbox, PodSandboxStatus } from "../api/index.js";
-import { toEntries, toMount, toNamespaces, toNanos, toResources } from "../messages/index.js";
+} from "../../../lib/wire/gen/cri-runtime.ts";
+import type { Container, ContainerState, ContainerStatus, ContainerUsage, Image, PodSandbox, PodSandboxStatus } from "../api/index.ts";
+import { toEntries, toMount, toNamespaces, toNanos, toResources } from "../messages/index.ts";
 
 /** Domain types as the interface's messages. */
 

@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream";
-import { answerCalls as answer, STATUS } from "../../../lib/wire/calls/index.js";
-import { type CriApi, type CriCode, CriError } from "../api/index.js";
-import { criMethods } from "./methods.js";
-import type { StreamingServer } from "./streaming.js";
+import { answerCalls as answer, STATUS } from "../../../lib/wire/calls/index.ts";
+import { type CriApi, type CriCode, CriError } from "../api/index.ts";
+import { criMethods } from "./methods.ts";
+import type { StreamingServer } from "./streaming.ts";
 
 const CODES: Readonly<Record<CriCode, number>> = {
   notFound: STATUS.NOT_FOUND,

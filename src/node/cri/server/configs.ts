@@ -9,7 +9,7 @@ import {
   Signal,
   SupplementalGroupsPolicy,
   type UserNamespace,
-} from "../../../lib/wire/gen/cri-runtime.js";
+} from "../../../lib/wire/gen/cri-runtime.ts";
 import {
   type ContainerConfig,
   CriError,
@@ -17,8 +17,8 @@ import {
   type PortMapping,
   type RegistryCredentials,
   type SecurityProfile,
-} from "../api/index.js";
-import { labelsOf, mountOf, namespacesOf, resourcesOf } from "../messages/index.js";
+} from "../api/index.ts";
+import { labelsOf, mountOf, namespacesOf, resourcesOf } from "../messages/index.ts";
 
 /** The interface's messages as configurations. */
 

@@ -1,1 +1,1 @@
-export { type CriServer, serveCri } from "./server.js";
+export { type CriServer, serveCri } from "./server.ts";

@@ -1,17 +1,17 @@
-import type { ServedCall as ServedMethod } from "../../../lib/wire/calls/index.js";
+import type { ServedCall as ServedMethod } from "../../../lib/wire/calls/index.ts";
 import {
   CgroupDriver,
   type ContainerStatsInit,
   ImageServiceService as IMAGES,
   RuntimeServiceService as RUNTIME,
   type StatusResponseInit,
-} from "../../../lib/wire/gen/cri-runtime.js";
-import type { Reader, Writer } from "../../../lib/wire/index.js";
-import { type CriApi, CriError, type Labels } from "../api/index.js";
-import { labelsOf, resourcesOf, toNanos } from "../messages/index.js";
-import { containerMessage, containerStatusMessage, imageMessage, podMessage, podStatusMessage, usageMessage } from "./answers.js";
-import { containerConfigOf, credentialsOf, podConfigOf } from "./configs.js";
-import type { StreamingServer } from "./streaming.js";
+} from "../../../lib/wire/gen/cri-runtime.ts";
+import type { Reader, Writer } from "../../../lib/wire/index.ts";
+import { type CriApi, CriError, type Labels } from "../api/index.ts";
+import { labelsOf, resourcesOf, toNanos } from "../messages/index.ts";
+import { containerMessage, containerStatusMessage, imageMessage, podMessage, podStatusMessage, usageMessage } from "./answers.ts";
+import { containerConfigOf, credentialsOf, podConfigOf } from "./configs.ts";
+import type { StreamingServer } from "./streaming.ts";
 
 interface Method<Q, A> {
   readonly path: string;

@@ -1,8 +1,8 @@
 import { chmod, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
-import { shortSocketPath } from "../../../lib/http/index.js";
-import type { CriApi } from "../api/index.js";
-import { StreamingServer } from "./streaming.js";
+import { shortSocketPath } from "../../../lib/http/index.ts";
+import type { CriApi } from "../api/index.ts";
+import { StreamingServer } from "./streaming.ts";
 
 export interface CriServer {
   close(): Promise<void>;
@@ -46,6 +46,6 @@ export async function serveCri(api: CriApi, socketPath: string): Promise<CriServ
 
 async function load(api: CriApi) {
   const streaming = await StreamingServer.listen();
-  const { answerCalls } = await import("./calls.js");
+  const { answerCalls } = await import("./calls.ts");
   return { streaming, calls: answerCalls(api, streaming) };
 }

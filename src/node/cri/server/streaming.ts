@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex, Writable } from "node:stream";
-import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { acceptStreams, forwardStream, SpdyConnection, type SpdyStream } from "../../../lib/http/index.js";
-import { CriError, type ProcessStreams } from "../api/index.js";
+import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { acceptStreams, forwardStream, SpdyConnection, type SpdyStream } from "../../../lib/http/index.ts";
+import { CriError, type ProcessStreams } from "../api/index.ts";
 
 /** What a client gets that comes to the address of an answer. */
 export type StreamOffer =

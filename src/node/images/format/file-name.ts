@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes, concatBytes, equalBytes, utf8, utf8Text } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes, concatBytes, equalBytes, utf8, utf8Text } from "../../../lib/base/index.ts";
 
 /** Bytes from 0x80 on that are no text stand as these code units, which no text has alone. Source: Python's surrogateescape. */
 const ESCAPE = 0xdc00;

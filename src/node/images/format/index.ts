@@ -1,6 +1,6 @@
-export { ImageFormatError } from "./error.js";
-export { fileName, nameText } from "./file-name.js";
-export { type LayerEntry, type LayerPath, layerEntryOf, toLayerPath } from "./layer-entry.js";
+export { ImageFormatError } from "./error.ts";
+export { fileName, nameText } from "./file-name.ts";
+export { type LayerEntry, type LayerPath, layerEntryOf, toLayerPath } from "./layer-entry.ts";
 export {
   type Descriptor,
   type DockerArchiveImage,
@@ -15,8 +15,8 @@ export {
   MANIFEST_TYPES,
   type Manifest,
   manifestType,
-} from "./manifest.js";
-export { choosePlatform, type IndexEntry, type Platform } from "./platform.js";
+} from "./manifest.ts";
+export { choosePlatform, type IndexEntry, type Platform } from "./platform.ts";
 export {
   DEFAULT_REGISTRY,
   type Digest,
@@ -30,6 +30,6 @@ export {
   type Reference,
   repositoryName,
   taggedName,
-} from "./reference.js";
-export { type TarEvent, type TarHeader, type TarKind, TarReader } from "./tar.js";
-export { beginsZstdFrame, ZstdFrames } from "./zstd-frames.js";
+} from "./reference.ts";
+export { type TarEvent, type TarHeader, type TarKind, TarReader } from "./tar.ts";
+export { beginsZstdFrame, ZstdFrames } from "./zstd-frames.ts";

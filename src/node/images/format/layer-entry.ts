@@ -1,5 +1,5 @@
-import { ImageFormatError } from "./error.js";
-import type { TarHeader } from "./tar.js";
+import { ImageFormatError } from "./error.ts";
+import type { TarHeader } from "./tar.ts";
 
 /** A path below the root of a layer: no part is empty, `.` or `..`. The root itself has no parts. */
 export type LayerPath = readonly string[];

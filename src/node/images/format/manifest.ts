@@ -1,7 +1,7 @@
-import { type Bytes, isRecord, utf8Text } from "../../../lib/base/index.js";
-import { ImageFormatError } from "./error.js";
-import type { IndexEntry, Platform } from "./platform.js";
-import { type Digest, isDigest } from "./reference.js";
+import { type Bytes, isRecord, utf8Text } from "../../../lib/base/index.ts";
+import { ImageFormatError } from "./error.ts";
+import type { IndexEntry, Platform } from "./platform.ts";
+import { type Digest, isDigest } from "./reference.ts";
 
 /** Names a blob. */
 export interface Descriptor {

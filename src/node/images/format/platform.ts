@@ -1,4 +1,4 @@
-import type { Descriptor } from "./manifest.js";
+import type { Descriptor } from "./manifest.ts";
 
 /** What an image needs of a machine. */
 export interface Platform {

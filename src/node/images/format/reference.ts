@@ -1,4 +1,4 @@
-import { ImageFormatError } from "./error.js";
+import { ImageFormatError } from "./error.ts";
 
 /** A digest in its usual form. Other algorithms than SHA-256 are not in use. */
 export type Digest = `sha256:${string}`;

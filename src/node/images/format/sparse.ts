@@ -1,5 +1,5 @@
-import { type Bytes, concatBytes, copyBytes, latin1, NO_BYTES } from "../../../lib/base/index.js";
-import { ImageFormatError } from "./error.js";
+import { type Bytes, concatBytes, copyBytes, latin1, NO_BYTES } from "../../../lib/base/index.ts";
+import { ImageFormatError } from "./error.ts";
 
 /** What a file with holes is read as. */
 export type SparseEvent = { readonly kind: "data"; readonly bytes: Bytes } | { readonly kind: "hole"; readonly sizeBytes: number };

@@ -1,7 +1,7 @@
-import { asBuffer, type Bytes, concatBytes, copyBytes, latin1, NO_BYTES, pushAll } from "../../../lib/base/index.js";
-import { ImageFormatError } from "./error.js";
-import { nameText } from "./file-name.js";
-import { keepSparseRecord, SPARSE, type SparseEvent, SparseFile } from "./sparse.js";
+import { asBuffer, type Bytes, concatBytes, copyBytes, latin1, NO_BYTES, pushAll } from "../../../lib/base/index.ts";
+import { ImageFormatError } from "./error.ts";
+import { nameText } from "./file-name.ts";
+import { keepSparseRecord, SPARSE, type SparseEvent, SparseFile } from "./sparse.ts";
 
 export type TarKind = "file" | "hardLink" | "symbolicLink" | "characterDevice" | "blockDevice" | "directory" | "fifo";
 export interface TarHeader {

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import { ImageFormatError } from "./error.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { ImageFormatError } from "./error.ts";
 
 /** What a frame may make its reader remember. Source: the limit of zstd(1) and of Node.js. */
 const WINDOW_BYTES_MAX = 128 * 1024 * 1024;

@@ -1,8 +1,8 @@
-import { type BearerChallenge, parseChallenge } from "./challenge.js";
-import { RegistryError } from "./errors.js";
-import { isDowngrade, parseHttpUrl, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.js";
-import type { Reply } from "./responses.js";
-import { basicAuthorization, fetchToken, type Login, type Token, type TokenRequest } from "./tokens.js";
+import { type BearerChallenge, parseChallenge } from "./challenge.ts";
+import { RegistryError } from "./errors.ts";
+import { isDowngrade, parseHttpUrl, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.ts";
+import type { Reply } from "./responses.ts";
+import { basicAuthorization, fetchToken, type Login, type Token, type TokenRequest } from "./tokens.ts";
 
 /** The credentials for an image registry. Fields that do not apply are "". */
 export interface RegistryCredentials {

@@ -1,4 +1,4 @@
-import { CHALLENGE_CHARS_MAX } from "./limits.js";
+import { CHALLENGE_CHARS_MAX } from "./limits.ts";
 
 // This module parses the `WWW-Authenticate` header with which an image registry responds to an unauthenticated request.
 

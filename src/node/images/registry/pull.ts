@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
-import type { BlobStore, ByteSource } from "../blob-store.js";
-import { NoRoomError } from "../disk-room.js";
+import type { BlobStore, ByteSource } from "../blob-store.ts";
+import { NoRoomError } from "../disk-room.ts";
 import {
   type Descriptor,
   type Digest,
@@ -14,10 +14,10 @@ import {
   type Reference,
   repositoryName,
   taggedName,
-} from "../format/index.js";
-import type { NamedManifest } from "../image-store.js";
-import { resolveManifest } from "../platform-manifest.js";
-import { RegistryError } from "./errors.js";
+} from "../format/index.ts";
+import type { NamedManifest } from "../image-store.ts";
+import { resolveManifest } from "../platform-manifest.ts";
+import { RegistryError } from "./errors.ts";
 import {
   mirrorCredentials,
   openRepository,
@@ -25,7 +25,7 @@ import {
   type PullOptions,
   type RegistryEndpoint,
   type Repository,
-} from "./repository.js";
+} from "./repository.ts";
 
 type PullContext = PullOptions & { readonly platform: Platform };
 

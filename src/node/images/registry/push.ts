@@ -1,10 +1,10 @@
 import { createReadStream } from "node:fs";
-import type { ClientTls } from "../../../lib/http/index.js";
-import type { BlobStore } from "../blob-store.js";
-import { type Descriptor, type Digest, decodeManifest, ImageFormatError, isDigest, manifestType, type Reference } from "../format/index.js";
-import { RegistryError } from "./errors.js";
-import { mirrorCredentials, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.js";
-import { isDowngrade, type RegistryRequest, redirectLocation } from "./requests.js";
+import type { ClientTls } from "../../../lib/http/index.ts";
+import type { BlobStore } from "../blob-store.ts";
+import { type Descriptor, type Digest, decodeManifest, ImageFormatError, isDigest, manifestType, type Reference } from "../format/index.ts";
+import { RegistryError } from "./errors.ts";
+import { mirrorCredentials, openRepository, originRegistry, type PullOptions, type Repository } from "./repository.ts";
+import { isDowngrade, type RegistryRequest, redirectLocation } from "./requests.ts";
 
 /** Sends an image for one platform: first the blobs that the registry lacks, then the manifest, which makes it visible. */
 export async function pushImage(blobs: BlobStore, digest: Digest, to: Reference, options: PullOptions): Promise<void> {

@@ -1,12 +1,12 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Bytes } from "../../../lib/base/index.js";
-import { backoffMs } from "../../../lib/base/index.js";
-import { Authorizer, type RepositoryAccess } from "./authorizer.js";
-import { RegistryError, toNetworkError } from "./errors.js";
-import { ATTEMPTS_MAX, RETRY_DELAY_MS, RETRY_DELAY_MS_MAX } from "./limits.js";
-import { type ConnectionOptions, createRequestSender, followRedirects, type RegistryRequest } from "./requests.js";
-import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { backoffMs } from "../../../lib/base/index.ts";
+import { Authorizer, type RepositoryAccess } from "./authorizer.ts";
+import { RegistryError, toNetworkError } from "./errors.ts";
+import { ATTEMPTS_MAX, RETRY_DELAY_MS, RETRY_DELAY_MS_MAX } from "./limits.ts";
+import { type ConnectionOptions, createRequestSender, followRedirects, type RegistryRequest } from "./requests.ts";
+import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.ts";
 
 export interface RegistryClientOptions extends ConnectionOptions {
   /** Default: ATTEMPTS_MAX. */

@@ -1,4 +1,4 @@
-import { DEFAULT_REGISTRY } from "../format/index.js";
+import { DEFAULT_REGISTRY } from "../format/index.ts";
 
 /** Docker's registry has another host than its images' names say. Registries on this machine mostly have no certificate. */
 export function registryUrl(registry: string): string {

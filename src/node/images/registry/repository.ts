@@ -1,9 +1,9 @@
-import { type ClientTls, dialWithProxyFromEnv } from "../../../lib/http/index.js";
-import type { Reference } from "../format/index.js";
-import type { RegistryCredentials, RepositoryAccess } from "./authorizer.js";
-import { MIRROR_ATTEMPTS_MAX } from "./limits.js";
-import { RegistryClient, type RegistryClientOptions } from "./registry-client.js";
-import { registryUrl } from "./registry-url.js";
+import { type ClientTls, dialWithProxyFromEnv } from "../../../lib/http/index.ts";
+import type { Reference } from "../format/index.ts";
+import type { RegistryCredentials, RepositoryAccess } from "./authorizer.ts";
+import { MIRROR_ATTEMPTS_MAX } from "./limits.ts";
+import { RegistryClient, type RegistryClientOptions } from "./registry-client.ts";
+import { registryUrl } from "./registry-url.ts";
 
 // This module creates the client for one image repository, at its registry or at a mirror of it.
 

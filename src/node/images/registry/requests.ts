@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
-import { type Bytes, parseHostAndPort } from "../../../lib/base/index.js";
-import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.js";
-import { RegistryError, toNetworkError } from "./errors.js";
-import { CONNECT_TIMEOUT_MS, IDLE_TIMEOUT_MS, REDIRECTS_MAX, UPLOAD_IDLE_TIMEOUT_MS } from "./limits.js";
-import type { Reply } from "./responses.js";
+import { type Bytes, parseHostAndPort } from "../../../lib/base/index.ts";
+import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.ts";
+import { RegistryError, toNetworkError } from "./errors.ts";
+import { CONNECT_TIMEOUT_MS, IDLE_TIMEOUT_MS, REDIRECTS_MAX, UPLOAD_IDLE_TIMEOUT_MS } from "./limits.ts";
+import type { Reply } from "./responses.ts";
 
 // This is the HTTP layer of the image registry client: it sends single requests and follows redirects. Authentication
 // and retries are handled by the callers.

@@ -1,8 +1,8 @@
 import { type IncomingMessage, STATUS_CODES } from "node:http";
-import { type Bytes, concatBytes, escapeControls, isRecord, utf8Text } from "../../../lib/base/index.js";
-import { parseChallenge } from "./challenge.js";
-import { RegistryError } from "./errors.js";
-import { ERROR_BYTES_MAX, ERROR_CHARS_MAX } from "./limits.js";
+import { type Bytes, concatBytes, escapeControls, isRecord, utf8Text } from "../../../lib/base/index.ts";
+import { parseChallenge } from "./challenge.ts";
+import { RegistryError } from "./errors.ts";
+import { ERROR_BYTES_MAX, ERROR_CHARS_MAX } from "./limits.ts";
 
 // This module reads the HTTP responses of an image registry, and turns error responses into RegistryErrors with one of three codes:
 // - "unavailable": the server is failing or overloaded. The request is retried only if the error also has a `retryAfterMs`.

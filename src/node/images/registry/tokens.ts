@@ -1,8 +1,8 @@
-import { utf8 } from "../../../lib/base/index.js";
-import { RegistryError } from "./errors.js";
-import { TOKEN_BYTES_MAX } from "./limits.js";
-import { followRedirects, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.js";
-import { isSuccess, parseJsonObject, type Reply, readBody, readTokenError } from "./responses.js";
+import { utf8 } from "../../../lib/base/index.ts";
+import { RegistryError } from "./errors.ts";
+import { TOKEN_BYTES_MAX } from "./limits.ts";
+import { followRedirects, type RegistryRequest, type RequestSender, sharesCredentials } from "./requests.ts";
+import { isSuccess, parseJsonObject, type Reply, readBody, readTokenError } from "./responses.ts";
 
 // This module fetches bearer tokens from an image registry's token service, as in Docker's token authentication
 // specification.

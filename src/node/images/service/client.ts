@@ -1,10 +1,10 @@
 import { type IncomingMessage, request } from "node:http";
 import { pipeline, Readable } from "node:stream";
-import { utf8Text } from "../../../lib/base/index.js";
-import { shortSocketPath } from "../../../lib/http/index.js";
-import { RegistryError, readBody } from "../index.js";
-import type { NodeImage, NodeImages } from "./operations.js";
-import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, type Verb } from "./protocol.js";
+import { utf8Text } from "../../../lib/base/index.ts";
+import { shortSocketPath } from "../../../lib/http/index.ts";
+import { RegistryError, readBody } from "../index.ts";
+import type { NodeImage, NodeImages } from "./operations.ts";
+import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, type Verb } from "./protocol.ts";
 
 /** A list of ten thousand images. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;

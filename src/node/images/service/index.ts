@@ -1,4 +1,4 @@
-export { remoteImages } from "./client.js";
-export { type NodeImage, type NodeImages, nodeImages } from "./operations.js";
-export { ImageServiceError } from "./protocol.js";
-export { type ImageService, isSocketListening, serveImages } from "./server.js";
+export { remoteImages } from "./client.ts";
+export { type NodeImage, type NodeImages, nodeImages } from "./operations.ts";
+export { ImageServiceError } from "./protocol.ts";
+export { type ImageService, isSocketListening, serveImages } from "./server.ts";

@@ -1,4 +1,4 @@
-import type { ByteSource, ImageStore, ImportedImage, PullOptions, RegistryCredentials } from "../index.js";
+import type { ByteSource, ImageStore, ImportedImage, PullOptions, RegistryCredentials } from "../index.ts";
 
 export type NodeImage = Pick<ImportedImage, "id" | "tags" | "digests" | "sizeBytes" | "replacedNames">;
 

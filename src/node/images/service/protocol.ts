@@ -1,4 +1,4 @@
-import type { RegistryCode, RegistryCredentials } from "../index.js";
+import type { RegistryCode, RegistryCredentials } from "../index.ts";
 
 /** The body of a request, except for an import, whose body is the archive. */
 export interface ImageRequest {

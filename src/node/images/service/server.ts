@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { connect } from "node:net";
-import { utf8Text } from "../../../lib/base/index.js";
-import { shortSocketPath } from "../../../lib/http/index.js";
-import { RegistryError, readBody } from "../index.js";
-import type { NodeImages } from "./operations.js";
-import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, VERBS, type Verb } from "./protocol.js";
+import { utf8Text } from "../../../lib/base/index.ts";
+import { shortSocketPath } from "../../../lib/http/index.ts";
+import { RegistryError, readBody } from "../index.ts";
+import type { NodeImages } from "./operations.ts";
+import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, VERBS, type Verb } from "./protocol.ts";
 
 const CONNECTIONS_MAX = 32;
 const REQUEST_BYTES_MAX = 64 * 1024;

@@ -1,5 +1,5 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { ANSWERS_MAX } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { ANSWERS_MAX } from "./limits.ts";
 
 /** A cache of asynchronous answers with an expiry time; the oldest are dropped first. */
 export class KeptAnswers<T> {

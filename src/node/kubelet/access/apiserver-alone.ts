@@ -1,5 +1,5 @@
-import { callerByCertificate } from "./credentials.js";
-import type { Access } from "./types.js";
+import { callerByCertificate } from "./credentials.ts";
+import type { Access } from "./types.ts";
 
 const MASTERS = "system:masters";
 /** As the apiservers' certificate for what they ask nodes says. */

@@ -1,5 +1,5 @@
-import type { IncomingRequest } from "../../../lib/http/types.js";
-import type { Caller } from "./types.js";
+import type { IncomingRequest } from "../../../lib/http/types.ts";
+import type { Caller } from "./types.ts";
 
 const AUTHENTICATED = "system:authenticated";
 

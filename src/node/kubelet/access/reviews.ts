@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import type { RestClient } from "../../../kube/client/index.js";
-import { encodeJson, listKey } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { IncomingRequest } from "../../../lib/http/types.js";
-import { KeptAnswers } from "./answers.js";
-import { bearerToken, callerByCertificate, type FrontProxy } from "./credentials.js";
-import { ALLOWED_MS, REFUSED_MS, TOKEN_MS } from "./limits.js";
-import type { Access, Caller, Question } from "./types.js";
+import type { RestClient } from "../../../kube/client/index.ts";
+import { encodeJson, listKey } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { IncomingRequest } from "../../../lib/http/types.ts";
+import { KeptAnswers } from "./answers.ts";
+import { bearerToken, callerByCertificate, type FrontProxy } from "./credentials.ts";
+import { ALLOWED_MS, REFUSED_MS, TOKEN_MS } from "./limits.ts";
+import type { Access, Caller, Question } from "./types.ts";
 
 export interface ApiAccessOptions {
   readonly client: RestClient;

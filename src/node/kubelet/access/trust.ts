@@ -1,9 +1,9 @@
-import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../../kube/client/index.js";
-import { parseJson } from "../../../lib/base/index.js";
-import { certificatePems } from "../../../lib/pki/codec/index.js";
-import { authorityIds } from "../../../lib/pki/index.js";
-import type { FrontProxy } from "./credentials.js";
+import { type ConfigMap, RESOURCES } from "../../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import { parseJson } from "../../../lib/base/index.ts";
+import { certificatePems } from "../../../lib/pki/codec/index.ts";
+import { authorityIds } from "../../../lib/pki/index.ts";
+import type { FrontProxy } from "./credentials.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "extension-apiserver-authentication";

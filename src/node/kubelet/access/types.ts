@@ -1,4 +1,4 @@
-import type { IncomingRequest } from "../../../lib/http/types.js";
+import type { IncomingRequest } from "../../../lib/http/types.ts";
 
 /** A user as the API knows it. */
 export interface Caller {

@@ -1,4 +1,4 @@
-import { type Node, type NodeAddress, RESOURCES } from "../../../kube/api/index.js";
+import { type Node, type NodeAddress, RESOURCES } from "../../../kube/api/index.ts";
 import {
   type ApiObject,
   isAlreadyExists,
@@ -7,13 +7,13 @@ import {
   type RestClient,
   retryOnUnknownOutcome,
   timeText,
-} from "../../../kube/client/index.js";
-import { encodeJson, PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import type { CriApi } from "../../cri/api/index.js";
-import { FIRST_ROUND_MS, FIRST_ROUNDS, LEASE_RENEW_MS, LEASE_SECONDS, RUNTIME_DOWN_MS, STATUS_MS } from "./limits.js";
-import { type Machine, secondMachineAddress } from "./machine.js";
-import { advertisedChanges, type NodeFacts, nodeLabels, nodeStatus } from "./node-object.js";
+} from "../../../kube/client/index.ts";
+import { encodeJson, PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import type { CriApi } from "../../cri/api/index.ts";
+import { FIRST_ROUND_MS, FIRST_ROUNDS, LEASE_RENEW_MS, LEASE_SECONDS, RUNTIME_DOWN_MS, STATUS_MS } from "./limits.ts";
+import { type Machine, secondMachineAddress } from "./machine.ts";
+import { advertisedChanges, type NodeFacts, nodeLabels, nodeStatus } from "./node-object.ts";
 
 export interface AgentOptions {
   readonly client: RestClient;

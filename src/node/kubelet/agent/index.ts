@@ -1,3 +1,3 @@
-export { type AgentOptions, NodeAgent } from "./agent.js";
-export { type Machine, machineAddress, readMachine, secondMachineAddress } from "./machine.js";
-export { capacityOf } from "./node-object.js";
+export { type AgentOptions, NodeAgent } from "./agent.ts";
+export { type Machine, machineAddress, readMachine, secondMachineAddress } from "./machine.ts";
+export { capacityOf } from "./node-object.ts";

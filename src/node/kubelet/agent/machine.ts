@@ -1,6 +1,6 @@
 import { readdir, readFile, statfs } from "node:fs/promises";
 import { arch, cpus, hostname, type NetworkInterfaceInfo, networkInterfaces, release, totalmem } from "node:os";
-import { formatQuantity, quantityOf } from "../../../kube/meta/index.js";
+import { formatQuantity, quantityOf } from "../../../kube/meta/index.ts";
 
 /** What a node tells about its machine. */
 export interface Machine {

@@ -1,7 +1,7 @@
-import { formatQuantity, OWN_NODE_FEATURES, quantityOf } from "../../../kube/meta/index.js";
-import type { Image, RuntimeInfo } from "../../cri/api/index.js";
-import { DISK_SHARE, IMAGE_NAMES_MAX, IMAGES_MAX, MEMORY_RESERVED_BYTES, PODS_MAX } from "./limits.js";
-import type { Machine } from "./machine.js";
+import { formatQuantity, OWN_NODE_FEATURES, quantityOf } from "../../../kube/meta/index.ts";
+import type { Image, RuntimeInfo } from "../../cri/api/index.ts";
+import { DISK_SHARE, IMAGE_NAMES_MAX, IMAGES_MAX, MEMORY_RESERVED_BYTES, PODS_MAX } from "./limits.ts";
+import type { Machine } from "./machine.ts";
 
 export interface NodeFacts {
   readonly name: string;

@@ -1,7 +1,7 @@
-import { isTolerated } from "../../../control-plane/scheduler/cycle/index.js";
-import type { Node, Pod } from "../../../kube/api/index.js";
-import { dottedSysctl } from "../config/index.js";
-import { infoOf, nodeWith, shortageOf, shortageText } from "./room.js";
+import { isTolerated } from "../../../control-plane/scheduler/cycle/index.ts";
+import type { Node, Pod } from "../../../kube/api/index.ts";
+import { dottedSysctl } from "../config/index.ts";
+import { infoOf, nodeWith, shortageOf, shortageText } from "./room.ts";
 
 /** Why a node does not take a pod, in the kubelet's words. */
 export interface Rejection {

@@ -1,8 +1,8 @@
-import type { Node, Pod, ResourceRequirements } from "../../../kube/api/index.js";
-import { encodeJson } from "../../../kube/meta/index.js";
-import { changedResources, containersOf, ownResources } from "../config/index.js";
-import type { Rejection } from "./admit.js";
-import { nodeWith, shortageOf, shortageText } from "./room.js";
+import type { Node, Pod, ResourceRequirements } from "../../../kube/api/index.ts";
+import { encodeJson } from "../../../kube/meta/index.ts";
+import { changedResources, containersOf, ownResources } from "../config/index.ts";
+import type { Rejection } from "./admit.ts";
+import { nodeWith, shortageOf, shortageText } from "./room.ts";
 
 /** Maps container names to their resources. The key WHOLE_POD holds the pod-level resources. */
 export type Allocation = ReadonlyMap<string, ResourceRequirements>;

@@ -1,6 +1,6 @@
-import { NodeInfo, podInfo } from "../../../control-plane/scheduler/cycle/index.js";
-import type { Node, Pod } from "../../../kube/api/index.js";
-import type { KubeObject } from "../../../kube/meta/index.js";
+import { NodeInfo, podInfo } from "../../../control-plane/scheduler/cycle/index.ts";
+import type { Node, Pod } from "../../../kube/api/index.ts";
+import type { KubeObject } from "../../../kube/meta/index.ts";
 
 /** A resource that a node lacks for a pod: processors in thousandths, all others in whole units. */
 export interface Shortage {

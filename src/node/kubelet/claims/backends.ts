@@ -1,6 +1,6 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/index.js";
-import { getSelectedNode, isFolderVolume, type Place, storageBytesOf, volumeNameOf } from "./objects.js";
-import type { VolumeFolder } from "./volume-folder.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../kube/api/index.ts";
+import { getSelectedNode, isFolderVolume, type Place, storageBytesOf, volumeNameOf } from "./objects.ts";
+import type { VolumeFolder } from "./volume-folder.ts";
 
 // Trimast's built-in provisioner creates a local PersistentVolume for each PVC, like Rancher's local-path provisioner.
 // It has two backends: one for real nodes, where a volume is a folder or a file on the node's disk, and one for

@@ -1,9 +1,9 @@
-import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "../../../kube/api/index.js";
-import { type CoreEventRecorder, isConflict, type RestClient, referenceTo } from "../../../kube/client/index.js";
-import { secondsText } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { VolumeBackend } from "./backends.js";
-import { resizedStatusPatch, storageBytesOf } from "./objects.js";
+import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES } from "../../../kube/api/index.ts";
+import { type CoreEventRecorder, isConflict, type RestClient, referenceTo } from "../../../kube/client/index.ts";
+import { secondsText } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { VolumeBackend } from "./backends.ts";
+import { resizedStatusPatch, storageBytesOf } from "./objects.ts";
 
 // This module expands the local volumes that Trimast provisions, when a PVC's storage request is raised.
 

@@ -1,5 +1,5 @@
-export { hollowVolumeBackend, nodeDiskBackend, type VolumeBackend } from "./backends.js";
-export { isFolderVolume, isHollowClass, resizedStatusPatch } from "./objects.js";
-export { type Provisioner, startProvisioner } from "./provisioner.js";
-export { remoteVolumeFolder } from "./remote.js";
-export { type VolumeFolder, volumeFolder } from "./volume-folder.js";
+export { hollowVolumeBackend, nodeDiskBackend, type VolumeBackend } from "./backends.ts";
+export { isFolderVolume, isHollowClass, resizedStatusPatch } from "./objects.ts";
+export { type Provisioner, startProvisioner } from "./provisioner.ts";
+export { remoteVolumeFolder } from "./remote.ts";
+export { type VolumeFolder, volumeFolder } from "./volume-folder.ts";

@@ -1,6 +1,6 @@
-import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../kube/api/index.js";
-import { asWhole, parseQuantity } from "../../../kube/meta/index.js";
-import { isVolumePath } from "./folder/index.js";
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../kube/api/index.ts";
+import { asWhole, parseQuantity } from "../../../kube/meta/index.ts";
+import { isVolumePath } from "./folder/index.ts";
 
 /** The provisioner: a node makes the volumes in a folder of its own. */
 export const PROVISIONER = "trimast.dev/node-folder";

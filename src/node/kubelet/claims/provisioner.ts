@@ -1,4 +1,4 @@
-import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../kube/api/index.js";
+import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../kube/api/index.ts";
 import {
   CoreEventRecorder,
   InformerFactory,
@@ -10,11 +10,11 @@ import {
   retryOnUnknownOutcome,
   runWorkers,
   WorkQueue,
-} from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { VolumeBackend } from "./backends.js";
-import { expandVolume, needsExpansion } from "./expansion.js";
+} from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { VolumeBackend } from "./backends.ts";
+import { expandVolume, needsExpansion } from "./expansion.ts";
 import {
   getSelectedNode,
   HOLLOW_CLASS,
@@ -24,7 +24,7 @@ import {
   STANDARD_CLASS,
   volumeFor,
   volumeNameOf,
-} from "./objects.js";
+} from "./objects.ts";
 
 export interface ProvisionerOptions {
   /** May write volumes and storage classes, which nodes may not. */

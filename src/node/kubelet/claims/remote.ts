@@ -1,9 +1,9 @@
-import { type RestClient, reasonOf } from "../../../kube/client/index.js";
-import { encodeJson, parseJson } from "../../../lib/base/index.js";
-import type { HttpResponse } from "../../../lib/http/types.js";
-import { textResponse } from "../server/responses.js";
-import { isVolumeName, isVolumePath } from "./folder/index.js";
-import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.js";
+import { type RestClient, reasonOf } from "../../../kube/client/index.ts";
+import { encodeJson, parseJson } from "../../../lib/base/index.ts";
+import type { HttpResponse } from "../../../lib/http/types.ts";
+import { textResponse } from "../server/responses.ts";
+import { isVolumeName, isVolumePath } from "./folder/index.ts";
+import type { CreateVolumeResult, VolumeFolder } from "./volume-folder.ts";
 
 // The volume provisioner runs in the control plane, but a local volume's folder is on a node. This module has both ends of the
 // HTTP calls between them, which go through the API server's node proxy.

@@ -1,8 +1,8 @@
 import { constants } from "node:fs";
 import { access, chmod, lstat, mkdir, open, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { refreshLoopDeviceSizes } from "../volumes/block.js";
-import { formatVolumeMetadata, volumeMetadataPath } from "./folder/index.js";
+import { refreshLoopDeviceSizes } from "../volumes/block.ts";
+import { formatVolumeMetadata, volumeMetadataPath } from "./folder/index.ts";
 
 /** Holds either the new volume's path, or a message that says why it is impossible for this node to provide the volume. */
 export type CreateVolumeResult = { readonly path: string } | { readonly impossible: string };

@@ -1,6 +1,6 @@
-import type { Container, EnvVar, Pod, Service } from "../../../kube/api/index.js";
-import { ConfigError } from "./config-error.js";
-import { fieldText, type NodeView, resourceText } from "./fields.js";
+import type { Container, EnvVar, Pod, Service } from "../../../kube/api/index.ts";
+import { ConfigError } from "./config-error.ts";
+import { fieldText, type NodeView, resourceText } from "./fields.ts";
 
 /** Objects and files that variables refer to, as they are now; undefined: not there. */
 export interface Sources {

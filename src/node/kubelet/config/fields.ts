@@ -1,7 +1,7 @@
-import type { Container, Pod, ResourceFieldSelector } from "../../../kube/api/index.js";
-import { asWhole, parseQuantity, type Quantity, scaledValue } from "../../../kube/meta/index.js";
-import { trimEndOf } from "../../../lib/base/index.js";
-import { ConfigError } from "./config-error.js";
+import type { Container, Pod, ResourceFieldSelector } from "../../../kube/api/index.ts";
+import { asWhole, parseQuantity, type Quantity, scaledValue } from "../../../kube/meta/index.ts";
+import { trimEndOf } from "../../../lib/base/index.ts";
+import { ConfigError } from "./config-error.ts";
 
 /** What the downward API tells besides the pod itself. */
 export interface NodeView {

@@ -1,8 +1,8 @@
-import type { Container, DownwardAPIVolumeFile, KeyToPath, Pod, Volume, VolumeProjection } from "../../../kube/api/index.js";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import { ConfigError } from "./config-error.js";
-import { fieldText, type NodeView, resourceText } from "./fields.js";
-import { containersOf } from "./pod.js";
+import type { Container, DownwardAPIVolumeFile, KeyToPath, Pod, Volume, VolumeProjection } from "../../../kube/api/index.ts";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
+import { ConfigError } from "./config-error.ts";
+import { fieldText, type NodeView, resourceText } from "./fields.ts";
+import { containersOf } from "./pod.ts";
 
 /** A file of a volume, below its root. */
 export interface VolumeFile {

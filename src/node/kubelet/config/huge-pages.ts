@@ -1,7 +1,7 @@
-import type { Container, Pod, ResourceRequirements } from "../../../kube/api/index.js";
-import type { LinuxResources } from "../../cri/api/index.js";
-import { wholeOf } from "./fields.js";
-import { containersOf } from "./pod.js";
+import type { Container, Pod, ResourceRequirements } from "../../../kube/api/index.ts";
+import type { LinuxResources } from "../../cri/api/index.ts";
+import { wholeOf } from "./fields.ts";
+import { containersOf } from "./pod.ts";
 
 const RESOURCE = "hugepages-";
 const MEDIUM = "HugePages";

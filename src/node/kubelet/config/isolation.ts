@@ -1,7 +1,7 @@
-import type { AppArmorProfile, Container, Pod, PodSecurityContext, SELinuxOptions, SeccompProfile } from "../../../kube/api/index.js";
-import type { Image, Namespaces, SecurityContext, SecurityProfile } from "../../cri/api/index.js";
-import { ConfigError } from "./config-error.js";
-import { podText } from "./pod.js";
+import type { AppArmorProfile, Container, Pod, PodSecurityContext, SELinuxOptions, SeccompProfile } from "../../../kube/api/index.ts";
+import type { Image, Namespaces, SecurityContext, SecurityProfile } from "../../cri/api/index.ts";
+import { ConfigError } from "./config-error.ts";
+import { podText } from "./pod.ts";
 
 export const namespacesOf = ({ spec }: Pod): Namespaces => ({
   network: spec.hostNetwork ? "node" : "pod",

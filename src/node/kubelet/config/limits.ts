@@ -1,10 +1,10 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { asMilli, asWhole, type JsonObject, parseQuantity, podAmounts, type Quantity } from "../../../kube/meta/index.js";
-import type { LinuxResources, PodSize } from "../../cri/api/index.js";
-import { wholeOf } from "./fields.js";
-import { hugePageLimits } from "./huge-pages.js";
-import { oomScoreOf } from "./oom-score.js";
-import { containersOf } from "./pod.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { asMilli, asWhole, type JsonObject, parseQuantity, podAmounts, type Quantity } from "../../../kube/meta/index.ts";
+import type { LinuxResources, PodSize } from "../../cri/api/index.ts";
+import { wholeOf } from "./fields.ts";
+import { hugePageLimits } from "./huge-pages.ts";
+import { oomScoreOf } from "./oom-score.ts";
+import { containersOf } from "./pod.ts";
 
 const CPU_PERIOD_MICROS = 100_000;
 /** The kernel takes no smaller quota: 10m. */

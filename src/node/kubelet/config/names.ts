@@ -1,7 +1,7 @@
-import type { HostAlias, Pod } from "../../../kube/api/index.js";
-import type { DnsConfig } from "../../cri/api/index.js";
-import { ConfigError } from "./config-error.js";
-import { shortened } from "./fields.js";
+import type { HostAlias, Pod } from "../../../kube/api/index.ts";
+import type { DnsConfig } from "../../cri/api/index.ts";
+import { ConfigError } from "./config-error.ts";
+import { shortened } from "./fields.ts";
 
 /** What the cluster says about names. */
 export interface ClusterDns {

@@ -1,8 +1,8 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { asWhole, containerAmounts, type JsonObject, ZERO_QUANTITY } from "../../../kube/meta/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { wholeOf } from "./fields.js";
-import { isCritical } from "./pod.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { asWhole, containerAmounts, type JsonObject, ZERO_QUANTITY } from "../../../kube/meta/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { wholeOf } from "./fields.ts";
+import { isCritical } from "./pod.ts";
 
 const GUARANTEED = -997;
 const BEST_EFFORT = 1_000;

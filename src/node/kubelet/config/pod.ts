@@ -1,4 +1,4 @@
-import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.js";
+import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.ts";
 
 /** Those of a pod's own, in the order in which they start. */
 export const containersOf = ({ spec }: Pod): readonly Container[] => [...(spec.initContainers ?? []), ...spec.containers];

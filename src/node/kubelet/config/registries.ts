@@ -1,6 +1,6 @@
-import { parseJson, utf8Text } from "../../../lib/base/index.js";
-import type { RegistryCredentials } from "../../cri/api/index.js";
-import type { Data } from "./files.js";
+import { parseJson, utf8Text } from "../../../lib/base/index.ts";
+import type { RegistryCredentials } from "../../cri/api/index.ts";
+import type { Data } from "./files.ts";
 
 /** As `docker login` writes it. */
 export interface Login {

@@ -1,4 +1,4 @@
-import type { Pod, ResourceRequirements } from "../../../kube/api/index.js";
+import type { Pod, ResourceRequirements } from "../../../kube/api/index.ts";
 
 /** Those that can change while a container exists. */
 const RESIZED = ["cpu", "memory"] as const;

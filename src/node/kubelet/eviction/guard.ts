@@ -1,11 +1,11 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import type { NodeEnd } from "../plan/index.js";
-import type { DiskState, UsageMeter } from "../usage/index.js";
-import type { ImageCollector } from "./images.js";
-import { CALM_MS, COLLECT_MS, GRACE_SECONDS, LOOK_MS, STORAGE_MS } from "./limits.js";
-import { type Pressure, type PressureType, pressuresOf, SIGNALS, victimOf, victimText } from "./pressure.js";
-import { hasStorageLimits, storageFault } from "./storage.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import type { NodeEnd } from "../plan/index.ts";
+import type { DiskState, UsageMeter } from "../usage/index.ts";
+import type { ImageCollector } from "./images.ts";
+import { CALM_MS, COLLECT_MS, GRACE_SECONDS, LOOK_MS, STORAGE_MS } from "./limits.ts";
+import { type Pressure, type PressureType, pressuresOf, SIGNALS, victimOf, victimText } from "./pressure.ts";
+import { hasStorageLimits, storageFault } from "./storage.ts";
 
 export interface GuardOptions {
   readonly clock: Clock;

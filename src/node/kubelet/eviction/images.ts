@@ -1,8 +1,8 @@
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { CriApi, Image } from "../../cri/api/index.js";
-import type { PullRecords } from "../pulls/index.js";
-import type { DiskState } from "../usage/index.js";
-import { IMAGE_AGE_MS_MIN, IMAGES_SHARE_HIGH, IMAGES_SHARE_LOW } from "./limits.js";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { CriApi, Image } from "../../cri/api/index.ts";
+import type { PullRecords } from "../pulls/index.ts";
+import type { DiskState } from "../usage/index.ts";
+import { IMAGE_AGE_MS_MIN, IMAGES_SHARE_HIGH, IMAGES_SHARE_LOW } from "./limits.ts";
 
 export interface ImageCollectorOptions {
   readonly cri: CriApi;

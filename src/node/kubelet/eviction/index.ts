@@ -1,3 +1,3 @@
-export { type GuardOptions, NodeGuard } from "./guard.js";
-export { ImageCollector } from "./images.js";
-export { type PressureType, refuseUnder } from "./pressure.js";
+export { type GuardOptions, NodeGuard } from "./guard.ts";
+export { ImageCollector } from "./images.ts";
+export { type PressureType, refuseUnder } from "./pressure.ts";

@@ -1,8 +1,8 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { formatQuantity, quantityOf } from "../../../kube/meta/index.js";
-import { containersOf, isCritical, wholeOf } from "../config/index.js";
-import { diskBytesOf, loadOf, type MachineState, type PodLoad } from "../usage/index.js";
-import { DISK_SHARE_MIN, IMAGES_SHARE_MIN, INODES_SHARE_MIN, MEMORY_BYTES_MIN, PROCESSES_SHARE_MIN } from "./limits.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { formatQuantity, quantityOf } from "../../../kube/meta/index.ts";
+import { containersOf, isCritical, wholeOf } from "../config/index.ts";
+import { diskBytesOf, loadOf, type MachineState, type PodLoad } from "../usage/index.ts";
+import { DISK_SHARE_MIN, IMAGES_SHARE_MIN, INODES_SHARE_MIN, MEMORY_BYTES_MIN, PROCESSES_SHARE_MIN } from "./limits.ts";
 
 export type PressureType = "MemoryPressure" | "DiskPressure" | "PIDPressure";
 /** What a node is short of. */

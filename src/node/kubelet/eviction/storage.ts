@@ -1,7 +1,7 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { asWhole, formatQuantity, type JsonObject, podAmounts } from "../../../kube/meta/index.js";
-import { containersOf, wholeOf } from "../config/index.js";
-import { diskBytesOf, type PodLoad } from "../usage/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { asWhole, formatQuantity, type JsonObject, podAmounts } from "../../../kube/meta/index.ts";
+import { containersOf, wholeOf } from "../config/index.ts";
+import { diskBytesOf, type PodLoad } from "../usage/index.ts";
 
 const RESOURCE = "ephemeral-storage";
 

@@ -1,6 +1,6 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { HOLLOW_ADDRESSES, hollowAddress } from "../../../kube/meta/index.js";
-import { POD_CAPACITY } from "./limits.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { HOLLOW_ADDRESSES, hollowAddress } from "../../../kube/meta/index.ts";
+import { POD_CAPACITY } from "./limits.ts";
 
 /** Assigns unique pod addresses. Other processes serve other nodes, and an earlier process may have left pods behind. */
 export class PodAddresses {

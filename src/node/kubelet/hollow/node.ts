@@ -1,5 +1,5 @@
-import { OWN_NODE_FEATURES } from "../../../kube/meta/index.js";
-import { DEFAULT_CAPACITY } from "./limits.js";
+import { OWN_NODE_FEATURES } from "../../../kube/meta/index.ts";
+import { DEFAULT_CAPACITY } from "./limits.ts";
 
 export interface HollowNodeSpec {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
+import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
 import {
   type ApiObject,
   InformerFactory,
@@ -10,11 +10,11 @@ import {
   runWorkers,
   timeText,
   WorkQueue,
-} from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import { refusePod } from "../allocation/index.js";
-import { PodAddresses } from "./addresses.js";
+} from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import { refusePod } from "../allocation/index.ts";
+import { PodAddresses } from "./addresses.ts";
 import {
   FIRST_LEASE_MS,
   LEASE_RENEW_MS,
@@ -24,11 +24,11 @@ import {
   POD_WORKERS,
   RENEW_TOGETHER_MS,
   RETRY_MS_MAX,
-} from "./limits.js";
-import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.js";
-import { type PodAction, planPod, stateOf } from "./plan.js";
-import { DEFAULT_STAGES, STOP_STATEFUL, type Stage } from "./stages.js";
-import { HollowTaint } from "./taint.js";
+} from "./limits.ts";
+import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.ts";
+import { type PodAction, planPod, stateOf } from "./plan.ts";
+import { DEFAULT_STAGES, STOP_STATEFUL, type Stage } from "./stages.ts";
+import { HollowTaint } from "./taint.ts";
 
 export interface HollowOptions {
   readonly client: RestClient;

@@ -1,10 +1,10 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { backoffMs } from "../../../lib/base/index.js";
-import { changedResources } from "../config/index.js";
-import { DEADLINE } from "../plan/index.js";
-import { CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX } from "./limits.js";
-import type { Next, PodState, Stage } from "./stages.js";
-import { type ContainerView, type PodView, type StatusFacts, statusOf } from "./status.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { backoffMs } from "../../../lib/base/index.ts";
+import { changedResources } from "../config/index.ts";
+import { DEADLINE } from "../plan/index.ts";
+import { CRASH_BACKOFF_MS, CRASH_BACKOFF_MS_MAX } from "./limits.ts";
+import type { Next, PodState, Stage } from "./stages.ts";
+import { type ContainerView, type PodView, type StatusFacts, statusOf } from "./status.ts";
 
 export type PodAction =
   | { readonly kind: "none" }

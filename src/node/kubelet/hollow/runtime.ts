@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
-import type { Pod } from "../../../kube/api/index.js";
-import { utf8 } from "../../../lib/base/index.js";
-import type { ProcessStreams } from "../../cri/api/index.js";
-import { containersOf } from "../config/index.js";
-import type { CommandEnd, ContainerRef, NodeRuntime, Refused } from "../server/runtime.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { ProcessStreams } from "../../cri/api/index.ts";
+import { containersOf } from "../config/index.ts";
+import type { CommandEnd, ContainerRef, NodeRuntime, Refused } from "../server/runtime.ts";
 
 export interface HollowPods {
   /** A pod of one of these nodes. */

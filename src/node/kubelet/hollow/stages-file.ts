@@ -1,8 +1,8 @@
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, YAMLMap } from "yaml";
-import { parseDuration } from "../../../kube/meta/index.js";
-import { errorAt, expectKeys, expectMapping, readYamlDocuments, type YamlFile } from "../../../lib/base/yaml/index.js";
-import { STAGES_MAX } from "./limits.js";
-import { type Next, POD_STATES, type Stage } from "./stages.js";
+import { parseDuration } from "../../../kube/meta/index.ts";
+import { errorAt, expectKeys, expectMapping, readYamlDocuments, type YamlFile } from "../../../lib/base/yaml/index.ts";
+import { STAGES_MAX } from "./limits.ts";
+import { type Next, POD_STATES, type Stage } from "./stages.ts";
 
 // Hollow nodes simulate pods without running containers. A stage, as in KWOK, is a user's rule for that simulation:
 // pods that match a selector move from one state to the next after a delay. This module parses a YAML file of stages.

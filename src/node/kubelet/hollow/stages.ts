@@ -1,4 +1,4 @@
-import { STATEFUL_TERMINATION_MS } from "../plan/index.js";
+import { STATEFUL_TERMINATION_MS } from "../plan/index.ts";
 
 /** Where a pod stands, as its status tells. */
 export const POD_STATES = ["Pending", "Waiting", "Running", "Crashed", "Terminating"] as const;

@@ -1,4 +1,4 @@
-import type { Container, Pod, PodCondition } from "../../../kube/api/index.js";
+import type { Container, Pod, PodCondition } from "../../../kube/api/index.ts";
 
 /** What is put into a pod's status, in the words of a kubelet. */
 export interface StatusFacts {

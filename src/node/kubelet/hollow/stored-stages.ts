@@ -1,11 +1,11 @@
 // A stage is a user's YAML rule for how simulated pods change state, as in KWOK. Trimast versions up to 0.3.0 parsed
 // stages by different rules, and data directories and backups may still contain such files, so this module keeps the old parser
 // as a fallback.
-import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.js";
-import { parseLegacyYaml } from "../../../kube/schema/index.js";
-import { STAGES_MAX } from "./limits.js";
-import { type Next, POD_STATES, type Stage } from "./stages.js";
-import { API_VERSION, EXIT_CODE_MAX, NEXT_KINDS, parseStages } from "./stages-file.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../kube/meta/index.ts";
+import { parseLegacyYaml } from "../../../kube/schema/index.ts";
+import { STAGES_MAX } from "./limits.ts";
+import { type Next, POD_STATES, type Stage } from "./stages.ts";
+import { API_VERSION, EXIT_CODE_MAX, NEXT_KINDS, parseStages } from "./stages-file.ts";
 
 export interface StoredStages {
   readonly stages: readonly Stage[];

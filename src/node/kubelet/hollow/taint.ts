@@ -1,7 +1,7 @@
-import { type Node, RESOURCES, type Taint } from "../../../kube/api/index.js";
-import { type Informer, type InformerFactory, isNotFound, type RestClient, runWorkers, WorkQueue } from "../../../kube/client/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { NODE_WORKERS, RETRY_MS_MAX } from "./limits.js";
+import { type Node, RESOURCES, type Taint } from "../../../kube/api/index.ts";
+import { type Informer, type InformerFactory, isNotFound, type RestClient, runWorkers, WorkQueue } from "../../../kube/client/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { NODE_WORKERS, RETRY_MS_MAX } from "./limits.ts";
 
 const TAINT = { key: "trimast.dev/hollow", effect: "NoSchedule" } as const satisfies Taint;
 const isOurs = ({ key, effect }: Taint): boolean => key === TAINT.key && effect === TAINT.effect;

@@ -1,9 +1,9 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { lstat, mkdir, readlink, rename, rm, rmdir, symlink } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import type { Log } from "../../../lib/host/index.js";
-import { moveInto, namesIn } from "./move.js";
-import { type LogChoices, type LogPlaces, logPlaces, ownLinks, ownLogs } from "./places.js";
+import type { Log } from "../../../lib/host/index.ts";
+import { moveInto, namesIn } from "./move.ts";
+import { type LogChoices, type LogPlaces, logPlaces, ownLinks, ownLogs } from "./places.ts";
 
 /** The names that tell a pod from all others. */
 export interface PodNames {

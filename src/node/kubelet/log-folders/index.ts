@@ -1,2 +1,2 @@
-export { LogFolders, type LoggedRun, logName, type PodNames, removeLogFolders } from "./folders.js";
-export { type LogChoices, OFF } from "./places.js";
+export { LogFolders, type LoggedRun, logName, type PodNames, removeLogFolders } from "./folders.ts";
+export { type LogChoices, OFF } from "./places.ts";

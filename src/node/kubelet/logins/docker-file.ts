@@ -1,13 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { isRecord, parseJson, textOf } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { ProgramError } from "../../../lib/host/programs/index.js";
-import type { RegistryCredentials } from "../../cri/api/index.js";
-import { type Login, loginsIn, registryOf } from "../config/index.js";
-import { FILE_MS } from "./limits.js";
-import { Memory } from "./memory.js";
-import { askProgram } from "./program.js";
+import { isRecord, parseJson, textOf } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { ProgramError } from "../../../lib/host/programs/index.ts";
+import type { RegistryCredentials } from "../../cri/api/index.ts";
+import { type Login, loginsIn, registryOf } from "../config/index.ts";
+import { FILE_MS } from "./limits.ts";
+import { Memory } from "./memory.ts";
+import { askProgram } from "./program.ts";
 
 export interface DockerLoginsOptions {
   readonly clock: Clock;

@@ -1,3 +1,3 @@
-export { DockerLogins } from "./docker-file.js";
-export { NodeLogins, type NodeLoginsOptions } from "./node-logins.js";
-export type { ProviderPlaces } from "./provider-config.js";
+export { DockerLogins } from "./docker-file.ts";
+export { NodeLogins, type NodeLoginsOptions } from "./node-logins.ts";
+export type { ProviderPlaces } from "./provider-config.ts";

@@ -1,5 +1,5 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { REMEMBERED_MAX } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { REMEMBERED_MAX } from "./limits.ts";
 
 /** Values that are good for some time. */
 export class Memory<T> {

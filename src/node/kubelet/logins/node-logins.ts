@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { RegistryCredentials } from "../../cri/api/index.js";
-import { DockerLogins, isUsable } from "./docker-file.js";
-import { LoginProvider } from "./provider.js";
-import { type ProviderPlaces, readProviders } from "./provider-config.js";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { RegistryCredentials } from "../../cri/api/index.ts";
+import { DockerLogins, isUsable } from "./docker-file.ts";
+import { LoginProvider } from "./provider.ts";
+import { type ProviderPlaces, readProviders } from "./provider-config.ts";
 
 export interface NodeLoginsOptions {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
-import type { Clock } from "../../../lib/host/index.js";
-import { type ProgramOptions, runProgram } from "../../../lib/host/programs/index.js";
-import { LEFT_MS_MAX, OUTPUT_BYTES_MAX, PROGRAM_MS_MAX } from "./limits.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import { type ProgramOptions, runProgram } from "../../../lib/host/programs/index.ts";
+import { LEFT_MS_MAX, OUTPUT_BYTES_MAX, PROGRAM_MS_MAX } from "./limits.ts";
 
 /** What a program answers that knows logins. Rejects if it fails, or takes too long. */
 export function askProgram(

@@ -1,9 +1,9 @@
 import { accessSync, constants, existsSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
-import { parseDuration } from "../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../kube/schema/index.js";
-import { readText } from "../../../lib/host/text/index.js";
+import { parseDuration } from "../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../kube/schema/index.ts";
+import { readText } from "../../../lib/host/text/index.ts";
 
 /** Files and folder as a kubelet's `--image-credential-provider-config` and `--image-credential-provider-bin-dir` name them. */
 export interface ProviderPlaces {

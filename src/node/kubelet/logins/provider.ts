@@ -1,10 +1,10 @@
-import { encodeJson, parseDuration, parseJson } from "../../../kube/meta/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { RegistryCredentials } from "../../cri/api/index.js";
-import { type Login, loginsIn, matchesImage, repositoryName } from "../config/index.js";
-import { Memory } from "./memory.js";
-import { askProgram } from "./program.js";
-import type { ProviderSettings } from "./provider-config.js";
+import { encodeJson, parseDuration, parseJson } from "../../../kube/meta/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { RegistryCredentials } from "../../cri/api/index.ts";
+import { type Login, loginsIn, matchesImage, repositoryName } from "../config/index.ts";
+import { Memory } from "./memory.ts";
+import { askProgram } from "./program.ts";
+import type { ProviderSettings } from "./provider-config.ts";
 
 type Logins = Readonly<Record<string, Login>>;
 interface Answer {

@@ -1,4 +1,4 @@
-import type { Bytes } from "../../../lib/base/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
 
 /** One line of a log in the format that runtimes write: `TIME STREAM TAGS TEXT`. */
 export interface LogLine {

@@ -1,9 +1,9 @@
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
-import { FOLLOW_MS, LINE_BYTES_MAX, LOG_FILES_MAX, READ_BYTES } from "./limits.js";
-import { type LogLine, parseLogLine } from "./line.js";
+import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.ts";
+import { FOLLOW_MS, LINE_BYTES_MAX, LOG_FILES_MAX, READ_BYTES } from "./limits.ts";
+import { type LogLine, parseLogLine } from "./line.ts";
 
 export interface LogSelection {
   readonly follow: boolean;

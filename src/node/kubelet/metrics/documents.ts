@@ -1,10 +1,10 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { ApiObject } from "../../../kube/client/index.js";
-import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.js";
-import type { Question } from "../access/types.js";
-import { type MeasuredNode, measuredPods } from "./kubelets.js";
-import { WINDOW } from "./limits.js";
-import { nodeUsage, type PodUsage, usageOf, usageTexts } from "./usage.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { ApiObject } from "../../../kube/client/index.ts";
+import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../kube/meta/index.ts";
+import type { Question } from "../access/types.ts";
+import { type MeasuredNode, measuredPods } from "./kubelets.ts";
+import { WINDOW } from "./limits.ts";
+import { nodeUsage, type PodUsage, usageOf, usageTexts } from "./usage.ts";
 
 export interface MetricsFacts {
   /** Hollow nodes, of whatever process. */

@@ -1,9 +1,9 @@
-import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { type RestClient, timeText } from "../../../kube/client/index.js";
-import { hasAddon, isAddonDisabled, isHollowNode, isNodeReady, reportsAddons } from "../../../kube/meta/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { buildMetricsResponse, isUsageRequest, type Document as MetricsResponse, parseMetricsRequest } from "./documents.js";
-import { Kubelets } from "./kubelets.js";
+import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { type RestClient, timeText } from "../../../kube/client/index.ts";
+import { hasAddon, isAddonDisabled, isHollowNode, isNodeReady, reportsAddons } from "../../../kube/meta/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { buildMetricsResponse, isUsageRequest, type Document as MetricsResponse, parseMetricsRequest } from "./documents.ts";
+import { Kubelets } from "./kubelets.ts";
 
 /** With these options, a list is served from the API server's watch cache. */
 const CACHED = { resourceVersion: "0" };

@@ -1,8 +1,8 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { ApiObject, RestClient } from "../../../kube/client/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import { KUBELET_MS_MAX, KUBELETS_AT_ONCE, MEASURED_MS } from "./limits.js";
-import type { PodUsage, Usage } from "./usage.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { ApiObject, RestClient } from "../../../kube/client/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import { KUBELET_MS_MAX, KUBELETS_AT_ONCE, MEASURED_MS } from "./limits.ts";
+import type { PodUsage, Usage } from "./usage.ts";
 
 /** A node that runs containers, as its kubelet measured it. */
 export interface MeasuredNode {

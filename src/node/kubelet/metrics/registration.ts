@@ -1,9 +1,9 @@
-import { type APIService, RESOURCES, type Service } from "../../../kube/api/index.js";
-import { isAlreadyExists, isNotFound, type RestClient } from "../../../kube/client/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import { HttpClient } from "../../../lib/http/index.js";
-import { METRICS_GROUP, METRICS_VERSION } from "./documents.js";
-import { LEAVE_MS_MAX, PROBE_MS_MAX, TEND_MS } from "./limits.js";
+import { type APIService, RESOURCES, type Service } from "../../../kube/api/index.ts";
+import { isAlreadyExists, isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import { HttpClient } from "../../../lib/http/index.ts";
+import { METRICS_GROUP, METRICS_VERSION } from "./documents.ts";
+import { LEAVE_MS_MAX, PROBE_MS_MAX, TEND_MS } from "./limits.ts";
 
 const NAMESPACE = "kube-system";
 const SERVICE = "hollow-metrics";

@@ -1,15 +1,15 @@
-import { type Pod, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, InformerFactory, type RestClient, timeText } from "../../../kube/client/index.js";
-import { encodeJson, type Random, utf8 } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { IncomingRequest } from "../../../lib/http/types.js";
-import { ApiReviewAuthorizer } from "../access/reviews.js";
-import type { Access } from "../access/types.js";
-import { listenForClients } from "../listener.js";
-import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest, refusal } from "./documents.js";
-import { Kubelets } from "./kubelets.js";
-import { Registration } from "./registration.js";
-import { Trust } from "./trust.js";
+import { type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, InformerFactory, type RestClient, timeText } from "../../../kube/client/index.ts";
+import { encodeJson, type Random, utf8 } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { IncomingRequest } from "../../../lib/http/types.ts";
+import { ApiReviewAuthorizer } from "../access/reviews.ts";
+import type { Access } from "../access/types.ts";
+import { listenForClients } from "../listener.ts";
+import { buildMetricsResponse, type Document, isUsageRequest, parseMetricsRequest, refusal } from "./documents.ts";
+import { Kubelets } from "./kubelets.ts";
+import { Registration } from "./registration.ts";
+import { Trust } from "./trust.ts";
 
 export interface MetricsOptions {
   readonly client: RestClient;

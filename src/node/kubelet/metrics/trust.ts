@@ -1,8 +1,8 @@
-import type { RestClient } from "../../../kube/client/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
-import type { FrontProxy } from "../access/credentials.js";
-import { readTrust } from "../access/trust.js";
-import { TEND_MS } from "./limits.js";
+import type { RestClient } from "../../../kube/client/index.ts";
+import type { Clock, Log, Timer } from "../../../lib/host/index.ts";
+import type { FrontProxy } from "../access/credentials.ts";
+import { readTrust } from "../access/trust.ts";
+import { TEND_MS } from "./limits.ts";
 
 interface TrustOptions {
   readonly client: RestClient;

@@ -1,7 +1,7 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { controllerOf } from "../../../kube/client/index.js";
-import { asMilli, asWhole, formatQuantity, parseQuantity, QuantityError, quantityOf } from "../../../kube/meta/index.js";
-import { IDLE_CPU_MILLI, IDLE_MEMORY_BYTES, NODE_CPU_MILLI, NODE_MEMORY_BYTES, SHARE_OF_REQUESTS_PERCENT } from "./limits.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { controllerOf } from "../../../kube/client/index.ts";
+import { asMilli, asWhole, formatQuantity, parseQuantity, QuantityError, quantityOf } from "../../../kube/meta/index.ts";
+import { IDLE_CPU_MILLI, IDLE_MEMORY_BYTES, NODE_CPU_MILLI, NODE_MEMORY_BYTES, SHARE_OF_REQUESTS_PERCENT } from "./limits.ts";
 
 /** Declares what a pod uses; of a shared one the running pods of one controller use equal parts, as of the load of one service. */
 export const USAGE_ANNOTATIONS = {

@@ -1,6 +1,6 @@
-import type { ContainerStatus, Pod, PodCondition } from "../../../kube/api/index.js";
-import { secondsText } from "../../../kube/meta/index.js";
-import { isSidecar } from "./restarts.js";
+import type { ContainerStatus, Pod, PodCondition } from "../../../kube/api/index.ts";
+import { secondsText } from "../../../kube/meta/index.ts";
+import { isSidecar } from "./restarts.ts";
 
 type Verdict = Pick<PodCondition, "status" | "reason" | "message">;
 export interface Standing {

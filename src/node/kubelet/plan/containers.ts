@@ -1,9 +1,9 @@
-import type { Container, ContainerState, ContainerStatus, EphemeralContainer, Pod, ResourceRequirements } from "../../../kube/api/index.js";
-import { secondsText } from "../../../kube/meta/index.js";
-import { changedResources, shownResources } from "../config/index.js";
-import { RESTARTED_WITH_ALL } from "./restart-all.js";
-import { type AnyContainer, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.js";
-import type { ContainerRun, Observed, ProbeResults, Refusal } from "./types.js";
+import type { Container, ContainerState, ContainerStatus, EphemeralContainer, Pod, ResourceRequirements } from "../../../kube/api/index.ts";
+import { secondsText } from "../../../kube/meta/index.ts";
+import { changedResources, shownResources } from "../config/index.ts";
+import { RESTARTED_WITH_ALL } from "./restart-all.ts";
+import { type AnyContainer, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.ts";
+import type { ContainerRun, Observed, ProbeResults, Refusal } from "./types.ts";
 
 type Kind = "init" | "regular" | "ephemeral";
 

@@ -1,6 +1,6 @@
-import type { ContainerState, ContainerStatus, Pod } from "../../../kube/api/index.js";
-import { allContainersOf } from "../config/index.js";
-import type { ContainerRun, Observed } from "./types.js";
+import type { ContainerState, ContainerStatus, Pod } from "../../../kube/api/index.ts";
+import { allContainersOf } from "../config/index.ts";
+import type { ContainerRun, Observed } from "./types.ts";
 
 /** The termination state that the kubelet reports for a running container that has disappeared from the runtime. */
 const LOST_TERMINATION = {

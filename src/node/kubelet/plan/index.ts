@@ -1,5 +1,5 @@
-export { RESIZE_CONDITIONS } from "./conditions.js";
-export { STATEFUL_TERMINATION_MS } from "./limits.js";
-export { DEADLINE, planPod } from "./plan.js";
-export { isAhead, isSidecar } from "./restarts.js";
-export type * from "./types.js";
+export { RESIZE_CONDITIONS } from "./conditions.ts";
+export { STATEFUL_TERMINATION_MS } from "./limits.ts";
+export { DEADLINE, planPod } from "./plan.ts";
+export { isAhead, isSidecar } from "./restarts.ts";
+export type * from "./types.ts";

@@ -1,13 +1,13 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../../kube/meta/index.js";
-import { containersOf, podText } from "../config/index.js";
-import { conditionsOf, type Resize, type Standing } from "./conditions.js";
-import { containerStatus, isResized, probesOf, resizedOf, runsOf } from "./containers.js";
-import { restoreRunsFromStatus } from "./earlier-runs.js";
-import { GRACE_SECONDS_MIN, REPLACE_MS_MAX } from "./limits.js";
-import { isOutdated, leftOut, mayRestartAll, restartAllMs } from "./restart-all.js";
-import { crashesAfter, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.js";
-import type { ContainerRun, Observed, PodAction, PodPlan } from "./types.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../../kube/meta/index.ts";
+import { containersOf, podText } from "../config/index.ts";
+import { conditionsOf, type Resize, type Standing } from "./conditions.ts";
+import { containerStatus, isResized, probesOf, resizedOf, runsOf } from "./containers.ts";
+import { restoreRunsFromStatus } from "./earlier-runs.ts";
+import { GRACE_SECONDS_MIN, REPLACE_MS_MAX } from "./limits.ts";
+import { isOutdated, leftOut, mayRestartAll, restartAllMs } from "./restart-all.ts";
+import { crashesAfter, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.ts";
+import type { ContainerRun, Observed, PodAction, PodPlan } from "./types.ts";
 
 /** What follows for a pod from what its node sees of it. Depends on nothing else: a restarted kubelet goes on where the last one was. */
 export function planPod(pod: Pod, seen: Observed, nowMs: number): PodPlan {

@@ -1,8 +1,8 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { maxOf } from "../../../lib/base/index.js";
-import { containersOf } from "../config/index.js";
-import { restartRule } from "./restarts.js";
-import type { ContainerRun, Observed } from "./types.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { maxOf } from "../../../lib/base/index.ts";
+import { containersOf } from "../config/index.ts";
+import { restartRule } from "./restarts.ts";
+import type { ContainerRun, Observed } from "./types.ts";
 
 /** When a container last ended with a code for which its rules want all containers to run again; 0: never. */
 export function restartAllMs(pod: Pod, { runs }: Pick<Observed, "runs">): number {

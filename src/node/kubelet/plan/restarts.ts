@@ -1,8 +1,8 @@
-import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.js";
-import { backoffMs, formatDuration } from "../../../lib/base/index.js";
-import { podText } from "../config/index.js";
-import { CRASH_PAUSE_MS, CRASH_PAUSE_MS_MAX, HEALTHY_RUN_MS } from "./limits.js";
-import type { ContainerRun } from "./types.js";
+import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.ts";
+import { backoffMs, formatDuration } from "../../../lib/base/index.ts";
+import { podText } from "../config/index.ts";
+import { CRASH_PAUSE_MS, CRASH_PAUSE_MS_MAX, HEALTHY_RUN_MS } from "./limits.ts";
+import type { ContainerRun } from "./types.ts";
 
 export type AnyContainer = Container | EphemeralContainer;
 

@@ -1,4 +1,4 @@
-import type { Pod, ResourceRequirements } from "../../../kube/api/index.js";
+import type { Pod, ResourceRequirements } from "../../../kube/api/index.ts";
 
 /** One run of a container, as the runtime tells of it. */
 export interface ContainerRun {

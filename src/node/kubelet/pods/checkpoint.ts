@@ -1,8 +1,8 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { type CriCode, CriError } from "../../cri/api/index.js";
-import type { ContainerRef } from "../server/runtime.js";
-import type { NodeContext } from "./context.js";
+import { type CriCode, CriError } from "../../cri/api/index.ts";
+import type { ContainerRef } from "../server/runtime.ts";
+import type { NodeContext } from "./context.ts";
 
 /** As Go prints codes of gRPC, which clients look for in the answer. */
 const CODES: Readonly<Record<CriCode, string>> = {

@@ -1,9 +1,9 @@
 import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute } from "node:path";
-import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
-import type { ContainerConfig, Device, Image, Mount, Namespaces } from "../../cri/api/index.js";
-import type { DeviceParts } from "../../devices/index.js";
+import type { Container, EphemeralContainer, Pod } from "../../../kube/api/index.ts";
+import { utf8Text } from "../../../lib/base/index.ts";
+import type { ContainerConfig, Device, Image, Mount, Namespaces } from "../../cri/api/index.ts";
+import type { DeviceParts } from "../../devices/index.ts";
 import {
   ConfigError,
   type Data,
@@ -17,15 +17,15 @@ import {
   securityOf,
   serviceVariables,
   type Variables,
-} from "../config/index.js";
-import { logName } from "../log-folders/index.js";
-import type { ContainerRun, ObservedSandbox } from "../plan/index.js";
-import { isReadOnly, PodObjects, type PodVolumes } from "../volumes/index.js";
-import type { NodeContext } from "./context.js";
-import { hostsPath, messageFile } from "./folders.js";
-import { LABELS, podLabels, runAnnotations } from "./labels.js";
-import { isReadOnlyBelow } from "./read-only-below.js";
-import { podNamespaces } from "./user-ranges.js";
+} from "../config/index.ts";
+import { logName } from "../log-folders/index.ts";
+import type { ContainerRun, ObservedSandbox } from "../plan/index.ts";
+import { isReadOnly, PodObjects, type PodVolumes } from "../volumes/index.ts";
+import type { NodeContext } from "./context.ts";
+import { hostsPath, messageFile } from "./folders.ts";
+import { LABELS, podLabels, runAnnotations } from "./labels.ts";
+import { isReadOnlyBelow } from "./read-only-below.ts";
+import { podNamespaces } from "./user-ranges.ts";
 
 export interface Starting {
   readonly pod: Pod;

@@ -1,18 +1,18 @@
-import type { Pod, Service } from "../../../kube/api/index.js";
-import { type EventRecorder, type RestClient, referenceTo } from "../../../kube/client/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { CriApi, SecurityProfile } from "../../cri/api/index.js";
-import type { DriverVolumes } from "../../csi/index.js";
-import type { NodeDevices } from "../../devices/index.js";
-import type { ClaimDevices } from "../../dra/index.js";
-import type { ClusterDns, LimitFacts } from "../config/index.js";
-import type { PressureType } from "../eviction/index.js";
-import type { LogFolders } from "../log-folders/index.js";
-import type { NodeLogins } from "../logins/index.js";
-import type { PodEvent } from "../plan/index.js";
-import type { PullRecords } from "../pulls/index.js";
-import type { NodeMetrics } from "../telemetry/index.js";
-import type { PodGroups } from "./pod-groups.js";
+import type { Pod, Service } from "../../../kube/api/index.ts";
+import { type EventRecorder, type RestClient, referenceTo } from "../../../kube/client/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { CriApi, SecurityProfile } from "../../cri/api/index.ts";
+import type { DriverVolumes } from "../../csi/index.ts";
+import type { NodeDevices } from "../../devices/index.ts";
+import type { ClaimDevices } from "../../dra/index.ts";
+import type { ClusterDns, LimitFacts } from "../config/index.ts";
+import type { PressureType } from "../eviction/index.ts";
+import type { LogFolders } from "../log-folders/index.ts";
+import type { NodeLogins } from "../logins/index.ts";
+import type { PodEvent } from "../plan/index.ts";
+import type { PullRecords } from "../pulls/index.ts";
+import type { NodeMetrics } from "../telemetry/index.ts";
+import type { PodGroups } from "./pod-groups.ts";
 
 /** What all pods of a node share. */
 export interface NodeContext {

@@ -1,10 +1,10 @@
 import type { Dirent } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { maxOf } from "../../../lib/base/index.js";
-import type { LogFolders, PodNames } from "../log-folders/index.js";
-import { releaseLoops, removePodFolder, unmountParts } from "../volumes/index.js";
-import type { NodeContext } from "./context.js";
+import { maxOf } from "../../../lib/base/index.ts";
+import type { LogFolders, PodNames } from "../log-folders/index.ts";
+import { releaseLoops, removePodFolder, unmountParts } from "../volumes/index.ts";
+import type { NodeContext } from "./context.ts";
 
 const POD_FOLDERS = "pods";
 const LOG_FOLDERS = "logs";

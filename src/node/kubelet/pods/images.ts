@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { nextBackoffMs } from "../../../lib/base/index.js";
-import { CriError, type Image, type RegistryCredentials } from "../../cri/api/index.js";
-import { type Data, type ImageLogin, loginsFor } from "../config/index.js";
-import { isAhead } from "../plan/index.js";
-import type { ImageAccess, PullSecret } from "../pulls/index.js";
-import { PodObjects } from "../volumes/index.js";
-import { type NodeContext, tell } from "./context.js";
-import { PULL_PAUSE_MS, PULL_PAUSE_MS_MAX, PULL_TOLD_MS } from "./limits.js";
-import { StartRefusal } from "./refusal.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { nextBackoffMs } from "../../../lib/base/index.ts";
+import { CriError, type Image, type RegistryCredentials } from "../../cri/api/index.ts";
+import { type Data, type ImageLogin, loginsFor } from "../config/index.ts";
+import { isAhead } from "../plan/index.ts";
+import type { ImageAccess, PullSecret } from "../pulls/index.ts";
+import { PodObjects } from "../volumes/index.ts";
+import { type NodeContext, tell } from "./context.ts";
+import { PULL_PAUSE_MS, PULL_PAUSE_MS_MAX, PULL_TOLD_MS } from "./limits.ts";
+import { StartRefusal } from "./refusal.ts";
 
 interface FailedPull {
   readonly pauseMs: number;

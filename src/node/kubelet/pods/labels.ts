@@ -1,5 +1,5 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { Container, ContainerStatus, Labels } from "../../cri/api/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { Container, ContainerStatus, Labels } from "../../cri/api/index.ts";
 
 /** What the runtime keeps for the kubelet: after a restart it is all that there is. The first four names are those that other tools read. */
 export const LABELS = {

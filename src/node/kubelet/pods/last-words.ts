@@ -1,9 +1,9 @@
 import { open } from "node:fs/promises";
-import type { Pod } from "../../../kube/api/index.js";
-import { utf8Text } from "../../../lib/base/index.js";
-import { containersOf } from "../config/index.js";
-import { parseLogLine } from "../logs/line.js";
-import { LOG_MESSAGE_BYTES_MAX, LOG_MESSAGE_LINES_MAX, MESSAGE_BYTES_MAX } from "./limits.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { utf8Text } from "../../../lib/base/index.ts";
+import { containersOf } from "../config/index.ts";
+import { parseLogLine } from "../logs/line.ts";
+import { LOG_MESSAGE_BYTES_MAX, LOG_MESSAGE_LINES_MAX, MESSAGE_BYTES_MAX } from "./limits.ts";
 
 /** The termination message of an ended run: its file's end, or that of its log where the pod wants it. */
 export async function lastWords(

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
-import type { DnsConfig } from "../../cri/api/index.js";
-import { parseResolvConf } from "../config/index.js";
+import type { DnsConfig } from "../../cri/api/index.ts";
+import { parseResolvConf } from "../config/index.ts";
 
 const FILE = "/etc/resolv.conf";
 let read: { readonly mark: string; readonly names: DnsConfig } | undefined;

@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerStatus, Pod } from "../../../kube/api/index.js";
-import { allContainersOf } from "../config/index.js";
-import { logName } from "../log-folders/index.js";
-import { readLog } from "../logs/index.js";
-import type { ContainerRun } from "../plan/index.js";
-import type { CommandEnd, ContainerRef, LogOptions, NodeRuntime, Refused } from "../server/runtime.js";
-import { checkpointContainer } from "./checkpoint.js";
-import type { NodeContext } from "./context.js";
-import { LABELS, notesOf } from "./labels.js";
-import type { NodePods } from "./pods.js";
+import type { ContainerStatus, Pod } from "../../../kube/api/index.ts";
+import { allContainersOf } from "../config/index.ts";
+import { logName } from "../log-folders/index.ts";
+import { readLog } from "../logs/index.ts";
+import type { ContainerRun } from "../plan/index.ts";
+import type { CommandEnd, ContainerRef, LogOptions, NodeRuntime, Refused } from "../server/runtime.ts";
+import { checkpointContainer } from "./checkpoint.ts";
+import type { NodeContext } from "./context.ts";
+import { LABELS, notesOf } from "./labels.ts";
+import type { NodePods } from "./pods.ts";
 
 /** What the node's endpoint serves of its containers. */
 export function containerRuntime(context: NodeContext, pods: NodePods): Omit<NodeRuntime, "document"> {

@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import type { Pod } from "../../../kube/api/index.js";
-import type { Container, ContainerStatus, PodSandbox } from "../../cri/api/index.js";
-import { CriError } from "../../cri/api/index.js";
-import { logName } from "../log-folders/index.js";
-import type { ContainerRun, ObservedSandbox } from "../plan/index.js";
-import type { NodeContext } from "./context.js";
-import { messageFile } from "./folders.js";
-import { LABELS, notesOf } from "./labels.js";
-import { lastWords } from "./last-words.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { Container, ContainerStatus, PodSandbox } from "../../cri/api/index.ts";
+import { CriError } from "../../cri/api/index.ts";
+import { logName } from "../log-folders/index.ts";
+import type { ContainerRun, ObservedSandbox } from "../plan/index.ts";
+import type { NodeContext } from "./context.ts";
+import { messageFile } from "./folders.ts";
+import { LABELS, notesOf } from "./labels.ts";
+import { lastWords } from "./last-words.ts";
 
 export interface RuntimeView {
   readonly sandbox: ObservedSandbox | undefined;

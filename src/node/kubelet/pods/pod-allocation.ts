@@ -1,4 +1,4 @@
-import type { Pod, ResourceRequirements } from "../../../kube/api/index.js";
+import type { Pod, ResourceRequirements } from "../../../kube/api/index.ts";
 import {
   type Allocation,
   allocationIn,
@@ -10,13 +10,13 @@ import {
   reviewResize,
   WHOLE_POD,
   withAllocation,
-} from "../allocation/index.js";
-import { containersOf, ownResources, resourcesOf, wholeOf } from "../config/index.js";
-import { refuseUnder } from "../eviction/index.js";
-import type { ResizeView } from "../plan/index.js";
-import { type NodeContext, tell } from "./context.js";
-import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.js";
-import type { RuntimeView } from "./observer.js";
+} from "../allocation/index.ts";
+import { containersOf, ownResources, resourcesOf, wholeOf } from "../config/index.ts";
+import { refuseUnder } from "../eviction/index.ts";
+import type { ResizeView } from "../plan/index.ts";
+import { type NodeContext, tell } from "./context.ts";
+import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.ts";
+import type { RuntimeView } from "./observer.ts";
 
 /**
  * The resources that are allocated to one pod, with which it runs, whatever its spec requests by now. They are not stored on the disk: a restarted

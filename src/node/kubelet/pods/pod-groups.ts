@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import type { Pod } from "../../../kube/api/index.js";
-import { cgroups, type GroupMaker, Slices } from "../../../lib/host/cgroups/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import { tryProgram } from "../../../lib/host/programs/index.js";
-import type { RuntimeInfo } from "../../cri/api/index.js";
-import { type WholeLimits, wholeLimitsOf } from "../config/index.js";
-import type { NodeMetrics } from "../telemetry/index.js";
-import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { cgroups, type GroupMaker, Slices } from "../../../lib/host/cgroups/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import { tryProgram } from "../../../lib/host/programs/index.ts";
+import type { RuntimeInfo } from "../../cri/api/index.ts";
+import { type WholeLimits, wholeLimitsOf } from "../config/index.ts";
+import type { NodeMetrics } from "../telemetry/index.ts";
+import { assertUsageBelowLimit, isLimitLowered } from "./memory-limit.ts";
 
 export interface PodGroupsOptions {
   readonly nodeName: string;

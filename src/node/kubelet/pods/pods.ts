@@ -1,20 +1,20 @@
-import type { Node, Pod } from "../../../kube/api/index.js";
-import type { Informer } from "../../../kube/client/index.js";
-import type { Family } from "../../../lib/base/index.js";
-import type { Timer } from "../../../lib/host/index.js";
-import type { Container, PodSandbox } from "../../cri/api/index.js";
-import type { Neighbours } from "../allocation/index.js";
-import type { LoggedRun } from "../log-folders/index.js";
-import type { NodeEnd } from "../plan/index.js";
-import { isMirror, StaticWorkers } from "../static/index.js";
-import { ClaimDisks, ProbeMetrics, volumeFamily } from "../telemetry/index.js";
-import type { MeasuredPod } from "../usage/index.js";
-import type { NodeContext } from "./context.js";
-import { removeFolders, removeForgotten } from "./folders.js";
-import { LABELS, notesOf } from "./labels.js";
-import { RELIST_MS, RELIST_TOLD_MS } from "./limits.js";
-import { type PodRecord, StatusWriter } from "./status-writer.js";
-import { PodWorker } from "./worker.js";
+import type { Node, Pod } from "../../../kube/api/index.ts";
+import type { Informer } from "../../../kube/client/index.ts";
+import type { Family } from "../../../lib/base/index.ts";
+import type { Timer } from "../../../lib/host/index.ts";
+import type { Container, PodSandbox } from "../../cri/api/index.ts";
+import type { Neighbours } from "../allocation/index.ts";
+import type { LoggedRun } from "../log-folders/index.ts";
+import type { NodeEnd } from "../plan/index.ts";
+import { isMirror, StaticWorkers } from "../static/index.ts";
+import { ClaimDisks, ProbeMetrics, volumeFamily } from "../telemetry/index.ts";
+import type { MeasuredPod } from "../usage/index.ts";
+import type { NodeContext } from "./context.ts";
+import { removeFolders, removeForgotten } from "./folders.ts";
+import { LABELS, notesOf } from "./labels.ts";
+import { RELIST_MS, RELIST_TOLD_MS } from "./limits.ts";
+import { type PodRecord, StatusWriter } from "./status-writer.ts";
+import { PodWorker } from "./worker.ts";
 
 /** All pods of a node: a worker each, woken by changes in the API and in the runtime. */
 export class NodePods {

@@ -1,9 +1,9 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { containersOf } from "../config/index.js";
-import type { ContainerRun, ProbeResults } from "../plan/index.js";
-import { Prober } from "../probes/index.js";
-import { ProbeMetrics } from "../telemetry/index.js";
-import { type NodeContext, tell } from "./context.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { containersOf } from "../config/index.ts";
+import type { ContainerRun, ProbeResults } from "../plan/index.ts";
+import { Prober } from "../probes/index.ts";
+import { ProbeMetrics } from "../telemetry/index.ts";
+import { type NodeContext, tell } from "./context.ts";
 
 interface Situation {
   readonly starting: string | undefined;

@@ -1,7 +1,7 @@
-import type { Pod, VolumeMount } from "../../../kube/api/index.js";
-import { ConfigError } from "../config/index.js";
-import type { NodeContext } from "./context.js";
-import { handlerOf } from "./sandbox.js";
+import type { Pod, VolumeMount } from "../../../kube/api/index.ts";
+import { ConfigError } from "../config/index.ts";
+import type { NodeContext } from "./context.ts";
+import { handlerOf } from "./sandbox.ts";
 
 /** Whether what is mounted below a container's mount is read-only too. Rejects, as kubelets do, where that is asked for and cannot hold. */
 export async function isReadOnlyBelow(context: NodeContext, pod: Pod, mount: VolumeMount): Promise<boolean> {

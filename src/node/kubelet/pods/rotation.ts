@@ -1,7 +1,7 @@
 import { rename, stat } from "node:fs/promises";
-import { LOG_BYTES_MAX, olderLogs } from "../logs/index.js";
-import type { NodeContext } from "./context.js";
-import type { NodePods } from "./pods.js";
+import { LOG_BYTES_MAX, olderLogs } from "../logs/index.ts";
+import type { NodeContext } from "./context.ts";
+import type { NodePods } from "./pods.ts";
 
 /** Moves logs away that have grown too large. Some older files are kept beside each. */
 export async function rotateLogs({ cri }: Pick<NodeContext, "cri">, pods: NodePods): Promise<void> {

@@ -1,10 +1,10 @@
-import { type Pod, RESOURCES, type RuntimeClass } from "../../../kube/api/index.js";
-import type { PodSandboxConfig } from "../../cri/api/index.js";
-import { containersOf, dnsOf, dottedSysctl, groupsOf, hostNamesOf, podSizeOf, selinuxOf } from "../config/index.js";
-import { type NodeContext, tell } from "./context.js";
-import { podLabels } from "./labels.js";
-import { machineNames } from "./machine-names.js";
-import { checkUsers, podNamespaces } from "./user-ranges.js";
+import { type Pod, RESOURCES, type RuntimeClass } from "../../../kube/api/index.ts";
+import type { PodSandboxConfig } from "../../cri/api/index.ts";
+import { containersOf, dnsOf, dottedSysctl, groupsOf, hostNamesOf, podSizeOf, selinuxOf } from "../config/index.ts";
+import { type NodeContext, tell } from "./context.ts";
+import { podLabels } from "./labels.ts";
+import { machineNames } from "./machine-names.ts";
+import { checkUsers, podNamespaces } from "./user-ranges.ts";
 
 /** A pod's sandbox as the runtime is to make it. */
 export function sandboxConfig(context: NodeContext, pod: Pod, attempt: number): PodSandboxConfig {

@@ -1,7 +1,7 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { Informer } from "../../../kube/client/index.js";
-import { type ClusterDns, dnsOf } from "../config/index.js";
-import { machineNames } from "./machine-names.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { Informer } from "../../../kube/client/index.ts";
+import { type ClusterDns, dnsOf } from "../config/index.ts";
+import { machineNames } from "./machine-names.ts";
 
 const BY_ADDRESS = "address";
 

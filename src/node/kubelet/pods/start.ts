@@ -1,14 +1,14 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { pause } from "../../../lib/host/index.js";
-import { ConfigError } from "../config/index.js";
-import { runHandler } from "../probes/index.js";
-import { containerConfig, ipsOf, type Starting, type StartingImages } from "./container-config.js";
-import { type NodeContext, tell } from "./context.js";
-import type { PodImages } from "./images.js";
-import { START_TOLD_MS } from "./limits.js";
-import { StartRefusal } from "./refusal.js";
-import { sandboxConfig } from "./sandbox.js";
+import { pause } from "../../../lib/host/index.ts";
+import { ConfigError } from "../config/index.ts";
+import { runHandler } from "../probes/index.ts";
+import { containerConfig, ipsOf, type Starting, type StartingImages } from "./container-config.ts";
+import { type NodeContext, tell } from "./context.ts";
+import type { PodImages } from "./images.ts";
+import { START_TOLD_MS } from "./limits.ts";
+import { StartRefusal } from "./refusal.ts";
+import { sandboxConfig } from "./sandbox.ts";
 
 export interface Pulling {
   readonly images: PodImages;

@@ -1,7 +1,7 @@
-import { type Pod, type PodCondition, RESOURCES } from "../../../kube/api/index.js";
-import { isConflict, isNotFound, type RestClient } from "../../../kube/client/index.js";
-import { encodeJson } from "../../../lib/base/index.js";
-import { RESIZE_CONDITIONS } from "../plan/index.js";
+import { type Pod, type PodCondition, RESOURCES } from "../../../kube/api/index.ts";
+import { isConflict, isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import { encodeJson } from "../../../lib/base/index.ts";
+import { RESIZE_CONDITIONS } from "../plan/index.ts";
 
 /** Fields of a status that may go away again: a patch has to remove them by name. */
 const OPTIONAL = ["reason", "message", "podIP", "podIPs"] as const;

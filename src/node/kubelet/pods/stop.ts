@@ -1,9 +1,9 @@
-import type { Container, Pod } from "../../../kube/api/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { containersOf } from "../config/index.js";
-import { runHandler } from "../probes/index.js";
-import { type NodeContext, tell } from "./context.js";
-import { STOP_SECONDS_MIN } from "./limits.js";
+import type { Container, Pod } from "../../../kube/api/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { containersOf } from "../config/index.ts";
+import { runHandler } from "../probes/index.ts";
+import { type NodeContext, tell } from "./context.ts";
+import { STOP_SECONDS_MIN } from "./limits.ts";
 
 export interface Stopping {
   readonly pod: Pod;

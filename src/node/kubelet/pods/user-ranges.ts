@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Pod } from "../../../kube/api/index.js";
-import type { CriApi, Namespaces } from "../../cri/api/index.js";
-import { namespacesOf } from "../config/index.js";
-import { podFolder } from "./folders.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { CriApi, Namespaces } from "../../cri/api/index.ts";
+import { namespacesOf } from "../config/index.ts";
+import { podFolder } from "./folders.ts";
 
 /** Ids of a pod with users of its own. Source: the kubelet. */
 const IDS = 65_536;

@@ -1,12 +1,12 @@
 import { rm } from "node:fs/promises";
-import type { Pod } from "../../../kube/api/index.js";
-import { controllerOf } from "../../../kube/client/index.js";
-import type { Timer } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { NoRoomError } from "../../csi/index.js";
-import type { Neighbours } from "../allocation/index.js";
-import { allContainersOf, ConfigError } from "../config/index.js";
-import { logName } from "../log-folders/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { controllerOf } from "../../../kube/client/index.ts";
+import type { Timer } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { NoRoomError } from "../../csi/index.ts";
+import type { Neighbours } from "../allocation/index.ts";
+import { allContainersOf, ConfigError } from "../config/index.ts";
+import { logName } from "../log-folders/index.ts";
 import {
   type ContainerRun,
   type NodeEnd,
@@ -15,22 +15,22 @@ import {
   planPod,
   type Refusal,
   STATEFUL_TERMINATION_MS,
-} from "../plan/index.js";
-import type { MountedClaim, PodWork, ProbeMetrics, VolumeCounts } from "../telemetry/index.js";
-import type { MeasuredPod } from "../usage/index.js";
-import { PodVolumes } from "../volumes/index.js";
-import { type NodeContext, tell } from "./context.js";
-import { messageFile, nextAttempt, podFolder, removeFolders } from "./folders.js";
-import { PodImages } from "./images.js";
-import { ENDED_RUNS_MAX, RETRY_MS } from "./limits.js";
-import { PodObserver, type RuntimeView } from "./observer.js";
-import { PodAllocation } from "./pod-allocation.js";
-import { PodProbers } from "./probers.js";
-import { StartRefusal } from "./refusal.js";
-import { makeSandbox } from "./sandbox.js";
-import { startContainer } from "./start.js";
-import type { PodRecord } from "./status-writer.js";
-import { stopContainer } from "./stop.js";
+} from "../plan/index.ts";
+import type { MountedClaim, PodWork, ProbeMetrics, VolumeCounts } from "../telemetry/index.ts";
+import type { MeasuredPod } from "../usage/index.ts";
+import { PodVolumes } from "../volumes/index.ts";
+import { type NodeContext, tell } from "./context.ts";
+import { messageFile, nextAttempt, podFolder, removeFolders } from "./folders.ts";
+import { PodImages } from "./images.ts";
+import { ENDED_RUNS_MAX, RETRY_MS } from "./limits.ts";
+import { PodObserver, type RuntimeView } from "./observer.ts";
+import { PodAllocation } from "./pod-allocation.ts";
+import { PodProbers } from "./probers.ts";
+import { StartRefusal } from "./refusal.ts";
+import { makeSandbox } from "./sandbox.ts";
+import { startContainer } from "./start.ts";
+import type { PodRecord } from "./status-writer.ts";
+import { stopContainer } from "./stop.ts";
 
 export interface PodWorkerOptions {
   readonly pod: Pod;

@@ -1,8 +1,8 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer } from "../../../lib/base/index.js";
-import { HealthService, HealthCheckResponseServingStatus as Serving } from "../../../lib/wire/gen/grpc-health.js";
-import { ANSWER_BYTES_MAX } from "./limits.js";
-import { FINE, failed, type Outcome } from "./outcome.js";
+import { asBuffer } from "../../../lib/base/index.ts";
+import { HealthService, HealthCheckResponseServingStatus as Serving } from "../../../lib/wire/gen/grpc-health.ts";
+import { ANSWER_BYTES_MAX } from "./limits.ts";
+import { FINE, failed, type Outcome } from "./outcome.ts";
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const nameOf = (status: number): string => Object.entries(Serving).find(([, value]) => value === status)?.[0] ?? String(status);

@@ -3,13 +3,13 @@ import https from "node:https";
 import net from "node:net";
 import type { Duplex, Readable } from "node:stream";
 import tls from "node:tls";
-import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.js";
-import { encodeJson, KUBERNETES_RELEASE } from "../../../kube/meta/index.js";
-import { parseHostAndPort, utf8Text } from "../../../lib/base/index.js";
-import { asNewConnection, forwardStream } from "../../../lib/http/index.js";
-import { type CriApi, CriError } from "../../cri/api/index.js";
-import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.js";
-import { FINE, failed, type Outcome, unknown } from "./outcome.js";
+import type { Container, GRPCAction, HTTPGetAction, Probe } from "../../../kube/api/index.ts";
+import { encodeJson, KUBERNETES_RELEASE } from "../../../kube/meta/index.ts";
+import { parseHostAndPort, utf8Text } from "../../../lib/base/index.ts";
+import { asNewConnection, forwardStream } from "../../../lib/http/index.ts";
+import { type CriApi, CriError } from "../../cri/api/index.ts";
+import { CONNECTION_MS_MAX, OUTPUT_BYTES_MAX, REDIRECTS_MAX } from "./limits.ts";
+import { FINE, failed, type Outcome, unknown } from "./outcome.ts";
 
 export interface Target {
   readonly cri: CriApi;
@@ -112,7 +112,7 @@ function inTime(connecting: Promise<Duplex>, ms: number): Promise<Duplex> {
 /** The client of gRPC opens sockets by itself, so a port of this process stands for the pod's where that is in another network. */
 async function askService(target: Target, { port, service = "" }: GRPCAction, timeoutSeconds: number): Promise<Outcome> {
   // Its library is large, and few pods have such probes.
-  const { askHealth } = await import("./grpc.js");
+  const { askHealth } = await import("./grpc.ts");
   const address = `${hostText(hostOf(target, undefined))}:${port}`;
   const connect = bridgeTo(target, target.ip);
   if (connect === undefined) return askHealth(address, service, timeoutSeconds);

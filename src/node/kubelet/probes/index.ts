@@ -1,2 +1,2 @@
-export { type Handler, runHandler, type Target } from "./handlers.js";
-export { Prober } from "./prober.js";
+export { type Handler, runHandler, type Target } from "./handlers.ts";
+export { Prober } from "./prober.ts";

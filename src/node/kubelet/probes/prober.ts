@@ -1,11 +1,11 @@
-import type { Container, Probe } from "../../../kube/api/index.js";
-import { backoffMs } from "../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import { expand } from "../config/index.js";
-import type { ProbeResults } from "../plan/index.js";
-import { runHandler, type Target } from "./handlers.js";
-import { RETRY_SECONDS } from "./limits.js";
-import type { Outcome } from "./outcome.js";
+import type { Container, Probe } from "../../../kube/api/index.ts";
+import { backoffMs } from "../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import { expand } from "../config/index.ts";
+import type { ProbeResults } from "../plan/index.ts";
+import { runHandler, type Target } from "./handlers.ts";
+import { RETRY_SECONDS } from "./limits.ts";
+import type { Outcome } from "./outcome.ts";
 
 type Kind = "startup" | "readiness" | "liveness";
 const TITLES = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;

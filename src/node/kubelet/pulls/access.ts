@@ -1,4 +1,4 @@
-import { SECRETS_LEARNT_MAX } from "./limits.js";
+import { SECRETS_LEARNT_MAX } from "./limits.ts";
 
 /** The login that pulled an image: where it was, and its hash. */
 export interface PullSecret {

@@ -1,2 +1,2 @@
-export type { ImageAccess, PullSecret } from "./access.js";
-export { PullRecords } from "./records.js";
+export type { ImageAccess, PullSecret } from "./access.ts";
+export { PullRecords } from "./records.ts";

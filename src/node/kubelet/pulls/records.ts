@@ -1,10 +1,10 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { encodeJson, parseJson } from "../../../lib/base/index.js";
-import { ignoreFullDisk } from "../../../lib/host/folders/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import type { CriApi } from "../../cri/api/index.js";
-import { addAccess, decideUse, type ImageAccess, type PulledImage, type PullSecret, repositoryOf } from "./access.js";
+import { encodeJson, parseJson } from "../../../lib/base/index.ts";
+import { ignoreFullDisk } from "../../../lib/host/folders/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import type { CriApi } from "../../cri/api/index.ts";
+import { addAccess, decideUse, type ImageAccess, type PulledImage, type PullSecret, repositoryOf } from "./access.ts";
 
 /** In the node's folder. */
 const FILE = "image-pulls.json";

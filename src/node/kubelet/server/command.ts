@@ -1,5 +1,5 @@
 import { PassThrough, type Readable, Writable } from "node:stream";
-import { type Bytes, encodeJson, utf8, utf8Text } from "../../../lib/base/index.js";
+import { type Bytes, encodeJson, utf8, utf8Text } from "../../../lib/base/index.ts";
 import {
   acceptStreams,
   buildHandshakeHeaders,
@@ -7,12 +7,12 @@ import {
   type SpdyConnection,
   type SpdyStream,
   WebSocketStream,
-} from "../../../lib/http/index.js";
-import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
-import type { ProcessStreams } from "../../cri/api/index.js";
-import { LINGER_MS, STREAMS_MS_MAX } from "./limits.js";
-import { switchProtocol, textResponse, type Upgrading } from "./responses.js";
-import type { CommandEnd } from "./runtime.js";
+} from "../../../lib/http/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.ts";
+import type { ProcessStreams } from "../../cri/api/index.ts";
+import { LINGER_MS, STREAMS_MS_MAX } from "./limits.ts";
+import { switchProtocol, textResponse, type Upgrading } from "./responses.ts";
+import type { CommandEnd } from "./runtime.ts";
 
 /** What a request wants of a command's streams. */
 export interface Wanted {

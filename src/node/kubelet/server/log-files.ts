@@ -1,10 +1,10 @@
 import { type FileHandle, open, readdir } from "node:fs/promises";
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
-import { streamed } from "../../../lib/http/index.js";
-import type { HttpResponse } from "../../../lib/http/types.js";
-import { openInside, pathOfOpened, UnsafePath } from "../volumes/open-inside.js";
-import { textResponse } from "./responses.js";
+import { streamed } from "../../../lib/http/index.ts";
+import type { HttpResponse } from "../../../lib/http/types.ts";
+import { openInside, pathOfOpened, UnsafePath } from "../volumes/open-inside.ts";
+import { textResponse } from "./responses.ts";
 
 /** As many as Go's file server looks at to tell text from other files. */
 const SNIFFED_BYTES = 512;

@@ -1,10 +1,10 @@
 import { PassThrough, Readable } from "node:stream";
-import { type Bytes, encodeJson, utf8 } from "../../../lib/base/index.js";
-import { signalChild, startProgram, tryProgram } from "../../../lib/host/programs/index.js";
-import { streamed } from "../../../lib/http/index.js";
-import type { HttpResponse } from "../../../lib/http/types.js";
-import { readLogFile, serveLogFiles } from "./log-files.js";
-import { textResponse } from "./responses.js";
+import { type Bytes, encodeJson, utf8 } from "../../../lib/base/index.ts";
+import { signalChild, startProgram, tryProgram } from "../../../lib/host/programs/index.ts";
+import { streamed } from "../../../lib/http/index.ts";
+import type { HttpResponse } from "../../../lib/http/types.ts";
+import { readLogFile, serveLogFiles } from "./log-files.ts";
+import { textResponse } from "./responses.ts";
 
 /** Limits of one query. Source: the kubelet. */
 const SERVICES_MAX = 4;

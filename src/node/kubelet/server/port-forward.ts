@@ -1,5 +1,5 @@
 import { type Duplex, PassThrough, pipeline, Writable } from "node:stream";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
 import {
   buildHandshakeHeaders,
   forwardStream,
@@ -8,11 +8,11 @@ import {
   SpdyConnection,
   type SpdyStream,
   WebSocketStream,
-} from "../../../lib/http/index.js";
-import type { HttpResponse } from "../../../lib/http/types.js";
-import { spdyHeaders, spdyProtocolOf } from "./command.js";
-import { PORTS_MAX } from "./limits.js";
-import { switchProtocol, textResponse, type Upgrading } from "./responses.js";
+} from "../../../lib/http/index.ts";
+import type { HttpResponse } from "../../../lib/http/types.ts";
+import { spdyHeaders, spdyProtocolOf } from "./command.ts";
+import { PORTS_MAX } from "./limits.ts";
+import { switchProtocol, textResponse, type Upgrading } from "./responses.ts";
 
 export interface ForwardedPod {
   readonly name: string;

@@ -1,5 +1,5 @@
-import { lookupTable } from "../../../lib/base/index.js";
-import type { Question } from "../access/types.js";
+import { lookupTable } from "../../../lib/base/index.ts";
+import type { Question } from "../access/types.ts";
 
 const VERBS = lookupTable({ POST: "create", GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" });
 /** By the first segment of a path; a right to any of them is enough. Source: the kubelet's request attributes. */

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
-import { utf8 } from "../../../lib/base/index.js";
-import type { HttpResponse, IncomingRequest, Upgrade } from "../../../lib/http/types.js";
-import { IDLE_MS_MAX } from "./limits.js";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { HttpResponse, IncomingRequest, Upgrade } from "../../../lib/http/types.ts";
+import { IDLE_MS_MAX } from "./limits.ts";
 
 /** A request for another protocol on its connection. */
 export interface Upgrading extends Upgrade {

@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from "node:stream";
-import type { ProcessStreams } from "../../cri/api/index.js";
-import type { VolumeFolder } from "../claims/index.js";
+import type { ProcessStreams } from "../../cri/api/index.ts";
+import type { VolumeFolder } from "../claims/index.ts";
 
 export interface ContainerRef {
   readonly namespace: string;

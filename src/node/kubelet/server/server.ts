@@ -1,20 +1,20 @@
-import { encodeJson } from "../../../lib/base/index.js";
-import { type Log, SILENT } from "../../../lib/host/index.js";
-import { streamed } from "../../../lib/http/index.js";
-import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.js";
-import { judgePage, type PagePolicy, type PageRequest } from "../../../lib/wire/http/index.js";
-import { APISERVER, apiserverAlone } from "../access/apiserver-alone.js";
-import type { Access } from "../access/types.js";
-import { handleVolumeRequest } from "../claims/remote.js";
-import { listenForClients } from "../listener.js";
-import { serveCommand, type Wanted } from "./command.js";
-import { COMMAND_WORDS_MAX } from "./limits.js";
-import { serveLogFiles } from "./log-files.js";
-import { serveLogQuery } from "./log-query.js";
-import { servePortForward } from "./port-forward.js";
-import { nodeQuestions } from "./questions.js";
-import { textResponse, type Upgrading } from "./responses.js";
-import type { ContainerRef, LogOptions, NodeRuntime } from "./runtime.js";
+import { encodeJson } from "../../../lib/base/index.ts";
+import { type Log, SILENT } from "../../../lib/host/index.ts";
+import { streamed } from "../../../lib/http/index.ts";
+import type { HttpResponse, IncomingRequest } from "../../../lib/http/types.ts";
+import { judgePage, type PagePolicy, type PageRequest } from "../../../lib/wire/http/index.ts";
+import { APISERVER, apiserverAlone } from "../access/apiserver-alone.ts";
+import type { Access } from "../access/types.ts";
+import { handleVolumeRequest } from "../claims/remote.ts";
+import { listenForClients } from "../listener.ts";
+import { serveCommand, type Wanted } from "./command.ts";
+import { COMMAND_WORDS_MAX } from "./limits.ts";
+import { serveLogFiles } from "./log-files.ts";
+import { serveLogQuery } from "./log-query.ts";
+import { servePortForward } from "./port-forward.ts";
+import { nodeQuestions } from "./questions.ts";
+import { textResponse, type Upgrading } from "./responses.ts";
+import type { ContainerRef, LogOptions, NodeRuntime } from "./runtime.ts";
 
 export interface NodeServerOptions {
   readonly runtime: NodeRuntime;

@@ -1,2 +1,2 @@
-export { StaticPods } from "./static-pods.js";
-export { isMirror, StaticWorkers } from "./static-workers.js";
+export { StaticPods } from "./static-pods.ts";
+export { isMirror, StaticWorkers } from "./static-workers.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import type { Pod, Toleration } from "../../../kube/api/index.js";
-import { applyDefaults, decodeYaml, kindSchema } from "../../../kube/schema/index.js";
-import { type Bytes, textOf, utf8 } from "../../../lib/base/index.js";
-import { allContainersOf } from "../config/index.js";
+import type { Pod, Toleration } from "../../../kube/api/index.ts";
+import { applyDefaults, decodeYaml, kindSchema } from "../../../kube/schema/index.ts";
+import { type Bytes, textOf, utf8 } from "../../../lib/base/index.ts";
+import { allContainersOf } from "../config/index.ts";
 
 const KIND = { group: "", version: "v1", kind: "Pod" } as const;
 export const STATIC = {

@@ -1,8 +1,8 @@
-import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.js";
-import type { RestClient } from "../../../kube/client/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import { type PodRecord, StatusWriter } from "../pods/status-writer.js";
-import { STATIC } from "./manifest.js";
+import { type Node, type Pod, RESOURCES } from "../../../kube/api/index.ts";
+import type { RestClient } from "../../../kube/client/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import { type PodRecord, StatusWriter } from "../pods/status-writer.ts";
+import { STATIC } from "./manifest.ts";
 
 export interface MirrorOptions {
   readonly client: RestClient;

@@ -1,11 +1,11 @@
 import { type FSWatcher, watch } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { Pod } from "../../../kube/api/index.js";
-import { timeText } from "../../../kube/client/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { MANIFEST_BYTES_MAX, READ_MS, SETTLE_MS } from "./limits.js";
-import { staticPod } from "./manifest.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { timeText } from "../../../kube/client/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { MANIFEST_BYTES_MAX, READ_MS, SETTLE_MS } from "./limits.ts";
+import { staticPod } from "./manifest.ts";
 
 export interface StaticPodsOptions {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
-import type { Pod } from "../../../kube/api/index.js";
-import type { PodRecord } from "../pods/status-writer.js";
-import type { PodWorker } from "../pods/worker.js";
-import { STATIC } from "./manifest.js";
-import { type MirrorOptions, MirrorRecord } from "./mirror.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { PodRecord } from "../pods/status-writer.ts";
+import type { PodWorker } from "../pods/worker.ts";
+import { STATIC } from "./manifest.ts";
+import { type MirrorOptions, MirrorRecord } from "./mirror.ts";
 
 export interface StaticWorkersOptions extends MirrorOptions {
   begin(pod: Pod, record: PodRecord, ended: () => void): PodWorker;

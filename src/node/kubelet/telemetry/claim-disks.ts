@@ -1,7 +1,7 @@
 import type { StatsFs } from "node:fs";
 import { statfs } from "node:fs/promises";
-import { type Family, gauge } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { type Family, gauge } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 
 /** A claim that a pod of this node uses, and where it is mounted. */
 export interface MountedClaim {

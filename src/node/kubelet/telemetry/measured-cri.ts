@@ -1,5 +1,5 @@
-import type { CriApi } from "../../cri/api/index.js";
-import type { NodeMetrics } from "./node-metrics.js";
+import type { CriApi } from "../../cri/api/index.ts";
+import type { NodeMetrics } from "./node-metrics.ts";
 
 /** The kubelet's names for what it asks of a runtime. Streams are left out: they last as long as their clients. */
 const OPERATIONS: Partial<Readonly<Record<keyof CriApi, string>>> = {

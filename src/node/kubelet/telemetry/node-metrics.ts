@@ -1,4 +1,4 @@
-import type { Pod } from "../../../kube/api/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
 import {
   CounterVec,
   DURATION_SECONDS,
@@ -8,8 +8,8 @@ import {
   Histogram,
   HistogramVec,
   histograms,
-} from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+} from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 
 /** Sets of labels that one metric may have: kinds of operations are a few dozen, and volume plugins come with their drivers. */
 const SERIES_MAX = 500;

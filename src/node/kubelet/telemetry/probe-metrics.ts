@@ -1,5 +1,5 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { CounterVec, counters, DURATION_SECONDS, type Family, HistogramVec, histograms, type Labels } from "../../../lib/base/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { CounterVec, counters, DURATION_SECONDS, type Family, HistogramVec, histograms, type Labels } from "../../../lib/base/index.ts";
 
 /** Series of one pod: containers with three probes each, and their results. */
 const SERIES_MAX = 200;

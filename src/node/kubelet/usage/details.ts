@@ -1,8 +1,8 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { Pod } from "../../../kube/api/index.js";
-import { type CgroupDetails, cgroups, type GroupPressure } from "../../../lib/host/cgroups/index.js";
-import type { ContainerLoad, PodLoad } from "./types.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { type CgroupDetails, cgroups, type GroupPressure } from "../../../lib/host/cgroups/index.ts";
+import type { ContainerLoad, PodLoad } from "./types.ts";
 
 /** A network interface as a pod sees it. */
 export interface InterfaceTraffic {

@@ -1,10 +1,10 @@
-import { asMilli, parseQuantity } from "../../../kube/meta/index.js";
-import { type Family, type Labels, sampleLine } from "../../../lib/base/index.js";
-import type { CgroupDetails, DiskTraffic } from "../../../lib/host/cgroups/index.js";
-import { containersOf, wholeOf } from "../config/index.js";
-import type { InterfaceTraffic, KernelDetails } from "./details.js";
-import { loadOf } from "./summary.js";
-import type { ContainerLoad, NodeLoad, PodLoad } from "./types.js";
+import { asMilli, parseQuantity } from "../../../kube/meta/index.ts";
+import { type Family, type Labels, sampleLine } from "../../../lib/base/index.ts";
+import type { CgroupDetails, DiskTraffic } from "../../../lib/host/cgroups/index.ts";
+import { containersOf, wholeOf } from "../config/index.ts";
+import type { InterfaceTraffic, KernelDetails } from "./details.ts";
+import { loadOf } from "./summary.ts";
+import type { ContainerLoad, NodeLoad, PodLoad } from "./types.ts";
 
 const SECOND_NANOS = 1e9;
 const SECOND_MICROS = 1e6;

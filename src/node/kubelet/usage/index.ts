@@ -1,6 +1,6 @@
-export { KernelDetails } from "./details.js";
-export { cadvisorFamilies, resourceFamilies, scrapeErrorFamily } from "./families.js";
-export { readProcessesMax } from "./machine.js";
-export { type MeasuredPod, UsageMeter } from "./meter.js";
-export { diskBytesOf, loadOf, summaryOf } from "./summary.js";
-export type * from "./types.js";
+export { KernelDetails } from "./details.ts";
+export { cadvisorFamilies, resourceFamilies, scrapeErrorFamily } from "./families.ts";
+export { readProcessesMax } from "./machine.ts";
+export { type MeasuredPod, UsageMeter } from "./meter.ts";
+export { diskBytesOf, loadOf, summaryOf } from "./summary.ts";
+export type * from "./types.ts";

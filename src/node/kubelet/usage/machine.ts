@@ -1,7 +1,7 @@
 import { readFile, statfs } from "node:fs/promises";
 import { cpus, totalmem, uptime } from "node:os";
-import { minOf } from "../../../lib/base/index.js";
-import type { DiskState, MachineLoad } from "./types.js";
+import { minOf } from "../../../lib/base/index.ts";
+import type { DiskState, MachineLoad } from "./types.ts";
 
 const NANOS_PER_MS = 1_000_000;
 const KIBIBYTE = 1_024;

@@ -1,13 +1,13 @@
 import { stat } from "node:fs/promises";
 import { cpus } from "node:os";
-import type { Pod } from "../../../kube/api/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { ContainerUsage, CriApi } from "../../cri/api/index.js";
-import type { ContainerRun } from "../plan/index.js";
-import { FRESH_MS, RATE_MS, VOLUMES_MS } from "./limits.js";
-import { diskState, readMachineLoad } from "./machine.js";
-import { folderSizes } from "./sizes.js";
-import type { ContainerLoad, MachineState, NodeLoad, PodLoad, VolumeSize } from "./types.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { ContainerUsage, CriApi } from "../../cri/api/index.ts";
+import type { ContainerRun } from "../plan/index.ts";
+import { FRESH_MS, RATE_MS, VOLUMES_MS } from "./limits.ts";
+import { diskState, readMachineLoad } from "./machine.ts";
+import { folderSizes } from "./sizes.ts";
+import type { ContainerLoad, MachineState, NodeLoad, PodLoad, VolumeSize } from "./types.ts";
 
 /** A pod as the node keeps it. */
 export interface MeasuredPod {

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { COUNT_MS_MAX } from "./limits.js";
+import { COUNT_MS_MAX } from "./limits.ts";
 
 const run = promisify(execFile);
 

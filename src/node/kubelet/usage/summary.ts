@@ -1,8 +1,8 @@
-import type { Pod } from "../../../kube/api/index.js";
-import { secondsText } from "../../../kube/meta/index.js";
-import type { GroupPressure, Pressure } from "../../../lib/host/cgroups/index.js";
-import type { KernelDetails } from "./details.js";
-import type { ContainerLoad, DiskState, Load, NodeLoad, PodLoad } from "./types.js";
+import type { Pod } from "../../../kube/api/index.ts";
+import { secondsText } from "../../../kube/meta/index.ts";
+import type { GroupPressure, Pressure } from "../../../lib/host/cgroups/index.ts";
+import type { KernelDetails } from "./details.ts";
+import type { ContainerLoad, DiskState, Load, NodeLoad, PodLoad } from "./types.ts";
 
 /** The document of /stats/summary, which metrics servers and `kubectl` plugins read. */
 export function summaryOf({ atMs, nodeName, machine, images, pods }: NodeLoad, details: Pick<KernelDetails, "pressure">): object {

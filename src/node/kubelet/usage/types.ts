@@ -1,4 +1,4 @@
-import type { Pod } from "../../../kube/api/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
 
 /** Processor and memory of one thing. */
 export interface Load {

@@ -1,9 +1,9 @@
 import { createHash, randomInt } from "node:crypto";
 import { chmod, mkdir, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { encodeJson } from "../../../lib/base/index.js";
-import type { VolumeFile } from "../config/index.js";
-import { giveTo } from "./ownership.js";
+import { encodeJson } from "../../../lib/base/index.ts";
+import type { VolumeFile } from "../config/index.ts";
+import { giveTo } from "./ownership.ts";
 
 const CURRENT = "..data";
 /** What a volume's group may do: read files, and enter folders. Files made there belong to it. */

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { ConfigError } from "../config/index.js";
+import { ConfigError } from "../config/index.ts";
 
 const run = promisify(execFile);
 /** In a pod's folder: a file for each of its loop devices, with the path of the file behind it. */

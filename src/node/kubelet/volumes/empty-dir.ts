@@ -1,9 +1,9 @@
 import { chmod, mkdir, stat } from "node:fs/promises";
-import type { EmptyDirVolumeSource, Pod } from "../../../kube/api/index.js";
-import { minOf } from "../../../lib/base/index.js";
-import { containersOf, hugePageSize, wholeOf } from "../config/index.js";
-import { mountHugePages, mountMemory } from "./mounts.js";
-import { giveTo } from "./ownership.js";
+import type { EmptyDirVolumeSource, Pod } from "../../../kube/api/index.ts";
+import { minOf } from "../../../lib/base/index.ts";
+import { containersOf, hugePageSize, wholeOf } from "../config/index.ts";
+import { mountHugePages, mountMemory } from "./mounts.ts";
+import { giveTo } from "./ownership.ts";
 
 /** A folder that lives as long as the pod, on the disk or in memory. All users may write there, or the pod's group. */
 export async function prepareEmptyDir(path: string, pod: Pod, { medium, sizeLimit }: EmptyDirVolumeSource): Promise<void> {

@@ -1,10 +1,10 @@
 import { mkdir, open } from "node:fs/promises";
-import { findProgram, runProgram, tryProgram } from "../../../lib/host/programs/index.js";
-import { ConfigError } from "../config/index.js";
-import { withDeviceLock } from "./block.js";
-import { FILE_SYSTEM_TIMEOUT_MS } from "./limits.js";
-import { isMounted } from "./mounts.js";
-import { findBackupSuperblock } from "./superblocks.js";
+import { findProgram, runProgram, tryProgram } from "../../../lib/host/programs/index.ts";
+import { ConfigError } from "../config/index.ts";
+import { withDeviceLock } from "./block.ts";
+import { FILE_SYSTEM_TIMEOUT_MS } from "./limits.ts";
+import { isMounted } from "./mounts.ts";
+import { findBackupSuperblock } from "./superblocks.ts";
 
 // This module formats, checks, mounts and resizes the file system on a block device that a pod uses as a volume, like
 // SafeFormatAndMount in k8s.io/mount-utils.

@@ -1,7 +1,7 @@
 import type { Stats } from "node:fs";
 import { mkdir, open, stat } from "node:fs/promises";
-import type { HostPathVolumeSource } from "../../../kube/api/index.js";
-import { ConfigError } from "../config/index.js";
+import type { HostPathVolumeSource } from "../../../kube/api/index.ts";
+import { ConfigError } from "../config/index.ts";
 
 const EXPECTED: Readonly<Record<string, readonly [is: (found: Stats) => boolean, text: string]>> = {
   DirectoryOrCreate: [(found) => found.isDirectory(), "directory"],

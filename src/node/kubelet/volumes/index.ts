@@ -1,4 +1,4 @@
-export { releaseAllLoops, releaseLoops } from "./block.js";
-export { removePodFolder, unmountBelow, unmountParts } from "./mounts.js";
-export { PodObjects } from "./objects.js";
-export { isReadOnly, PodVolumes } from "./volumes.js";
+export { releaseAllLoops, releaseLoops } from "./block.ts";
+export { removePodFolder, unmountBelow, unmountParts } from "./mounts.ts";
+export { PodObjects } from "./objects.ts";
+export { isReadOnly, PodVolumes } from "./volumes.ts";

@@ -1,10 +1,10 @@
-import type { PersistentVolume, PersistentVolumeSpec, Pod, Volume } from "../../../kube/api/index.js";
-import { prepareEmptyDir } from "./empty-dir.js";
-import { mountDisk } from "./file-system.js";
-import { prepareHostPath } from "./host-path.js";
-import { checkThere, isDevice, localPath } from "./local.js";
-import { mountNfs } from "./nfs.js";
-import { giveToGroup } from "./ownership.js";
+import type { PersistentVolume, PersistentVolumeSpec, Pod, Volume } from "../../../kube/api/index.ts";
+import { prepareEmptyDir } from "./empty-dir.ts";
+import { mountDisk } from "./file-system.ts";
+import { prepareHostPath } from "./host-path.ts";
+import { checkThere, isDevice, localPath } from "./local.ts";
+import { mountNfs } from "./nfs.ts";
+import { giveToGroup } from "./ownership.ts";
 
 /** Where and for what a volume is prepared. */
 interface Site {

@@ -1,8 +1,8 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { PersistentVolume } from "../../../kube/api/index.js";
-import { isFolderVolume } from "../claims/index.js";
-import { ConfigError } from "../config/index.js";
+import type { PersistentVolume } from "../../../kube/api/index.ts";
+import { isFolderVolume } from "../claims/index.ts";
+import { ConfigError } from "../config/index.ts";
 
 /**
  * Where a local volume is. `claims`: the folder in which volumes are made on this machine. Those are found by name, since the data directory may

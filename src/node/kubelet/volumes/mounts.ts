@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { type FileHandle, lstat, mkdir, readFile, realpath, rm, rmdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join, sep } from "node:path";
 import { promisify } from "node:util";
-import { pathOfOpened } from "./open-inside.js";
+import { pathOfOpened } from "./open-inside.ts";
 
 const run = promisify(execFile);
 

@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process";
 import { mkdir } from "node:fs/promises";
 import { promisify } from "node:util";
-import type { NFSVolumeSource } from "../../../kube/api/index.js";
-import { ConfigError } from "../config/index.js";
-import { isMounted } from "./mounts.js";
+import type { NFSVolumeSource } from "../../../kube/api/index.ts";
+import { ConfigError } from "../config/index.ts";
+import { isMounted } from "./mounts.ts";
 
 /** A server that does not answer is waited for by `mount` itself; this ends it after a while. Source: the kubelet's time for a mount. */
 const MOUNT_MS_MAX = 2 * 60_000;

@@ -1,7 +1,7 @@
-import { type ConfigMap, type Pod, RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../../kube/client/index.js";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import type { Data } from "../config/index.js";
+import { type ConfigMap, type Pod, RESOURCES, type Secret } from "../../../kube/api/index.ts";
+import { isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
+import type { Data } from "../config/index.ts";
 
 /** Objects that a pod refers to, read from the API once each: one configuration is made from one state. */
 export class PodObjects {

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { chmod, chown, stat } from "node:fs/promises";
 import { delimiter, isAbsolute } from "node:path";
 import { promisify } from "node:util";
-import type { Pod } from "../../../kube/api/index.js";
+import type { Pod } from "../../../kube/api/index.ts";
 
 const run = promisify(execFile);
 const SETGID = 0o2000;

@@ -1,5 +1,5 @@
 import { type FileHandle, open } from "node:fs/promises";
-import { runProgram } from "../../../lib/host/programs/index.js";
+import { runProgram } from "../../../lib/host/programs/index.ts";
 
 // The kubelet formats a volume's device if blkid finds no file system on it. A damaged primary superblock looks the
 // same, so before formatting, this module searches for backup superblocks to avoid destroying data.

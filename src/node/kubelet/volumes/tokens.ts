@@ -1,8 +1,8 @@
-import { type Pod, RESOURCES, type Volume } from "../../../kube/api/index.js";
-import type { RestClient } from "../../../kube/client/index.js";
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { TOKEN_SHARE_MAX } from "./limits.js";
+import { type Pod, RESOURCES, type Volume } from "../../../kube/api/index.ts";
+import type { RestClient } from "../../../kube/client/index.ts";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { TOKEN_SHARE_MAX } from "./limits.ts";
 
 interface Token {
   readonly bytes: Bytes;

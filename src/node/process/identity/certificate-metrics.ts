@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { counter, type Family, gauge } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { counter, type Family, gauge } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 
 /** How long a node's two certificates are still good, under the kubelet's names. */
 export class CertificateMetrics {

@@ -1,13 +1,13 @@
 import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile } from "../../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import type { CertificateSigningRequest } from "../../../kube/api/index.js";
-import { createOnce, type RestClient } from "../../../kube/client/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { createNodeClock } from "../../../lib/host/node/index.js";
-import { keyPemOf, makeRequest, newKeyPair } from "../../../lib/pki/index.js";
+import { replaceFile } from "../../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import type { CertificateSigningRequest } from "../../../kube/api/index.ts";
+import { createOnce, type RestClient } from "../../../kube/client/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { createNodeClock } from "../../../lib/host/node/index.ts";
+import { keyPemOf, makeRequest, newKeyPair } from "../../../lib/pki/index.ts";
 
 /** PEMs of a certificate and its key. */
 export interface Pair {

@@ -1,10 +1,10 @@
 // This module obtains a kubelet's client certificate through a CertificateSigningRequest. The cluster binds a node's
 // name to its key, so a key is saved to disk before it is used in a request: losing it would lock the node out.
-import type { HttpsOptions } from "../../../kube/client/index.js";
-import { CURRENT_KEY_ANNOTATION } from "../../../kube/meta/index.js";
-import { publicKeyHash } from "../../../lib/pki/index.js";
-import { withClient } from "../with-client.js";
-import { CertificateRefused, certificateFiles, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
+import type { HttpsOptions } from "../../../kube/client/index.ts";
+import { CURRENT_KEY_ANNOTATION } from "../../../kube/meta/index.ts";
+import { publicKeyHash } from "../../../lib/pki/index.ts";
+import { withClient } from "../with-client.ts";
+import { CertificateRefused, certificateFiles, nodeSubject, type Pair, requestCertificate } from "./certificates.ts";
 
 /** Reads and writes the files with the node's current key and certificate. */
 export const CLIENT_CERT_FILES = certificateFiles("node");

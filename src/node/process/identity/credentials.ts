@@ -1,15 +1,15 @@
 import { createHash, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { replaceFile } from "../../../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
-import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from "../../../kube/client/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { findIssuer, readBundle } from "../../../lib/pki/index.js";
-import { withClient } from "../with-client.js";
-import { remainingLifetimeFraction } from "./certificates.js";
-import { CLIENT_CERT_FILES, type NodeIdentity, requestClientCertificate, requestWithToken } from "./client-certificate.js";
-import { kubeconfigText } from "./token.js";
+import { replaceFile } from "../../../cluster/directory/index.ts";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.ts";
+import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from "../../../kube/client/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { findIssuer, readBundle } from "../../../lib/pki/index.ts";
+import { withClient } from "../with-client.ts";
+import { remainingLifetimeFraction } from "./certificates.ts";
+import { CLIENT_CERT_FILES, type NodeIdentity, requestClientCertificate, requestWithToken } from "./client-certificate.ts";
+import { kubeconfigText } from "./token.ts";
 
 // This module manages the credentials with which a node's kubelet calls the API: it bootstraps a client certificate
 // with a token (TLS bootstrapping), renews it, and reloads the CA bundle. Credentials are updated in place, so that new

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import type { HttpsOptions } from "../../../kube/client/index.js";
-import { claimNodeDirectory } from "../node-folder.js";
-import { loadNodeCredentials } from "./credentials.js";
+import type { HttpsOptions } from "../../../kube/client/index.ts";
+import { claimNodeDirectory } from "../node-folder.ts";
+import { loadNodeCredentials } from "./credentials.ts";
 
 /**
  * Exchanges a bootstrap token for a node's client certificate during `trimast join`, and saves it in the node's

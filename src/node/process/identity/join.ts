@@ -1,8 +1,8 @@
 import { connect } from "node:net";
-import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, readKubeconfig } from "../../../kube/client/index.js";
-import { parseHostAndPort } from "../../../lib/base/index.js";
-import { withClient } from "../with-client.js";
+import { RESOURCES } from "../../../kube/api/index.ts";
+import { type ApiObject, readKubeconfig } from "../../../kube/client/index.ts";
+import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { withClient } from "../with-client.ts";
 
 /** How long the first connection to the API may take. */
 const CONNECT_MS_MAX = 10_000;

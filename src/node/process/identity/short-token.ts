@@ -2,10 +2,10 @@ import { createHash, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { replaceFile } from "../../../cluster/directory/index.js";
-import { parseHostAndPort } from "../../../lib/base/index.js";
-import { presentedChain, publicKeyHash, verifyChain } from "../../../lib/pki/index.js";
-import { kubeconfigText } from "./token.js";
+import { replaceFile } from "../../../cluster/directory/index.ts";
+import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { presentedChain, publicKeyHash, verifyChain } from "../../../lib/pki/index.ts";
+import { kubeconfigText } from "./token.ts";
 
 const FILE = "join.kubeconfig";
 const CONNECT_MS_MAX = 10_000;

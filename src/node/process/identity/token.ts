@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { JOIN_PATH } from "../../../cluster/directory/index.js";
-import { changeOnce, createOnce, type HttpsOptions, isNotFound, type RestClient } from "../../../kube/client/index.js";
-import { withClient } from "../with-client.js";
+import { JOIN_PATH } from "../../../cluster/directory/index.ts";
+import { changeOnce, createOnce, type HttpsOptions, isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import { withClient } from "../with-client.ts";
 
 const ALPHABET = "abcdefghijklmnopqrstuvwxyz0123456789";
 const ID_CHARS = 6;

@@ -1,13 +1,13 @@
 import { X509Certificate } from "node:crypto";
-import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
-import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.js";
-import { CA_BUNDLE_CONFIG_MAP, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.js";
-import { backoffMs } from "../../../lib/base/index.js";
-import { DelayedTask } from "../../../lib/host/index.js";
-import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
-import type { ServingCertificate } from "../serving.js";
-import { withClient } from "../with-client.js";
-import { replaceKey, saveCaBundle, usesBootstrappedCertificate } from "./credentials.js";
+import { type ConfigMap, RESOURCES } from "../../../kube/api/index.ts";
+import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.ts";
+import { CA_BUNDLE_CONFIG_MAP, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.ts";
+import { backoffMs } from "../../../lib/base/index.ts";
+import { DelayedTask } from "../../../lib/host/index.ts";
+import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.ts";
+import type { ServingCertificate } from "../serving.ts";
+import { withClient } from "../with-client.ts";
+import { replaceKey, saveCaBundle, usesBootstrappedCertificate } from "./credentials.ts";
 
 /** The delay between attempts doubles from `RETRY_MS` up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;

@@ -1,10 +1,10 @@
 import { connect, isIPv4, type Socket } from "node:net";
-import { isLoopback } from "../../../cluster/settings/index.js";
-import type { EndpointSlice } from "../../../kube/api/index.js";
-import { type ApiServers, serversOf } from "../../../kube/client/index.js";
-import { parseHostAndPort } from "../../../lib/base/index.js";
-import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
-import type { Backend } from "../../../networking/proxy/index.js";
+import { isLoopback } from "../../../cluster/settings/index.ts";
+import type { EndpointSlice } from "../../../kube/api/index.ts";
+import { type ApiServers, serversOf } from "../../../kube/client/index.ts";
+import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { type Listener, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.ts";
+import type { Backend } from "../../../networking/proxy/index.ts";
 
 /** The namespace and name of the Service through which pods reach the API. */
 export const API_SERVICE = "default/kubernetes";

@@ -1,6 +1,6 @@
-import type { Node, Service } from "../../../kube/api/index.js";
-import { isAlreadyExists, isForbidden, isNotFound, type RestClient } from "../../../kube/client/index.js";
-import type { DnsPlaces } from "../../../networking/dns/index.js";
+import type { Node, Service } from "../../../kube/api/index.ts";
+import { isAlreadyExists, isForbidden, isNotFound, type RestClient } from "../../../kube/client/index.ts";
+import type { DnsPlaces } from "../../../networking/dns/index.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "kube-dns";

@@ -1,5 +1,5 @@
-import { type Listener, machineNetwork, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.js";
-import { EXIT_MARK } from "../../../networking/proxy/index.js";
+import { type Listener, machineNetwork, type NodeNetwork, openRelay, relayTo } from "../../../networking/network/index.ts";
+import { EXIT_MARK } from "../../../networking/proxy/index.ts";
 
 /** To the world at a time. */
 const CONNECTIONS_MAX = 4_096;

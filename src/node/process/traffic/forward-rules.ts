@@ -1,5 +1,5 @@
-import type { NodeNetwork } from "../../../networking/network/index.js";
-import { MASQUERADE } from "../../../networking/proxy/index.js";
+import type { NodeNetwork } from "../../../networking/network/index.ts";
+import { MASQUERADE } from "../../../networking/proxy/index.ts";
 
 const OPEN = "-P FORWARD ACCEPT";
 /** Clients elsewhere may ask this node for a service whose pods are on another one: such packets only pass through, and have the mark of services. */

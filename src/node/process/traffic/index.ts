@@ -1,4 +1,4 @@
-export { removeNodeNetworking } from "./leftovers.js";
-export type { NodeNetworkingOptions } from "./options.js";
-export { removeTables } from "./table-name.js";
-export { carryTraffic, type Traffic } from "./traffic.js";
+export { removeNodeNetworking } from "./leftovers.ts";
+export type { NodeNetworkingOptions } from "./options.ts";
+export { removeTables } from "./table-name.ts";
+export { carryTraffic, type Traffic } from "./traffic.ts";

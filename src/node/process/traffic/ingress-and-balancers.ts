@@ -1,8 +1,8 @@
-import { NodeBalancers } from "../../../control-plane/cloud/local/index.js";
-import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.js";
-import { IngressController, type IngressOptions } from "../../../networking/ingress/index.js";
-import { retryUntilReachable } from "../api-wait.js";
-import type { NodeNetworkingOptions } from "./options.js";
+import { NodeBalancers } from "../../../control-plane/cloud/local/index.ts";
+import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.ts";
+import { IngressController, type IngressOptions } from "../../../networking/ingress/index.ts";
+import { retryUntilReachable } from "../api-wait.ts";
+import type { NodeNetworkingOptions } from "./options.ts";
 
 // Trimast's node has a built-in Ingress controller and serves Services of type LoadBalancer. This module starts both,
 // if they are enabled as add-ons. `addons` tells which ones are enabled, and publishes what they report on the Node object.

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { replaceFile } from "../../../cluster/directory/index.js";
-import { type NodeNetwork, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
-import { removeForwardRules } from "./forward-rules.js";
-import { removeTables, tableName } from "./table-name.js";
-import { DEVICE as TUNNEL_DEVICE } from "./tunnel-plan.js";
+import { replaceFile } from "../../../cluster/directory/index.ts";
+import { type NodeNetwork, ROUTE_PROTOCOL } from "../../../networking/network/index.ts";
+import { removeForwardRules } from "./forward-rules.ts";
+import { removeTables, tableName } from "./table-name.ts";
+import { DEVICE as TUNNEL_DEVICE } from "./tunnel-plan.ts";
 
 // A node changes the machine's network: it adds nftables tables, routes, a tunnel, and its pods' gateway addresses.
 // This module removes them after the node has exited.

@@ -1,4 +1,4 @@
-import type { NodeNetwork } from "../../../networking/network/index.js";
+import type { NodeNetwork } from "../../../networking/network/index.ts";
 
 export interface LinkMarksOptions {
   readonly network: NodeNetwork;

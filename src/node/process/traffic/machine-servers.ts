@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import type { Clock } from "../../../lib/host/index.js";
-import type { ServerAddress } from "../../../networking/dns/index.js";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { ServerAddress } from "../../../networking/dns/index.ts";
 
 const FILE = "/etc/resolv.conf";
 /** A laptop changes networks, and its file with them. */

@@ -1,7 +1,7 @@
 import { BlockList } from "node:net";
-import type { Node } from "../../../kube/api/index.js";
-import type { Informer } from "../../../kube/client/index.js";
-import { addressNumber, parseRange, parseSecondRange } from "../../containers/index.js";
+import type { Node } from "../../../kube/api/index.ts";
+import type { Informer } from "../../../kube/client/index.ts";
+import { addressNumber, parseRange, parseSecondRange } from "../../containers/index.ts";
 
 export interface PodRange {
   /** 10.244.3.0/24 */

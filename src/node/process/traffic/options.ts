@@ -1,9 +1,9 @@
-import type { LocalCloudOptions } from "../../../control-plane/cloud/local/index.js";
-import type { ApiServers, InformerFactory, RestClient } from "../../../kube/client/index.js";
-import type { Random } from "../../../lib/base/index.js";
-import type { Clock, Log } from "../../../lib/host/index.js";
-import type { ContainerRuntime } from "../../containers/index.js";
-import type { NodeAddons } from "../addons.js";
+import type { LocalCloudOptions } from "../../../control-plane/cloud/local/index.ts";
+import type { ApiServers, InformerFactory, RestClient } from "../../../kube/client/index.ts";
+import type { Random } from "../../../lib/base/index.ts";
+import type { Clock, Log } from "../../../lib/host/index.ts";
+import type { ContainerRuntime } from "../../containers/index.ts";
+import type { NodeAddons } from "../addons.ts";
 
 /** The dependencies of a node's networking: its Service proxy, cluster DNS, routes, Ingress and load balancers. */
 export interface NodeNetworkingOptions {

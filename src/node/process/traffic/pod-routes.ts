@@ -1,11 +1,11 @@
-import type { Node } from "../../../kube/api/index.js";
-import type { Informer } from "../../../kube/client/index.js";
-import { isHollowNode } from "../../../kube/meta/index.js";
-import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type NodeNetwork, RECHECK_MS, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
-import { type PodRange, podRangesOf } from "./node-range.js";
-import { Tunnel } from "./tunnel.js";
-import { isIpv6, type Peer, PORT } from "./tunnel-plan.js";
+import type { Node } from "../../../kube/api/index.ts";
+import type { Informer } from "../../../kube/client/index.ts";
+import { isHollowNode } from "../../../kube/meta/index.ts";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.ts";
+import { type NodeNetwork, RECHECK_MS, ROUTE_PROTOCOL } from "../../../networking/network/index.ts";
+import { type PodRange, podRangesOf } from "./node-range.ts";
+import { Tunnel } from "./tunnel.ts";
+import { isIpv6, type Peer, PORT } from "./tunnel-plan.ts";
 
 export interface PodRoutesOptions {
   readonly clock: Clock;

@@ -1,4 +1,4 @@
-import type { NodeNetwork } from "../../../networking/network/index.js";
+import type { NodeNetwork } from "../../../networking/network/index.ts";
 
 /** Names all that a node adds to packet filters. */
 export const tableName = (linkGroup: number): string => `trimast-${linkGroup.toString(16)}`;

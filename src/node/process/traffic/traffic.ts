@@ -1,11 +1,11 @@
-import { type LocalCloudOptions, localCloud } from "../../../control-plane/cloud/local/index.js";
-import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../../kube/api/index.js";
-import { CoreEventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.js";
-import { isHollowNode } from "../../../kube/meta/index.js";
-import type { Family } from "../../../lib/base/index.js";
-import type { Timer } from "../../../lib/host/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.js";
+import { type LocalCloudOptions, localCloud } from "../../../control-plane/cloud/local/index.ts";
+import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../../kube/api/index.ts";
+import { CoreEventRecorder, type InformerFactory, referenceTo } from "../../../kube/client/index.ts";
+import { isHollowNode } from "../../../kube/meta/index.ts";
+import type { Family } from "../../../lib/base/index.ts";
+import type { Timer } from "../../../lib/host/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.ts";
 import {
   type ManagedNftTable,
   openDoor,
@@ -14,7 +14,7 @@ import {
   startRepairLoop,
   type Turn,
   takeTurn,
-} from "../../../networking/network/index.js";
+} from "../../../networking/network/index.ts";
 import {
   type Backend,
   ConnectionTable,
@@ -25,20 +25,20 @@ import {
   type OwnServices,
   ServiceProxy,
   UserspacePlane,
-} from "../../../networking/proxy/index.js";
-import { secondMachineAddress } from "../../kubelet/index.js";
-import { API_SERVICE, findRemoteApiServer, openApiRelay } from "./api-relay.js";
-import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.js";
-import { openExit } from "./exit.js";
-import { letPodsThrough } from "./forward-rules.js";
-import { type IngressAndBalancerContext, openIngressAndBalancers } from "./ingress-and-balancers.js";
-import { recordGateways } from "./leftovers.js";
-import { LinkMarks } from "./link-marks.js";
-import { machineServers } from "./machine-servers.js";
-import { findNodeRange, type NodeRange, podRangesOf, rangeTest } from "./node-range.js";
-import type { NodeNetworkingOptions } from "./options.js";
-import { PodRoutes } from "./pod-routes.js";
-import { policiesTableName, tableName } from "./table-name.js";
+} from "../../../networking/proxy/index.ts";
+import { secondMachineAddress } from "../../kubelet/index.ts";
+import { API_SERVICE, findRemoteApiServer, openApiRelay } from "./api-relay.ts";
+import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.ts";
+import { openExit } from "./exit.ts";
+import { letPodsThrough } from "./forward-rules.ts";
+import { type IngressAndBalancerContext, openIngressAndBalancers } from "./ingress-and-balancers.ts";
+import { recordGateways } from "./leftovers.ts";
+import { LinkMarks } from "./link-marks.ts";
+import { machineServers } from "./machine-servers.ts";
+import { findNodeRange, type NodeRange, podRangesOf, rangeTest } from "./node-range.ts";
+import type { NodeNetworkingOptions } from "./options.ts";
+import { PodRoutes } from "./pod-routes.ts";
+import { policiesTableName, tableName } from "./table-name.ts";
 
 const DOMAIN = "cluster.local";
 /** A node without a range for pods, or without the right to read services, still joins. */
@@ -217,7 +217,7 @@ export class Traffic {
     const { client, clock, random, log, nodeName: identity } = this.#options;
     const cloud = localCloud(place);
     // Loaded for those that use it.
-    const { startCloudControllers } = await import("../../../control-plane/cloud/index.js");
+    const { startCloudControllers } = await import("../../../control-plane/cloud/index.ts");
     const loops = startCloudControllers(cloud, { client: () => client, clock, random: random.fork("cloud"), log, identity });
     this.#serve({ close: () => void loops.stop() });
   }

@@ -1,4 +1,4 @@
-import type { NodeNetwork } from "../../../networking/network/index.js";
+import type { NodeNetwork } from "../../../networking/network/index.ts";
 import {
   addressCommands,
   DEVICE,
@@ -8,7 +8,7 @@ import {
   type Peer,
   peerCommands,
   type TunnelEnd,
-} from "./tunnel-plan.js";
+} from "./tunnel-plan.ts";
 
 /**
  * The kernel leaves checksums to the device, and some network cards get those of translated packets inside of a tunnel wrong. There is no command

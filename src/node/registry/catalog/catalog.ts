@@ -1,5 +1,5 @@
-import { type Bytes, type LeaseId, NO_LEASE, utf8, utf8Text } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { type Bytes, type LeaseId, NO_LEASE, utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 import {
   type CallContext,
   type Compare,
@@ -9,8 +9,8 @@ import {
   putRequest,
   type RequestOp,
   rangeRequest,
-} from "../../../store/etcd/api/index.js";
-import type { Digest } from "../../images/format/index.js";
+} from "../../../store/etcd/api/index.ts";
+import type { Digest } from "../../images/format/index.ts";
 
 export interface StoredManifest {
   /** Its media type. */

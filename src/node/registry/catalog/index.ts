@@ -1,1 +1,1 @@
-export { type BlobRecord, Catalog, type StoredManifest } from "./catalog.js";
+export { type BlobRecord, Catalog, type StoredManifest } from "./catalog.ts";

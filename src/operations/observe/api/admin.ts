@@ -1,11 +1,11 @@
-import type { MemberView } from "../../../cluster/members/index.js";
-import { apiAddress, kubeconfigPath } from "../../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../../cluster/settings/index.js";
-import { fixFor } from "../../../cluster/settings/index.js";
-import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
-import { parseHostAndPort } from "../../../lib/base/index.js";
-import { OperationError } from "../../base/index.js";
-import { observeWholeCluster, requireClusterFile, throwIfCopyOfRunningCluster } from "../index.js";
+import type { MemberView } from "../../../cluster/members/index.ts";
+import { apiAddress, kubeconfigPath } from "../../../cluster/pki/index.ts";
+import type { ClusterSpec } from "../../../cluster/settings/index.ts";
+import { fixFor } from "../../../cluster/settings/index.ts";
+import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.ts";
+import { parseHostAndPort } from "../../../lib/base/index.ts";
+import { OperationError } from "../../base/index.ts";
+import { observeWholeCluster, requireClusterFile, throwIfCopyOfRunningCluster } from "../index.ts";
 
 // These functions find an API server, and the administrator's credentials for it, for commands that call the Kubernetes
 // API.

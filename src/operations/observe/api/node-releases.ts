@@ -1,10 +1,10 @@
-import { isHealthy } from "../../../cluster/control/index.js";
-import type { ClusterView, MemberView } from "../../../cluster/members/index.js";
-import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.js";
-import type { Node } from "../../../kube/api/index.js";
-import { httpsTransport, RestClient } from "../../../kube/client/index.js";
-import { createNodeClock } from "../../../lib/host/node/index.js";
-import { getApiUrl, readAdminClientOptions } from "./admin.js";
+import { isHealthy } from "../../../cluster/control/index.ts";
+import type { ClusterView, MemberView } from "../../../cluster/members/index.ts";
+import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.ts";
+import type { Node } from "../../../kube/api/index.ts";
+import { httpsTransport, RestClient } from "../../../kube/client/index.ts";
+import { createNodeClock } from "../../../lib/host/node/index.ts";
+import { getApiUrl, readAdminClientOptions } from "./admin.ts";
 
 /** The Trimast version (release) of each node, for `trimast status`. A value is null if it is unknown. */
 export interface NodeVersions {

@@ -1,8 +1,8 @@
-import { isHealthy } from "../../../cluster/control/index.js";
-import { type ApiView, type ClusterView, servesApi } from "../../../cluster/members/index.js";
-import { adminAccess } from "../../../cluster/pki/index.js";
-import { type HttpsOptions, http1Transport } from "../../../kube/client/index.js";
-import { getApiUrl } from "./admin.js";
+import { isHealthy } from "../../../cluster/control/index.ts";
+import { type ApiView, type ClusterView, servesApi } from "../../../cluster/members/index.ts";
+import { adminAccess } from "../../../cluster/pki/index.ts";
+import { type HttpsOptions, http1Transport } from "../../../kube/client/index.ts";
+import { getApiUrl } from "./admin.ts";
 
 const PROBE_TIMEOUT_MS = 2_000;
 const PROBE_TICK_MS = 100;

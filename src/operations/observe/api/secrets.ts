@@ -1,9 +1,9 @@
-import { kubeconfigPath } from "../../../cluster/pki/index.js";
-import { RESOURCES, type Secret } from "../../../kube/api/index.js";
-import { componentTransport, Informer, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../../kube/client/index.js";
-import { SILENT } from "../../../lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
-import { requireClusterFile } from "../index.js";
+import { kubeconfigPath } from "../../../cluster/pki/index.ts";
+import { RESOURCES, type Secret } from "../../../kube/api/index.ts";
+import { componentTransport, Informer, RestClient, readKubeconfig, retryOnUnknownOutcome } from "../../../kube/client/index.ts";
+import { SILENT } from "../../../lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.ts";
+import { requireClusterFile } from "../index.ts";
 
 const LIST_SECRETS_MS_MAX = 15_000;
 

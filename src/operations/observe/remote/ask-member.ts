@@ -1,9 +1,9 @@
-import type { MasterStatus } from "../../../cluster/control/index.js";
-import type { ClusterFile } from "../../../cluster/directory/index.js";
-import { type FetchMemberStatus, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.js";
-import type { CallContext } from "../../../store/etcd/api/index.js";
-import { RemoteAdmin, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
-import { clusterClientOptions } from "../../store-tls/index.js";
+import type { MasterStatus } from "../../../cluster/control/index.ts";
+import type { ClusterFile } from "../../../cluster/directory/index.ts";
+import { type FetchMemberStatus, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.ts";
+import type { CallContext } from "../../../store/etcd/api/index.ts";
+import { RemoteAdmin, type RemoteOptions } from "../../../store/etcd/rpc/client/index.ts";
+import { clusterClientOptions } from "../../store-tls/index.ts";
 
 /** This matches OpenSSL's message, because grpc-js passes on no error code of a failed handshake. */
 const CERT_VALIDITY_ERROR = /certificate (has expired|is not yet valid)/;

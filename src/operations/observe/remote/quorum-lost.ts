@@ -1,6 +1,6 @@
-import { majority } from "../../../lib/base/index.js";
-import type { CallContext, Member } from "../../../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
+import { majority } from "../../../lib/base/index.ts";
+import type { CallContext, Member } from "../../../store/etcd/api/index.ts";
+import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.ts";
 
 /** After a request has failed, each member gets this long to report whether it has a leader. */
 const DIAGNOSIS_TIMEOUT_MS = 1_000;

@@ -1,7 +1,7 @@
-import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
-import { proxyAdviceIn } from "../../../store/etcd/rpc/client/index.js";
-import { OperationError } from "../../base/index.js";
-import { OTHER_SERVER } from "../../store-tls/index.js";
+import { EtcdError, RemoteError } from "../../../store/etcd/api/index.ts";
+import { proxyAdviceIn } from "../../../store/etcd/rpc/client/index.ts";
+import { OperationError } from "../../base/index.ts";
+import { OTHER_SERVER } from "../../store-tls/index.ts";
 
 const NO_QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
 /** These are gRPC status codes. */

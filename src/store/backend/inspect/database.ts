@@ -1,11 +1,11 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreMissingFile, requireFile, retryOnceIfDamaged, withDiskErrors } from "../failures.js";
-import { OPEN_VERIFY_BYTES } from "../limits.js";
-import { BackendDamaged } from "../types.js";
-import { type LiveTable, type Manifest, replayManifest } from "./manifest.js";
-import { type RecordFile, readRecords } from "./records.js";
-import { verifyTable } from "./tables.js";
+import { ignoreMissingFile, requireFile, retryOnceIfDamaged, withDiskErrors } from "../failures.ts";
+import { OPEN_VERIFY_BYTES } from "../limits.ts";
+import { BackendDamaged } from "../types.ts";
+import { type LiveTable, type Manifest, replayManifest } from "./manifest.ts";
+import { type RecordFile, readRecords } from "./records.ts";
+import { verifyTable } from "./tables.ts";
 
 // Checks the files of the store's LevelDB database for damage before LevelDB opens them. The check follows their references:
 // - CURRENT contains the name of the MANIFEST.

@@ -1,4 +1,4 @@
-import { BackendDamaged } from "../types.js";
+import { BackendDamaged } from "../types.ts";
 
 // LevelDB's low-level encodings, for the code that verifies a database's files before LevelDB opens them.
 

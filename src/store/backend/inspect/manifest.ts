@@ -1,6 +1,6 @@
-import { BackendDamaged } from "../types.js";
-import { FieldReader } from "./encoding.js";
-import type { RecordFile } from "./records.js";
+import { BackendDamaged } from "../types.ts";
+import { FieldReader } from "./encoding.ts";
+import type { RecordFile } from "./records.ts";
 
 // Parses LevelDB's MANIFEST, the log of version edits that lists the table and log files of a database. The backend
 // uses it to verify those files before LevelDB opens them.

@@ -1,6 +1,6 @@
-import { crc32c } from "../../../lib/base/index.js";
-import { BackendDamaged } from "../types.js";
-import { maskCrc } from "./encoding.js";
+import { crc32c } from "../../../lib/base/index.ts";
+import { BackendDamaged } from "../types.ts";
+import { maskCrc } from "./encoding.ts";
 
 /**
  * LevelDB's `.log` and MANIFEST files consist of blocks of 32 KiB. A record is split into fragments that never cross a block. Each has a

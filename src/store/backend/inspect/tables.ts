@@ -1,8 +1,8 @@
 import { type FileHandle, open } from "node:fs/promises";
-import { crc32c } from "../../../lib/base/index.js";
-import { requireFile, withDiskErrors } from "../failures.js";
-import { BackendDamaged } from "../types.js";
-import { FieldReader, maskCrc } from "./encoding.js";
+import { crc32c } from "../../../lib/base/index.ts";
+import { requireFile, withDiskErrors } from "../failures.ts";
+import { BackendDamaged } from "../types.ts";
+import { FieldReader, maskCrc } from "./encoding.ts";
 
 // This file verifies the checksums of a LevelDB table file. LevelDB itself reads blocks without verifying them: a
 // flipped bit in the bloom filter makes a stored key appear absent, and one in a data block can abort the process on an

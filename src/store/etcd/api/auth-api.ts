@@ -1,5 +1,5 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { CallContext, KeyRange, OnlyHeader, WithHeader } from "./types.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { CallContext, KeyRange, OnlyHeader, WithHeader } from "./types.ts";
 
 /** "unknown": a number without a meaning. It is kept and allows nothing. */
 export type PermissionType = "read" | "write" | "readwrite" | "unknown";

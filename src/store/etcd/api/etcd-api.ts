@@ -1,5 +1,5 @@
-import type { LeaseId, MemberId } from "../../../lib/base/index.js";
-import type { AuthApi } from "./auth-api.js";
+import type { LeaseId, MemberId } from "../../../lib/base/index.ts";
+import type { AuthApi } from "./auth-api.ts";
 import type {
   AlarmMember,
   AlarmRequest,
@@ -27,7 +27,7 @@ import type {
   WatchSink,
   WatchStream,
   WithHeader,
-} from "./types.js";
+} from "./types.ts";
 
 /** The one interface of the store. The in-process member is one, a gRPC client is one, a gRPC server is a function from one.
  *  Every promise rejects with EtcdError for what the table in errors.ts names; any other rejection is a bug or a broken transport.

@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check } from "../../../lib/base/index.ts";
 
 /** Receives an answer. It must be short and must not throw, because it runs inside the turn that produced the answer. */
 export interface Listener<T> {

@@ -1,5 +1,5 @@
-import { EtcdError, GRPC, RemoteError } from "./errors.js";
-import type { CallContext } from "./types.js";
+import { EtcdError, GRPC, RemoteError } from "./errors.ts";
+import type { CallContext } from "./types.ts";
 
 // Determines from the error of a failed write whether the write may still have been stored. Callers use this to decide
 // whether to retry.

@@ -1,5 +1,5 @@
-import { type Bytes, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
-import type { PutRequest, RangeRequest } from "./types.js";
+import { type Bytes, NO_BYTES, NO_LEASE } from "../../../lib/base/index.ts";
+import type { PutRequest, RangeRequest } from "./types.ts";
 
 /** A read as a client means it that says no more than which keys: one key, linearizable, the newest, unsorted, whole. */
 export const rangeRequest = (asked: Pick<RangeRequest, "key"> & Partial<RangeRequest>): RangeRequest => ({

@@ -1,4 +1,4 @@
-import type { Bytes, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "../../../lib/base/index.js";
+import type { Bytes, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "../../../lib/base/index.ts";
 
 /** Carried by every call, so that later rooms (auth, audit, deadlines) need no second signature. */
 export interface CallContext {

@@ -1,9 +1,9 @@
-import { type Bytes, compareBytes, NO_BYTES, unreachable, utf8 } from "../../../lib/base/index.js";
-import type { KeyRange, Permission } from "../api/index.js";
-import { isOpenEnd } from "./key-spans.js";
-import { STORED_NAME_BYTES_MAX } from "./limits.js";
-import { AuthTables, ROOT_PERMISSION, sameRange, sortedNames, type User } from "./tables.js";
-import { type AuthCommand, type AuthFault, type AuthSpace, type Identity, ROOT } from "./types.js";
+import { type Bytes, compareBytes, NO_BYTES, unreachable, utf8 } from "../../../lib/base/index.ts";
+import type { KeyRange, Permission } from "../api/index.ts";
+import { isOpenEnd } from "./key-spans.ts";
+import { STORED_NAME_BYTES_MAX } from "./limits.ts";
+import { AuthTables, ROOT_PERMISSION, sameRange, sortedNames, type User } from "./tables.ts";
+import { type AuthCommand, type AuthFault, type AuthSpace, type Identity, ROOT } from "./types.ts";
 
 type Of<K extends AuthCommand["kind"]> = Extract<AuthCommand, { readonly kind: K }>;
 

@@ -1,5 +1,5 @@
-import { type Bytes, latin1 } from "../../../lib/base/index.js";
-import type { KeyRange } from "../api/index.js";
+import { type Bytes, latin1 } from "../../../lib/base/index.ts";
+import type { KeyRange } from "../api/index.ts";
 
 interface Span {
   readonly from: string;

@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check } from "../../../lib/base/index.ts";
 
 // Size limits for the users, roles and permissions of the etcd auth API.
 

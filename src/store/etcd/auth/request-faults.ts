@@ -1,7 +1,7 @@
-import { type Bytes, type LeaseId, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
-import type { DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../api/index.js";
-import type { AuthState } from "./auth-state.js";
-import type { AuthFault, Identity } from "./types.js";
+import { type Bytes, type LeaseId, NO_BYTES, NO_LEASE } from "../../../lib/base/index.ts";
+import type { DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../api/index.ts";
+import type { AuthState } from "./auth-state.ts";
+import type { AuthFault, Identity } from "./types.ts";
 
 /** Keys attached to a lease; none when there is no such lease. */
 export type LeaseKeys = (id: LeaseId) => readonly Bytes[];

@@ -1,8 +1,8 @@
-import { utf8 } from "../../../lib/base/index.js";
-import type { Permission } from "../api/index.js";
-import type { AuthState } from "./auth-state.js";
-import { GRANT_OVERHEAD_BYTES, GRANTS_BYTES_MAX, NAME_BYTES_MAX } from "./limits.js";
-import type { AuthCommand } from "./types.js";
+import { utf8 } from "../../../lib/base/index.ts";
+import type { Permission } from "../api/index.ts";
+import type { AuthState } from "./auth-state.ts";
+import { GRANT_OVERHEAD_BYTES, GRANTS_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
+import type { AuthCommand } from "./types.ts";
 
 // Checks commands of the etcd auth API against the size limits for names and grants.
 

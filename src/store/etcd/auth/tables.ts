@@ -1,8 +1,8 @@
-import { type Bytes, compareBytes, equalBytes, fromLatin1, latin1, utf8, utf8Text } from "../../../lib/base/index.js";
-import { Role as PbRole, PermissionType as PbType, User as PbUser } from "../../../lib/wire/gen/etcd-auth.js";
-import type { KeyRange, PasswordHash, Permission, PermissionType } from "../api/index.js";
-import { KeySpans } from "./key-spans.js";
-import { type AuthSpace, ROOT } from "./types.js";
+import { type Bytes, compareBytes, equalBytes, fromLatin1, latin1, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { Role as PbRole, PermissionType as PbType, User as PbUser } from "../../../lib/wire/gen/etcd-auth.ts";
+import type { KeyRange, PasswordHash, Permission, PermissionType } from "../api/index.ts";
+import { KeySpans } from "./key-spans.ts";
+import { type AuthSpace, ROOT } from "./types.ts";
 
 export interface User {
   readonly name: string;

@@ -1,5 +1,5 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { EtcdCode, PasswordHash, Permission } from "../api/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { EtcdCode, PasswordHash, Permission } from "../api/index.ts";
 
 /** A user, and the auth revision at which it was resolved. */
 export interface Identity {

@@ -1,9 +1,9 @@
-import type { AuthApi, CallContext, EtcdApi } from "../api/index.js";
-import type { Lifetime } from "./lifetime.js";
-import * as requests from "./requests.js";
-import type { KvApi, KvAuthApi } from "./types.js";
-import { requireInteger, requireLeaseId, requireMemberId, requireString, type Validator } from "./validators.js";
-import { checkedWatch } from "./watch.js";
+import type { AuthApi, CallContext, EtcdApi } from "../api/index.ts";
+import type { Lifetime } from "./lifetime.ts";
+import * as requests from "./requests.ts";
+import type { KvApi, KvAuthApi } from "./types.ts";
+import { requireInteger, requireLeaseId, requireMemberId, requireString, type Validator } from "./validators.ts";
+import { checkedWatch } from "./watch.ts";
 
 // Wraps the store's etcd API for programs that embed the store. Their calls bypass protobuf decoding, so the arguments
 // are validated ("checked") here. Each function of the `requests` module, such as `requests.put` or `requests.context`, validates one

@@ -1,4 +1,4 @@
-export { checkedApi } from "./checked-api.js";
-export { Lifetime } from "./lifetime.js";
-export type * from "./types.js";
-export * as readers from "./validators.js";
+export { checkedApi } from "./checked-api.ts";
+export { Lifetime } from "./lifetime.ts";
+export type * from "./types.ts";
+export * as readers from "./validators.ts";

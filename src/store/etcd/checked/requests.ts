@@ -1,4 +1,4 @@
-import { NO_BYTES, NO_LEASE, NO_MEMBER } from "../../../lib/base/index.js";
+import { NO_BYTES, NO_LEASE, NO_MEMBER } from "../../../lib/base/index.ts";
 import {
   type AlarmRequest,
   type CallContext,
@@ -22,7 +22,7 @@ import {
   type TxnRequest,
   type UserAddRequest,
   type WatchCreateRequest,
-} from "../api/index.js";
+} from "../api/index.ts";
 import {
   listOf,
   objectOf,
@@ -39,7 +39,7 @@ import {
   throwTypeError,
   type Validator,
   withDefault,
-} from "./validators.js";
+} from "./validators.ts";
 
 // One validator for each request of the etcd API, for programs that embed the store. Each checks the caller's object
 // and fills in the defaults that protobuf decoding would supply. A validator takes a value and its path for error messages, such as

@@ -1,4 +1,4 @@
-import type { Bytes, LeaseId } from "../../../lib/base/index.js";
+import type { Bytes, LeaseId } from "../../../lib/base/index.ts";
 import type {
   AuthApi,
   CallContext,
@@ -14,7 +14,7 @@ import type {
   WatchCreateRequest,
   WatchSink,
   WatchStream,
-} from "../api/index.js";
+} from "../api/index.ts";
 
 // The types of the etcd API as an embedding program sees it. They are more lenient than the store's own: most request
 // fields are optional, and keys and values may be strings.

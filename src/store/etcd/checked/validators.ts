@@ -1,4 +1,4 @@
-import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, isRecord, type LeaseId, leaseId, type MemberId, memberId, utf8 } from "../../../lib/base/index.ts";
 
 // Validators for the arguments that an embedding program passes to the store's API. Each is named after the type that
 // it accepts, and they combine into validators for whole requests.

@@ -1,8 +1,8 @@
-import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/index.js";
-import type { Lifetime } from "./lifetime.js";
-import * as requests from "./requests.js";
-import type { KvApi, KvWatchStream } from "./types.js";
-import { callback as requireFunction, requireId, requireObject } from "./validators.js";
+import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/index.ts";
+import type { Lifetime } from "./lifetime.ts";
+import * as requests from "./requests.ts";
+import type { KvApi, KvWatchStream } from "./types.ts";
+import { callback as requireFunction, requireId, requireObject } from "./validators.ts";
 
 /**
  * Wraps `api.watch` for programs that embed the store, and validates its arguments. `watch` and the methods of its stream are

@@ -1,6 +1,6 @@
-import { type Permission as PbPermission, PermissionType as PbType, type PermissionInit } from "../../../lib/wire/gen/etcd-auth.js";
-import type * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import type { Permission, PermissionType, RolePermission, UserAddRequest } from "../api/index.js";
+import { type Permission as PbPermission, PermissionType as PbType, type PermissionInit } from "../../../lib/wire/gen/etcd-auth.ts";
+import type * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { Permission, PermissionType, RolePermission, UserAddRequest } from "../api/index.ts";
 
 /** Auth's requests and permissions, protobuf and domain. */
 

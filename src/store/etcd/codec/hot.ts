@@ -1,8 +1,8 @@
-import { type Bytes, borrowExactly, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
-import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import { WatchResponse as PbWatchResponse } from "../../../lib/wire/gen/etcd-rpc.js";
-import { MESSAGE_HEAD_BYTES, messageHead, putMessageHead } from "../../../lib/wire/grpc/index.js";
-import { fieldSize, ID_BYTES_MAX, idVarint, putBytesField, putField, putId, putVarint, varintSize } from "../../../lib/wire/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, NO_LEASE } from "../../../lib/base/index.ts";
+import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import { WatchResponse as PbWatchResponse } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { MESSAGE_HEAD_BYTES, messageHead, putMessageHead } from "../../../lib/wire/grpc/index.ts";
+import { fieldSize, ID_BYTES_MAX, idVarint, putBytesField, putField, putId, putVarint, varintSize } from "../../../lib/wire/index.ts";
 import type {
   KeyValue,
   LeaseKeepAliveResult,
@@ -13,8 +13,8 @@ import type {
   WatchEvent,
   WatchResponse,
   WithHeader,
-} from "../api/index.js";
-import { fromWatchResponse } from "./responses.js";
+} from "../api/index.ts";
+import { fromWatchResponse } from "./responses.ts";
 
 /** What every load is made of, by hand: answers in the same bytes as the generated codecs give, and requests that mean the same (tests
  *  compare). */

@@ -1,9 +1,9 @@
-import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.js";
-import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.js";
-import type { KeyValue, OpResult, RangeResult, RecordStream, SnapshotChunk, TxnResult, WithHeader } from "../api/index.js";
-import { fromRangeResult, resultHasWrites } from "./responses.js";
+import { type Bytes, borrowExactly, NO_BYTES, type Steps, WorkMeter } from "../../../lib/base/index.ts";
+import { KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../lib/wire/index.ts";
+import type { KeyValue, OpResult, RangeResult, RecordStream, SnapshotChunk, TxnResult, WithHeader } from "../api/index.ts";
+import { fromRangeResult, resultHasWrites } from "./responses.ts";
 
 // Encodes large KV responses as protobuf in steps, so that one response does not block the event loop. A first pass computes the sizes, and
 // a second copies the bytes. Both are generators that yield after each step. The output is identical to that of the generated codecs.

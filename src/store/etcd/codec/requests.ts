@@ -1,6 +1,6 @@
-import { type Bytes, leaseId, memberId, NO_BYTES } from "../../../lib/base/index.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { type Reader, Writer } from "../../../lib/wire/index.js";
+import { type Bytes, leaseId, memberId, NO_BYTES } from "../../../lib/base/index.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { type Reader, Writer } from "../../../lib/wire/index.ts";
 import {
   type AlarmKind,
   type AlarmRequest,
@@ -19,8 +19,8 @@ import {
   type TxnRequest,
   type WatchCreateRequest,
   type WatchFilter,
-} from "../api/index.js";
-import { nestsTooDeeply } from "./txn-depth.js";
+} from "../api/index.ts";
+import { nestsTooDeeply } from "./txn-depth.ts";
 
 /** Protobuf requests into domain requests and back. Decoding happens twice in a request's life: at the gateway and at apply. */
 

@@ -1,6 +1,6 @@
-import { clusterId, leaseId, memberId, revision, term } from "../../../lib/base/index.js";
-import type { KeyValueInit, KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import type * as pb from "../../../lib/wire/gen/etcd-rpc.js";
+import { clusterId, leaseId, memberId, revision, term } from "../../../lib/base/index.ts";
+import type { KeyValueInit, KeyValue as PbKeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import type * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
 import type {
   DeleteRangeResult,
   HeaderWithoutRevision,
@@ -13,7 +13,7 @@ import type {
   TxnResult,
   WatchEvent,
   WatchResponse,
-} from "../api/index.js";
+} from "../api/index.ts";
 
 /** Domain answers into protobuf and back. */
 

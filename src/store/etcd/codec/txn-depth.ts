@@ -1,5 +1,5 @@
-import { Reader } from "../../../lib/wire/index.js";
-import { TXN_DEPTH_MAX } from "../api/index.js";
+import { Reader } from "../../../lib/wire/index.ts";
+import { TXN_DEPTH_MAX } from "../api/index.ts";
 
 // A protobuf tag is `(field number << 3) | wire type`, and embedded messages have wire type 2.
 /** The tags of TxnRequest.success (field 2) and TxnRequest.failure (field 3). */

@@ -1,4 +1,4 @@
-import { type Bytes, utf8 } from "../../../lib/base/index.js";
+import { type Bytes, utf8 } from "../../../lib/base/index.ts";
 
 /** What etcd names its buckets (server/storage/schema/bucket.go). */
 export const BUCKET = {

@@ -1,5 +1,5 @@
-import { type Bytes, type LeaseId, leaseId } from "../../../lib/base/index.js";
-import { Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../../../lib/wire/index.js";
+import { type Bytes, type LeaseId, leaseId } from "../../../lib/base/index.ts";
+import { Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../../../lib/wire/index.ts";
 
 /** leasepb.Lease. */
 export interface LeaseRecord {

@@ -1,5 +1,5 @@
-import { type Bytes, crc32c, NO_BYTES } from "../../../lib/base/index.js";
-import { Reader, readBytes, readCounter } from "../../../lib/wire/index.js";
+import { type Bytes, crc32c, NO_BYTES } from "../../../lib/base/index.ts";
+import { Reader, readBytes, readCounter } from "../../../lib/wire/index.ts";
 
 /** Segments of etcd's log: frames of a length (8, little endian) and a walpb.Record, up to the zeros of room made ahead. The length's highest
  *  byte is 0x80 and the count of padding bytes where there is padding. */

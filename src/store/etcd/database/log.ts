@@ -1,7 +1,7 @@
-import { type Bytes, copyBytes, NO_BYTES } from "../../../lib/base/index.js";
-import type { AlarmMember } from "../../../lib/wire/gen/etcd-rpc.js";
-import { Reader, readBytes, readCounter } from "../../../lib/wire/index.js";
-import { LogDamaged, LogRecords, RECORD_TYPE } from "./log-records.js";
+import { type Bytes, copyBytes, NO_BYTES } from "../../../lib/base/index.ts";
+import type { AlarmMember } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { Reader, readBytes, readCounter } from "../../../lib/wire/index.ts";
+import { LogDamaged, LogRecords, RECORD_TYPE } from "./log-records.ts";
 
 /** raftpb.Entry. */
 export interface EtcdEntry {

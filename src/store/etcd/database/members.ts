@@ -1,5 +1,5 @@
-import { type Bytes, hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
+import { type Bytes, hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { Member } from "../api/index.ts";
 
 /** Members as etcd stores them: JSON in which ids are numbers of 64 bits, more than JSON.parse keeps. */
 

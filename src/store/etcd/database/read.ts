@@ -1,6 +1,6 @@
-import { type Bytes, type Index, index, type LeaseId, latin1, NO_LEASE, type Term, term, utf8Text } from "../../../lib/base/index.js";
-import { AlarmMember } from "../../../lib/wire/gen/etcd-rpc.js";
-import { DatabaseReader, type PageSource } from "../../bbolt/index.js";
+import { type Bytes, type Index, index, type LeaseId, latin1, NO_LEASE, type Term, term, utf8Text } from "../../../lib/base/index.ts";
+import { AlarmMember } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { DatabaseReader, type PageSource } from "../../bbolt/index.ts";
 import {
   encodeNumbers,
   encodeRecord,
@@ -10,12 +10,12 @@ import {
   META_COMPACT,
   recordKey,
   StoredKeyValue,
-} from "../../mvcc/index.js";
-import type { Member } from "../api/index.js";
-import { AUTH_KEY, encodeAuthMeta } from "../auth/index.js";
-import { AUTH_ENABLED, AUTH_REVISION, BUCKET, type DatabaseRevision, decodeCounter, decodeRevision, META } from "./buckets.js";
-import { decodeLease } from "./lease.js";
-import { decodeMember } from "./members.js";
+} from "../../mvcc/index.ts";
+import type { Member } from "../api/index.ts";
+import { AUTH_KEY, encodeAuthMeta } from "../auth/index.ts";
+import { AUTH_ENABLED, AUTH_REVISION, BUCKET, type DatabaseRevision, decodeCounter, decodeRevision, META } from "./buckets.ts";
+import { decodeLease } from "./lease.ts";
+import { decodeMember } from "./members.ts";
 
 /** Pages and pairs are whole, and what they say is not what etcd stores. */
 export class NoEtcdDatabase extends Error {

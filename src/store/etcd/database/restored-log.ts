@@ -1,9 +1,9 @@
-import { type Bytes, hexId, NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import { Reader, readBytes, readUint64 } from "../../../lib/wire/index.js";
-import type { Member } from "../api/index.js";
-import { parseEntry } from "./log.js";
-import { LogRecords, RECORD_TYPE } from "./log-records.js";
-import { decodeMember } from "./members.js";
+import { type Bytes, hexId, NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import { Reader, readBytes, readUint64 } from "../../../lib/wire/index.ts";
+import type { Member } from "../api/index.ts";
+import { parseEntry } from "./log.ts";
+import { LogRecords, RECORD_TYPE } from "./log-records.ts";
+import { decodeMember } from "./members.ts";
 
 export interface RestoredMembers {
   readonly self: Member;

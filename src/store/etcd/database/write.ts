@@ -9,15 +9,15 @@ import {
   type MemberId,
   type Term,
   utf8,
-} from "../../../lib/base/index.js";
-import { AlarmMember, AlarmType } from "../../../lib/wire/gen/etcd-rpc.js";
-import { DatabaseWriter, type Layout } from "../../bbolt/index.js";
-import { decodeNumber, idOf, isTombstone, META_ALARM, META_COMPACT } from "../../mvcc/index.js";
-import type { Member } from "../api/index.js";
-import { AUTH_KEY, decodeAuthMeta } from "../auth/index.js";
-import { AUTH_ENABLED, AUTH_REVISION, BUCKET, encodeCounter, encodeRevision, META, REMOVED_VALUE, revisionOfRecord } from "./buckets.js";
-import { encodeLease } from "./lease.js";
-import { confStateJson, idKeys, memberPairs } from "./members.js";
+} from "../../../lib/base/index.ts";
+import { AlarmMember, AlarmType } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { DatabaseWriter, type Layout } from "../../bbolt/index.ts";
+import { decodeNumber, idOf, isTombstone, META_ALARM, META_COMPACT } from "../../mvcc/index.ts";
+import type { Member } from "../api/index.ts";
+import { AUTH_KEY, decodeAuthMeta } from "../auth/index.ts";
+import { AUTH_ENABLED, AUTH_REVISION, BUCKET, encodeCounter, encodeRevision, META, REMOVED_VALUE, revisionOfRecord } from "./buckets.ts";
+import { encodeLease } from "./lease.ts";
+import { confStateJson, idKeys, memberPairs } from "./members.ts";
 
 /** The oldest format with all that we write: etcd 3.6 and newer take it as theirs, 3.5 and 3.4 do not look at it. */
 const DATABASE_VERSION = "3.6.0";

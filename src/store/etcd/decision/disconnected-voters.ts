@@ -1,8 +1,8 @@
-import type { MemberId } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
-import type { Identity, RepliesByTopic } from "./evidence.js";
-import type { QueryPeers } from "./outcome.js";
-import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.js";
+import type { MemberId } from "../../../lib/base/index.ts";
+import type { Member } from "../api/index.ts";
+import type { Identity, RepliesByTopic } from "./evidence.ts";
+import type { QueryPeers } from "./outcome.ts";
+import { collectMemberLists, followUpQueries, hasMajorityWithout, type PeerMemberList, requestMissingReplies } from "./peers.ts";
 
 // Decides whether a store member must stop because its cluster has moved on without it. At startup and then periodically, the member
 // queries the voters to which it has no Raft connection. Two rules can stop it. In the examples, this member is m3 of three voters.

@@ -1,6 +1,6 @@
-import type { ClusterId, MemberId } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
-import type { DataLoss, PeerStatus } from "./peer-status.js";
+import type { ClusterId, MemberId } from "../../../lib/base/index.ts";
+import type { Member } from "../api/index.ts";
+import type { DataLoss, PeerStatus } from "./peer-status.ts";
 
 // This file defines the inputs from which `decideStart` determines whether a member can start without losing data or splitting its
 // cluster: the flags, the contents of the data directory and the replies of peers. As in etcd, a member's data consists of its Raft

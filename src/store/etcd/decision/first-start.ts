@@ -1,6 +1,6 @@
-import { hexId } from "../../../lib/base/index.js";
-import type { Evidence, Identity, MemberList } from "./evidence.js";
-import { type CheckResult, rejectStart } from "./outcome.js";
+import { hexId } from "../../../lib/base/index.ts";
+import type { Evidence, Identity, MemberList } from "./evidence.ts";
+import { type CheckResult, rejectStart } from "./outcome.ts";
 import {
   collectMemberLists,
   collectPeerUrls,
@@ -9,7 +9,7 @@ import {
   knownPeers,
   queriesForUrls,
   requestMissingReplies,
-} from "./peers.js";
+} from "./peers.ts";
 
 // The checks for the first startup of a member, whose data directory is empty. They do no I/O. Each returns a rejection, undefined if it
 // passes, or a request for more evidence, which the caller fetches before it runs the checks again.

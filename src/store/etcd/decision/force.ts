@@ -1,6 +1,6 @@
-import type { Member } from "../api/index.js";
-import type { DirectoryScan, Evidence, Identity, MemberListTopic, UsedDirectoryScan } from "./evidence.js";
-import { type CheckResult, type Decision, type Effect, rejectStart } from "./outcome.js";
+import type { Member } from "../api/index.ts";
+import type { DirectoryScan, Evidence, Identity, MemberListTopic, UsedDirectoryScan } from "./evidence.ts";
+import { type CheckResult, type Decision, type Effect, rejectStart } from "./outcome.ts";
 import {
   canElectWith,
   collectMemberLists,
@@ -13,7 +13,7 @@ import {
   type PeerMemberList,
   queriesForUrls,
   requestMissingReplies,
-} from "./peers.js";
+} from "./peers.ts";
 
 // Decides whether a member may start with --force-new-cluster, which makes it the only member of its cluster. That would cause a split
 // brain if the old cluster can still work. So the member first queries its peers, and the startup is rejected if any check applies:

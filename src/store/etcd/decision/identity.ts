@@ -1,8 +1,8 @@
-import type { Member } from "../api/index.js";
-import type { Evidence, Identity, MemberAndClusterId, StartupFlags } from "./evidence.js";
-import { checkNoEtcdPeers } from "./first-start.js";
-import { type Effect, type EvidenceRequest, type RejectDecision, rejectStart } from "./outcome.js";
-import { collectMemberLists, followUpQueries, hasStarted, knownPeers, type PeerMemberList, requestMissingReplies } from "./peers.js";
+import type { Member } from "../api/index.ts";
+import type { Evidence, Identity, MemberAndClusterId, StartupFlags } from "./evidence.ts";
+import { checkNoEtcdPeers } from "./first-start.ts";
+import { type Effect, type EvidenceRequest, type RejectDecision, rejectStart } from "./outcome.ts";
+import { collectMemberLists, followUpQueries, hasStarted, knownPeers, type PeerMemberList, requestMissingReplies } from "./peers.ts";
 
 // Determines the member ID and cluster ID of a store member that is starting. The functions do no I/O. They work on the `Evidence`
 // that the caller has gathered so far: the flags, the contents of the data directory and the replies of peers. If they need more, they

@@ -6,12 +6,12 @@ export {
   type HandshakeRejection,
   nextNonce,
   type RecordedBoot,
-} from "./boots.js";
-export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./disconnected-voters.js";
-export type * from "./evidence.js";
-export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
-export type { Decision, Effect, EvidenceRequest, StartDecision, StartRejection } from "./outcome.js";
-export { isEvidenceRequest } from "./outcome.js";
+} from "./boots.ts";
+export { type DisconnectedVotersInput, decideOnDisconnectedVoters, isRemovalProven } from "./disconnected-voters.ts";
+export type * from "./evidence.ts";
+export { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.ts";
+export type { Decision, Effect, EvidenceRequest, StartDecision, StartRejection } from "./outcome.ts";
+export { isEvidenceRequest } from "./outcome.ts";
 export {
   classifyLoss,
   decodePeerStatus,
@@ -20,7 +20,7 @@ export {
   isFromOwnCluster,
   PEER_STATUS_BYTES_MAX,
   type PeerStatus,
-} from "./peer-status.js";
+} from "./peer-status.ts";
 export {
   collectMemberLists,
   collectPeerUrls,
@@ -30,8 +30,8 @@ export {
   NO_REPLIES,
   type PeerMemberList,
   queriesForUrls,
-} from "./peers.js";
-export { START_RULES, type StartRule } from "./rules.js";
-export { decideStart } from "./start.js";
-export { type StartRefusal, StartRefused } from "./start-refused.js";
-export { isSuccessorOf, provesOldClusterAlive } from "./succession.js";
+} from "./peers.ts";
+export { START_RULES, type StartRule } from "./rules.ts";
+export { decideStart } from "./start.ts";
+export { type StartRefusal, StartRefused } from "./start-refused.ts";
+export { isSuccessorOf, provesOldClusterAlive } from "./succession.ts";

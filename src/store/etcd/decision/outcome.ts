@@ -1,6 +1,6 @@
-import type { Member } from "../api/index.js";
-import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMarker, Sibling } from "./evidence.js";
-import type { StartRule } from "./rules.js";
+import type { Member } from "../api/index.ts";
+import type { Identity, MemberAndClusterId, PeerQuery, ReplacedMarker, Sibling } from "./evidence.ts";
+import type { StartRule } from "./rules.ts";
 
 // These types are the results of `decideStart`, which determines whether a member of the etcd-compatible store can start without losing
 // data or splitting its cluster. The function does no I/O. It allows the startup, rejects it, or asks its caller to gather more

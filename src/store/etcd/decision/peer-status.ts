@@ -1,5 +1,5 @@
-import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
-import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
+import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { type Ballot, decideElection, type Electorate } from "../../raft/index.ts";
 
 // Defines the JSON status report that store members request from each other. A member uses the reports to answer two questions:
 // - Must it stop, because its cluster has a successor? A successor is a new cluster that `trimast recover` or --force-new-cluster has

@@ -1,8 +1,8 @@
-import type { MemberId } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
-import type { Evidence, MemberList, MemberListTopic, PeerQuery, QueryTopic, RepliesByTopic } from "./evidence.js";
-import type { QueryPeers } from "./outcome.js";
-import { canElect, type DataLoss, decodeNextVoters, type PeerStatus } from "./peer-status.js";
+import type { MemberId } from "../../../lib/base/index.ts";
+import type { Member } from "../api/index.ts";
+import type { Evidence, MemberList, MemberListTopic, PeerQuery, QueryTopic, RepliesByTopic } from "./evidence.ts";
+import type { QueryPeers } from "./outcome.ts";
+import { canElect, type DataLoss, decodeNextVoters, type PeerStatus } from "./peer-status.ts";
 
 // Before a store member starts, several checks compare its data with what its peers report. This module has their shared helpers.
 //

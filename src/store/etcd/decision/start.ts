@@ -1,10 +1,10 @@
-import { hexId } from "../../../lib/base/index.js";
-import type { Evidence, Identity, UsedDirectoryScan } from "./evidence.js";
-import { checkFirstStart, checkNotStartedBefore } from "./first-start.js";
-import { checkForceNotRepeated, decideForceNewCluster } from "./force.js";
-import { resolveIdentity } from "./identity.js";
-import { type CheckResult, type Decision, type Effect, isEvidenceRequest, rejectStart } from "./outcome.js";
-import { isFromOwnCluster } from "./peer-status.js";
+import { hexId } from "../../../lib/base/index.ts";
+import type { Evidence, Identity, UsedDirectoryScan } from "./evidence.ts";
+import { checkFirstStart, checkNotStartedBefore } from "./first-start.ts";
+import { checkForceNotRepeated, decideForceNewCluster } from "./force.ts";
+import { resolveIdentity } from "./identity.ts";
+import { type CheckResult, type Decision, type Effect, isEvidenceRequest, rejectStart } from "./outcome.ts";
+import { isFromOwnCluster } from "./peer-status.ts";
 import {
   canElectWith,
   collectMemberLists,
@@ -13,7 +13,7 @@ import {
   knownPeers,
   queriesForUrls,
   requestMissingReplies,
-} from "./peers.js";
+} from "./peers.ts";
 
 // Decides whether a store member can start without losing data or splitting its cluster.
 //

@@ -1,4 +1,4 @@
-import type { PeerStatus } from "./peer-status.js";
+import type { PeerStatus } from "./peer-status.ts";
 
 // Decides which cluster must stop if an old one and its successor both run. A successor is a cluster that
 // --force-new-cluster or `trimast recover` created from the old one. Normally the old cluster stops. It keeps running in two cases:

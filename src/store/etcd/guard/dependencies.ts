@@ -1,7 +1,7 @@
-import type { Bytes, ClusterId } from "../../../lib/base/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import type { Decision, Evidence, Identity, MachineRecord, Sibling, StartRefused, StartupFlags } from "../decision/index.js";
-import type { MemberDeps, MemberTimeouts, ScanDeps, StoreMember } from "../member/index.js";
+import type { Bytes, ClusterId } from "../../../lib/base/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import type { Decision, Evidence, Identity, MachineRecord, Sibling, StartRefused, StartupFlags } from "../decision/index.ts";
+import type { MemberDeps, MemberTimeouts, ScanDeps, StoreMember } from "../member/index.ts";
 
 // The dependencies of `StartGuard`, which prevents a starting store member from accidentally bootstrapping a second cluster
 // or splitting an existing one. The real process and the simulator each implement these interfaces.

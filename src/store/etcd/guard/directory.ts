@@ -1,7 +1,7 @@
-import { clusterId, memberId } from "../../../lib/base/index.js";
-import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
-import type { Member } from "../api/index.js";
-import { classifyLoss, type DirectoryFacts, type DirectoryScan, type Identity, REMOVED_FILE, WAL_DIRECTORY } from "../decision/index.js";
+import { clusterId, memberId } from "../../../lib/base/index.ts";
+import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.ts";
+import type { Member } from "../api/index.ts";
+import { classifyLoss, type DirectoryFacts, type DirectoryScan, type Identity, REMOVED_FILE, WAL_DIRECTORY } from "../decision/index.ts";
 import {
   FORCED_FILE,
   listMembersInEntries,
@@ -10,10 +10,10 @@ import {
   planStartup,
   readHardStateRecord,
   scanMemberStorage,
-} from "../member/index.js";
-import type { GuardDeps } from "./dependencies.js";
-import { readIdentityFile } from "./identity-file.js";
-import { readReplacedMarkers } from "./markers.js";
+} from "../member/index.ts";
+import type { GuardDeps } from "./dependencies.ts";
+import { readIdentityFile } from "./identity-file.ts";
+import { readReplacedMarkers } from "./markers.ts";
 
 // Collects the facts about a store member's data directory from which `decideStart` determines whether the member may start.
 // The directory contains:

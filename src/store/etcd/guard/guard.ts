@@ -1,16 +1,16 @@
-import { assertDefined, type Bytes, NO_MEMBER, utf8 } from "../../../lib/base/index.js";
-import { MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.js";
-import { removeDisposableFile } from "../../disposal/index.js";
-import { type Identity, REMOVED_FILE, type StartDecision } from "../decision/index.js";
-import { MemberApi, type StoreMember } from "../member/index.js";
-import type { GuardDeps, GuardDepsWithIdentity } from "./dependencies.js";
-import { findMarkedIds, writeMarker } from "./markers.js";
-import { MEMBER_LIST_PATH, PEER_STATUS_PATH, PeerQueryClient } from "./peer-client.js";
-import { PeerMonitor } from "./peer-monitor.js";
-import { prepareStart } from "./prepare.js";
-import { ReplacementDetector } from "./replacement-detector.js";
-import { FORCE_FLAG } from "./startup-errors.js";
-import { StoppableTimers } from "./stoppable-timers.js";
+import { assertDefined, type Bytes, NO_MEMBER, utf8 } from "../../../lib/base/index.ts";
+import { MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { removeDisposableFile } from "../../disposal/index.ts";
+import { type Identity, REMOVED_FILE, type StartDecision } from "../decision/index.ts";
+import { MemberApi, type StoreMember } from "../member/index.ts";
+import type { GuardDeps, GuardDepsWithIdentity } from "./dependencies.ts";
+import { findMarkedIds, writeMarker } from "./markers.ts";
+import { MEMBER_LIST_PATH, PEER_STATUS_PATH, PeerQueryClient } from "./peer-client.ts";
+import { PeerMonitor } from "./peer-monitor.ts";
+import { prepareStart } from "./prepare.ts";
+import { ReplacementDetector } from "./replacement-detector.ts";
+import { FORCE_FLAG } from "./startup-errors.ts";
+import { StoppableTimers } from "./stoppable-timers.ts";
 
 interface OpenedMember {
   readonly member: StoreMember;

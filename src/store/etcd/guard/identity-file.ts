@@ -1,6 +1,6 @@
-import { clusterId, hexId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
-import type { Disk } from "../../../lib/host/index.js";
-import { IDENTITY_FILE, type StoredIds } from "../decision/index.js";
+import { clusterId, hexId, memberId, utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { Disk } from "../../../lib/host/index.ts";
+import { IDENTITY_FILE, type StoredIds } from "../decision/index.ts";
 
 // Reads and writes identity.json, which holds the member ID and cluster ID of a member that joined later or was
 // restored. Those IDs cannot be derived from the member's command-line flags.

@@ -1,7 +1,7 @@
-import { utf8, utf8Text } from "../../../lib/base/index.js";
-import type { Disk } from "../../../lib/host/index.js";
-import type { ReplacedMarker } from "../decision/index.js";
-import type { GuardDeps } from "./dependencies.js";
+import { utf8, utf8Text } from "../../../lib/base/index.ts";
+import type { Disk } from "../../../lib/host/index.ts";
+import type { ReplacedMarker } from "../decision/index.ts";
+import type { GuardDeps } from "./dependencies.ts";
 
 // --force-new-cluster and `trimast recover` create a new cluster that replaces the old one. A member of the old cluster
 // must remember this even while the new one is unreachable, so it writes a marker file named after the new cluster's

@@ -1,5 +1,5 @@
-import { type Bytes, clusterId, memberId } from "../../../lib/base/index.js";
-import { ClusterService, MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.js";
+import { type Bytes, clusterId, memberId } from "../../../lib/base/index.ts";
+import { ClusterService, MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.ts";
 import {
   decodePeerStatus,
   encodePeerStatus,
@@ -11,8 +11,8 @@ import {
   type PeerStatus,
   type QueryTopic,
   type RepliesByTopic,
-} from "../decision/index.js";
-import type { PeerRequest, PeerRequestSender } from "./dependencies.js";
+} from "../decision/index.ts";
+import type { PeerRequest, PeerRequestSender } from "./dependencies.ts";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
 

@@ -1,5 +1,5 @@
-import { hexId, type MemberId, NO_MEMBER } from "../../../lib/base/index.js";
-import type { Member } from "../api/index.js";
+import { hexId, type MemberId, NO_MEMBER } from "../../../lib/base/index.ts";
+import type { Member } from "../api/index.ts";
 import {
   collectMemberLists,
   collectPeerUrls,
@@ -13,12 +13,12 @@ import {
   type PeerMemberList,
   queriesForUrls,
   StartRefused,
-} from "../decision/index.js";
-import type { StoreMember } from "../member/index.js";
-import type { GuardDepsWithIdentity } from "./dependencies.js";
-import type { PeerQueryClient } from "./peer-client.js";
-import type { ReplacementDetector } from "./replacement-detector.js";
-import type { StoppableTimers } from "./stoppable-timers.js";
+} from "../decision/index.ts";
+import type { StoreMember } from "../member/index.ts";
+import type { GuardDepsWithIdentity } from "./dependencies.ts";
+import type { PeerQueryClient } from "./peer-client.ts";
+import type { ReplacementDetector } from "./replacement-detector.ts";
+import type { StoppableTimers } from "./stoppable-timers.ts";
 
 // A voter that is not connected to this member is usually just down. But the cluster may also have moved on without this member, which
 // must then stop to avoid a split brain. That can happen in three ways:

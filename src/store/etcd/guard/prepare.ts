@@ -1,6 +1,6 @@
-import { unreachable } from "../../../lib/base/index.js";
-import { pause } from "../../../lib/host/index.js";
-import type { Member } from "../api/index.js";
+import { unreachable } from "../../../lib/base/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import type { Member } from "../api/index.ts";
 import {
   decideStart,
   type Effect,
@@ -10,14 +10,14 @@ import {
   isEvidenceRequest,
   NO_REPLIES,
   type StartDecision,
-} from "../decision/index.js";
-import { updateForcedMarker } from "../member/index.js";
-import type { GuardDeps } from "./dependencies.js";
-import { readDirectory, scanDirectory } from "./directory.js";
-import { writeIdentity } from "./identity-file.js";
-import { writeMarker } from "./markers.js";
-import { PeerQueryClient } from "./peer-client.js";
-import { createStartupError, FORCE_FLAG } from "./startup-errors.js";
+} from "../decision/index.ts";
+import { updateForcedMarker } from "../member/index.ts";
+import type { GuardDeps } from "./dependencies.ts";
+import { readDirectory, scanDirectory } from "./directory.ts";
+import { writeIdentity } from "./identity-file.ts";
+import { writeMarker } from "./markers.ts";
+import { PeerQueryClient } from "./peer-client.ts";
+import { createStartupError, FORCE_FLAG } from "./startup-errors.ts";
 
 // Checks whether a store member may start from its data directory, before the member opens its storage. For example, a member that has
 // lost its data must not start, because it could vote twice in one Raft term.

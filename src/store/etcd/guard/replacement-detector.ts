@@ -1,4 +1,4 @@
-import { hexId } from "../../../lib/base/index.js";
+import { hexId } from "../../../lib/base/index.ts";
 import {
   classifyLoss,
   decodePeerStatus,
@@ -10,13 +10,13 @@ import {
   type PeerMemberList,
   type PeerStatus,
   provesOldClusterAlive,
-} from "../decision/index.js";
-import type { StoreMember } from "../member/index.js";
-import type { GuardDepsWithIdentity } from "./dependencies.js";
-import { writeMarker } from "./markers.js";
-import type { PeerQueryClient } from "./peer-client.js";
-import { RivalClusters } from "./rival-clusters.js";
-import { replacedError } from "./startup-errors.js";
+} from "../decision/index.ts";
+import type { StoreMember } from "../member/index.ts";
+import type { GuardDepsWithIdentity } from "./dependencies.ts";
+import { writeMarker } from "./markers.ts";
+import type { PeerQueryClient } from "./peer-client.ts";
+import { RivalClusters } from "./rival-clusters.ts";
+import { replacedError } from "./startup-errors.ts";
 
 // After a loss of quorum, an operator can create a successor: a new cluster that replaces the old one. If members of the old cluster
 // then come back, both clusters could accept writes. This module runs in every member, and prevents or reports such a split brain.

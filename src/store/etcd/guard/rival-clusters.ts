@@ -1,4 +1,4 @@
-import type { Host } from "../../../lib/host/index.js";
+import type { Host } from "../../../lib/host/index.ts";
 
 /** `trimast status` shows a rival cluster for this long after the last contact with it. */
 const RIVAL_EXPIRY_MS = 10_000;

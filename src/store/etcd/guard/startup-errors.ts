@@ -1,7 +1,7 @@
-import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
-import { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, StartRefused, type StartRejection } from "../decision/index.js";
-import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.js";
-import type { GuardDeps, MessageContext } from "./dependencies.js";
+import { hexId, type MemberId, unreachable } from "../../../lib/base/index.ts";
+import { adviseOnRetiredVoter, IDENTITY_FILE, REMOVED_FILE, StartRefused, type StartRejection } from "../decision/index.ts";
+import { type AdviceContext, CannotRecover, createWipedDirectoryError, FORCED_FILE, WrongDirectory } from "../member/index.ts";
+import type { GuardDeps, MessageContext } from "./dependencies.ts";
 
 // Before a store member starts, safety checks make sure that it will neither lose data nor split its cluster. A failed check yields a
 // `StartRejection`, which this module converts into an error for the operator. Each error states the problem and how to fix it.

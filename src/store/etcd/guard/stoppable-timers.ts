@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
 
 /**
  * Timers for the loops that poll a member's peers to detect a split cluster (see `StartGuard`). After `stop` no wait resolves, so

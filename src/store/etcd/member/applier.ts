@@ -1,12 +1,12 @@
-import { type Bytes, check, type Index, type Term } from "../../../lib/base/index.js";
-import type { MembershipCommand, PublishCommand } from "../../../lib/wire/gen/trimast-command.js";
-import type { ApplyOutcome, Mvcc } from "../../mvcc/types.js";
-import type { Entry, MembershipChange } from "../../raft/types.js";
-import type { EtcdCode } from "../api/index.js";
-import { type AuthCommand, type AuthState, simpleToken } from "../auth/index.js";
-import { type AlarmCommand, decodeBody, decodeEnvelope, headOf, type LogCommand, sequenceBehind } from "./commands.js";
-import type { ClusterMembers } from "./membership/membership.js";
-import { applyFault } from "./requests/auth-faults.js";
+import { type Bytes, check, type Index, type Term } from "../../../lib/base/index.ts";
+import type { MembershipCommand, PublishCommand } from "../../../lib/wire/gen/trimast-command.ts";
+import type { ApplyOutcome, Mvcc } from "../../mvcc/types.ts";
+import type { Entry, MembershipChange } from "../../raft/types.ts";
+import type { EtcdCode } from "../api/index.ts";
+import { type AuthCommand, type AuthState, simpleToken } from "../auth/index.ts";
+import { type AlarmCommand, decodeBody, decodeEnvelope, headOf, type LogCommand, sequenceBehind } from "./commands.ts";
+import type { ClusterMembers } from "./membership/membership.ts";
+import { applyFault } from "./requests/auth-faults.ts";
 
 /** The outcome of a command, for the request that waits for it. */
 export type Applied =

@@ -1,9 +1,9 @@
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import * as rpc from "../../../lib/wire/gen/etcd-rpc.js";
-import { AuthenticateCommand } from "../../../lib/wire/gen/trimast-command.js";
-import type { Reader } from "../../../lib/wire/index.js";
-import type { AuthCommand } from "../auth/index.js";
-import { fromRolePermission, toRolePermission } from "../codec/index.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import * as rpc from "../../../lib/wire/gen/etcd-rpc.ts";
+import { AuthenticateCommand } from "../../../lib/wire/gen/trimast-command.ts";
+import type { Reader } from "../../../lib/wire/index.ts";
+import type { AuthCommand } from "../auth/index.ts";
+import { fromRolePermission, toRolePermission } from "../codec/index.ts";
 
 /** Auth's rows of the command table: the clients' own messages, but for passwords, of which the log has the hash alone. */
 

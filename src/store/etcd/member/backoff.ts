@@ -1,5 +1,5 @@
-import { nextBackoffMs } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { nextBackoffMs } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
 
 export interface BackoffLimits {
   readonly initialDelayMs: number;

@@ -1,10 +1,10 @@
-import { type Bytes, keptRoom, leaseId, NO_BYTES, utf8 } from "../../../lib/base/index.js";
-import * as rpc from "../../../lib/wire/gen/etcd-rpc.js";
-import * as log from "../../../lib/wire/gen/trimast-command.js";
-import { bytesFieldSize, fieldSize, putBytesField, putField, Reader, readCounter } from "../../../lib/wire/index.js";
-import type { ClusterLimits, MvccCommand } from "../../mvcc/types.js";
-import type { CallContext } from "../api/index.js";
-import type { AuthCommand } from "../auth/index.js";
+import { type Bytes, keptRoom, leaseId, NO_BYTES, utf8 } from "../../../lib/base/index.ts";
+import * as rpc from "../../../lib/wire/gen/etcd-rpc.ts";
+import * as log from "../../../lib/wire/gen/trimast-command.ts";
+import { bytesFieldSize, fieldSize, putBytesField, putField, Reader, readCounter } from "../../../lib/wire/index.ts";
+import type { ClusterLimits, MvccCommand } from "../../mvcc/types.ts";
+import type { CallContext } from "../api/index.ts";
+import type { AuthCommand } from "../auth/index.ts";
 import {
   encodeRequest,
   fromAlarmKind,
@@ -15,9 +15,9 @@ import {
   toDelete,
   toLeaseGrant,
   toPut,
-} from "../codec/index.js";
-import { AUTH_COMMAND_KINDS, AUTH_DECODERS, authBodyOf } from "./auth-commands.js";
-import { SUPPORTED_CLUSTER_VERSION } from "./versions.js";
+} from "../codec/index.ts";
+import { AUTH_COMMAND_KINDS, AUTH_DECODERS, authBodyOf } from "./auth-commands.ts";
+import { SUPPORTED_CLUSTER_VERSION } from "./versions.ts";
 
 /** What the log can hold. The row's number is stored: never reuse one. */
 export const COMMAND_KINDS = {

@@ -1,7 +1,7 @@
-import { hexId, NO_MEMBER } from "../../../lib/base/index.js";
-import type { Log } from "../../../lib/host/index.js";
-import type { RaftStatus } from "../../raft/types.js";
-import type { MemberCounters } from "./counters.js";
+import { hexId, NO_MEMBER } from "../../../lib/base/index.ts";
+import type { Log } from "../../../lib/host/index.ts";
+import type { RaftStatus } from "../../raft/types.ts";
+import type { MemberCounters } from "./counters.ts";
 
 /** Leader, term and role as raft last reported them, and since when. */
 export class Leadership {

@@ -1,8 +1,8 @@
-import type { LeaseId } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import type { LeaseView, Mvcc } from "../../mvcc/types.js";
-import { LEASE_CHECKPOINT_MS, LEASE_REVOKES_AT_ONCE } from "./limits.js";
-import type { MemberTimeouts } from "./timeouts.js";
+import type { LeaseId } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import type { LeaseView, Mvcc } from "../../mvcc/types.ts";
+import { LEASE_CHECKPOINT_MS, LEASE_REVOKES_AT_ONCE } from "./limits.ts";
+import type { MemberTimeouts } from "./timeouts.ts";
 
 /** The clock side of leases: only the leader renews and expires. What is replicated (grants, attached keys, checkpoints) is mvcc's. */
 export class Lessor {

@@ -1,5 +1,5 @@
-import { check } from "../../../lib/base/index.js";
-import { FRAME_BYTES_MAX, SNAPSHOT_CHUNK_BYTES } from "../peer/index.js";
+import { check } from "../../../lib/base/index.ts";
+import { FRAME_BYTES_MAX, SNAPSHOT_CHUNK_BYTES } from "../peer/index.ts";
 
 /** Raft's tick on the host's side. */
 export const TICK_MS = 5;

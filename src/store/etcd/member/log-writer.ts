@@ -1,7 +1,7 @@
-import { check, type Index } from "../../../lib/base/index.js";
-import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.js";
-import type { Wal } from "../../wal/types.js";
-import type { HardStateFile } from "./start/hard-state-file.js";
+import { check, type Index } from "../../../lib/base/index.ts";
+import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.ts";
+import type { Wal } from "../../wal/types.ts";
+import type { HardStateFile } from "./start/hard-state-file.ts";
 
 type Persist = NonNullable<Effects["persist"]>;
 

@@ -1,7 +1,7 @@
-import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { RaftEvent } from "../../raft/types.js";
-import { TICK_MS, TIMER_MS_MIN, TURN_LATE_MS } from "./limits.js";
-import type { MemberConfig } from "./options.js";
+import type { Clock, Timer } from "../../../lib/host/index.ts";
+import type { RaftEvent } from "../../raft/types.ts";
+import { TICK_MS, TIMER_MS_MIN, TURN_LATE_MS } from "./limits.ts";
+import type { MemberConfig } from "./options.ts";
 
 export interface LoopHandlers {
   /** Handles everything that happened since the last turn. */

@@ -1,14 +1,14 @@
-import type { Bytes, ClusterId, MemberId } from "../../../lib/base/index.js";
-import type { Host } from "../../../lib/host/index.js";
-import type { Backend } from "../../backend/types.js";
-import type { BeginLoad } from "../../mvcc/types.js";
-import type { Raft, RaftConfig, RaftStart } from "../../raft/types.js";
-import type { CreateWal, OpenWal, WalOptions } from "../../wal/types.js";
-import type { Member, PasswordHash } from "../api/index.js";
-import type { Identity } from "../auth/index.js";
-import type { Tuning } from "./limits.js";
-import type { OnRule } from "./rules.js";
-import type { Sha256 } from "./snapshots/backup.js";
+import type { Bytes, ClusterId, MemberId } from "../../../lib/base/index.ts";
+import type { Host } from "../../../lib/host/index.ts";
+import type { Backend } from "../../backend/types.ts";
+import type { BeginLoad } from "../../mvcc/types.ts";
+import type { Raft, RaftConfig, RaftStart } from "../../raft/types.ts";
+import type { CreateWal, OpenWal, WalOptions } from "../../wal/types.ts";
+import type { Member, PasswordHash } from "../api/index.ts";
+import type { Identity } from "../auth/index.ts";
+import type { Tuning } from "./limits.ts";
+import type { OnRule } from "./rules.ts";
+import type { Sha256 } from "./snapshots/backup.ts";
 
 export type AutoCompaction =
   | { readonly kind: "off" }

@@ -1,15 +1,15 @@
-import { leaseId, type MemberId, majority, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.js";
-import { pause } from "../../../lib/host/index.js";
-import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.js";
-import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.js";
-import type { CallOutcome, Peers } from "../peer/index.js";
-import { HASH_RECORDS } from "./limits.js";
-import type { MemberDeps } from "./options.js";
-import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
-import { type RenewalPort, renewHere, whileLeading } from "./requests/renewals.js";
-import { toClientError } from "./state-store.js";
-import type { Health } from "./upkeep/health.js";
-import { majorityRoundTripMs, type RoundTripDeps } from "./upkeep/round-trips.js";
+import { leaseId, type MemberId, majority, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.ts";
+import { pause } from "../../../lib/host/index.ts";
+import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.ts";
+import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.ts";
+import type { CallOutcome, Peers } from "../peer/index.ts";
+import { HASH_RECORDS } from "./limits.ts";
+import type { MemberDeps } from "./options.ts";
+import type { ClockPort, LeadershipPort, StatePort } from "./ports.ts";
+import { type RenewalPort, renewHere, whileLeading } from "./requests/renewals.ts";
+import { toClientError } from "./state-store.ts";
+import type { Health } from "./upkeep/health.ts";
+import { majorityRoundTripMs, type RoundTripDeps } from "./upkeep/round-trips.ts";
 
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
 

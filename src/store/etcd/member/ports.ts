@@ -1,9 +1,9 @@
-import type { MemberId } from "../../../lib/base/index.js";
-import type { Mvcc } from "../../mvcc/types.js";
-import type { RaftStatus } from "../../raft/types.js";
-import type { CallContext, Later, ResponseHeader } from "../api/index.js";
-import type { Applied, State } from "./applier.js";
-import type { LogCommand } from "./commands.js";
+import type { MemberId } from "../../../lib/base/index.ts";
+import type { Mvcc } from "../../mvcc/types.ts";
+import type { RaftStatus } from "../../raft/types.ts";
+import type { CallContext, Later, ResponseHeader } from "../api/index.ts";
+import type { Applied, State } from "./applier.ts";
+import type { LogCommand } from "./commands.ts";
 
 /* What one part of a member needs of the member is an interface beside that part, put together from these. */
 

@@ -1,4 +1,4 @@
-import type { StartRule } from "../decision/index.js";
+import type { StartRule } from "../decision/index.ts";
 
 /**
  * Lists the ways in which a store member goes beyond standard Raft, in order to survive damaged or full disks and forced recoveries.

@@ -1,10 +1,10 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import { DiskError } from "../../../lib/host/index.js";
-import { BackendDamaged, createMemoryBackend } from "../../backend/index.js";
-import type { Backend, BackendSnapshot, CheckpointMeta, Replacement, Space, SpaceKey } from "../../backend/types.js";
-import { StoreContradiction } from "../../mvcc/index.js";
-import { EtcdError } from "../api/index.js";
-import type { MemberDeps } from "./options.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { DiskError } from "../../../lib/host/index.ts";
+import { BackendDamaged, createMemoryBackend } from "../../backend/index.ts";
+import type { Backend, BackendSnapshot, CheckpointMeta, Replacement, Space, SpaceKey } from "../../backend/types.ts";
+import { StoreContradiction } from "../../mvcc/index.ts";
+import { EtcdError } from "../api/index.ts";
+import type { MemberDeps } from "./options.ts";
 
 // A store member keeps its key-value state in a backend (LevelDB). The MVCC store sits on top: it has an index in memory, and reads its
 // records from the backend. If the backend's files are damaged, the member can get a new state as a Raft snapshot from a peer. This file

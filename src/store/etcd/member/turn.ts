@@ -1,18 +1,18 @@
-import { check, type Index, type MemberId, NO_MEMBER } from "../../../lib/base/index.js";
-import type { Effects, Entry, HardState, Raft, RaftEvent, RaftStatus } from "../../raft/types.js";
-import type { Peers } from "../peer/index.js";
-import type { Applied, Applier, State } from "./applier.js";
-import type { MemberCounters } from "./counters.js";
-import type { Leadership } from "./leadership.js";
-import type { Lessor } from "./lessor.js";
-import type { LogWriter } from "./log-writer.js";
-import type { Loop } from "./loop.js";
-import type { Proposals } from "./requests/proposals.js";
-import type { Reads } from "./requests/reads.js";
-import type { Waiter } from "./requests/waiters.js";
-import type { WatchStreams } from "./requests/watch-streams.js";
-import type { Checkpoints } from "./snapshots/checkpoints.js";
-import { isCorruptionError, type StateStore } from "./state-store.js";
+import { check, type Index, type MemberId, NO_MEMBER } from "../../../lib/base/index.ts";
+import type { Effects, Entry, HardState, Raft, RaftEvent, RaftStatus } from "../../raft/types.ts";
+import type { Peers } from "../peer/index.ts";
+import type { Applied, Applier, State } from "./applier.ts";
+import type { MemberCounters } from "./counters.ts";
+import type { Leadership } from "./leadership.ts";
+import type { Lessor } from "./lessor.ts";
+import type { LogWriter } from "./log-writer.ts";
+import type { Loop } from "./loop.ts";
+import type { Proposals } from "./requests/proposals.ts";
+import type { Reads } from "./requests/reads.ts";
+import type { Waiter } from "./requests/waiters.ts";
+import type { WatchStreams } from "./requests/watch-streams.ts";
+import type { Checkpoints } from "./snapshots/checkpoints.ts";
+import { isCorruptionError, type StateStore } from "./state-store.ts";
 
 export interface TurnParts {
   readonly raft: Raft;

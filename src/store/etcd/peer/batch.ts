@@ -1,8 +1,8 @@
-import { type Bytes, borrowExactly } from "../../../lib/base/index.js";
-import type { RaftMessageInit } from "../../../lib/wire/gen/trimast-peer.js";
-import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../lib/wire/index.js";
-import type { EntryKind, Message } from "../../raft/types.js";
-import { fieldsOf, kindNumber } from "./codec.js";
+import { type Bytes, borrowExactly } from "../../../lib/base/index.ts";
+import type { RaftMessageInit } from "../../../lib/wire/gen/trimast-peer.ts";
+import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../../lib/wire/index.ts";
+import type { EntryKind, Message } from "../../raft/types.ts";
+import { fieldsOf, kindNumber } from "./codec.ts";
 
 /** A frame with a batch of raft messages, encoded by hand: every entry passes here once a follower. The same bytes as the generated codec
  *  gives (a test compares). */

@@ -1,6 +1,6 @@
-import { Bug, index, type MemberId, memberId, term } from "../../../lib/base/index.js";
-import { RaftMessageKind as K, type Entry as PbEntry, type RaftMessage, type RaftMessageInit } from "../../../lib/wire/gen/trimast-peer.js";
-import type { Entry, EntryKind, Message, Objection } from "../../raft/types.js";
+import { Bug, index, type MemberId, memberId, term } from "../../../lib/base/index.ts";
+import { RaftMessageKind as K, type Entry as PbEntry, type RaftMessage, type RaftMessageInit } from "../../../lib/wire/gen/trimast-peer.ts";
+import type { Entry, EntryKind, Message, Objection } from "../../raft/types.ts";
 
 /** Raft messages and their bytes. What arrives is input: `fromWire` answers "malformed" and never throws for a strange field. */
 

@@ -1,5 +1,5 @@
-import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../lib/base/index.js";
-import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
+import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../lib/base/index.ts";
+import type { Limits } from "../../../lib/wire/gen/trimast-command.ts";
 import {
   type Start as Boot,
   Frame,
@@ -7,7 +7,7 @@ import {
   type HelloInit,
   type Lineage,
   type LineageInit,
-} from "../../../lib/wire/gen/trimast-peer.js";
+} from "../../../lib/wire/gen/trimast-peer.ts";
 
 // Builds and checks the handshake (`Hello`) that members exchange when a peer connection opens. The checks return the reason for
 // rejecting the peer, or ACCEPTED. Besides comparing IDs and versions, they guard against two dangers:

@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check } from "../../../lib/base/index.ts";
 
 /** Entries' bytes that wait on one link before frames are dropped and raft is told "unreachable". */
 export const LINK_QUEUE_BYTES_MAX = 32 * 1024 * 1024;

@@ -1,6 +1,6 @@
-import { type Bytes, hexId, type MemberId, memberId, nextBackoffMs, POOLED_BYTES_MIN, releaseBuffer } from "../../../lib/base/index.js";
-import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../../lib/host/index.js";
-import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
+import { type Bytes, hexId, type MemberId, memberId, nextBackoffMs, POOLED_BYTES_MIN, releaseBuffer } from "../../../lib/base/index.ts";
+import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../../lib/host/index.ts";
+import type { Limits } from "../../../lib/wire/gen/trimast-command.ts";
 import {
   type Answer,
   type AnswerInit,
@@ -15,10 +15,10 @@ import {
   type SnapshotChunk,
   type SnapshotChunkInit,
   type Start,
-} from "../../../lib/wire/gen/trimast-peer.js";
-import type { Message } from "../../raft/types.js";
-import { batchesOf, batchFrame } from "./batch.js";
-import { fromWire } from "./codec.js";
+} from "../../../lib/wire/gen/trimast-peer.ts";
+import type { Message } from "../../raft/types.ts";
+import { batchesOf, batchFrame } from "./batch.ts";
+import { fromWire } from "./codec.ts";
 import {
   areDifferentBoots,
   checkHelloResponse,
@@ -38,8 +38,8 @@ import {
   rejectsOwnBoot,
   SECOND_PROCESS,
   seenTagField,
-} from "./hello.js";
-import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
+} from "./hello.ts";
+import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.ts";
 
 export interface PeerHandlers {
   /** Raft messages of a known member of this cluster, well formed. */

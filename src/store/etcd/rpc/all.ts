@@ -1,15 +1,15 @@
-import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
-import { type EtcdApi, EtcdError, GRPC } from "../api/index.js";
-import { authMethods } from "./auth.js";
-import { electionMethods } from "./election.js";
-import { healthMethods } from "./grpc-health.js";
-import { keepAliveMethod } from "./keep-alive.js";
-import { lockMethods } from "./lock.js";
-import type { RpcMethod } from "./method.js";
-import { reflectionMethods } from "./reflection.js";
-import { clusterMethods, kvMethods, leaseMethods, maintenanceMethods } from "./services.js";
-import { RpcError } from "./status.js";
-import { watchMethod } from "./watch.js";
+import type { ResponseQueue } from "../../../lib/wire/socket/index.ts";
+import { type EtcdApi, EtcdError, GRPC } from "../api/index.ts";
+import { authMethods } from "./auth.ts";
+import { electionMethods } from "./election.ts";
+import { healthMethods } from "./grpc-health.ts";
+import { keepAliveMethod } from "./keep-alive.ts";
+import { lockMethods } from "./lock.ts";
+import type { RpcMethod } from "./method.ts";
+import { reflectionMethods } from "./reflection.ts";
+import { clusterMethods, kvMethods, leaseMethods, maintenanceMethods } from "./services.ts";
+import { RpcError } from "./status.ts";
+import { watchMethod } from "./watch.ts";
 
 /** etcd's lock and election services stand on a client of its own, whose errors reach the caller as Unknown with the right text. */
 function unmapped(method: RpcMethod): RpcMethod {

@@ -1,5 +1,5 @@
-import type { Http2Socket } from "../../../lib/wire/socket/index.js";
-import { WAITING_READS_BYTES_MAX } from "./limits.js";
+import type { Http2Socket } from "../../../lib/wire/socket/index.ts";
+import { WAITING_READS_BYTES_MAX } from "./limits.ts";
 
 export interface WaitingRead {
   readonly requestBytes: number;

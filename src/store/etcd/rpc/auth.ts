@@ -1,8 +1,8 @@
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import type { AuthApi, OnlyHeader } from "../api/index.js";
-import { fromHeader, fromPermission, toRolePermission, toUserAdd } from "../codec/index.js";
-import type { RpcMethod } from "./method.js";
-import { unary } from "./services.js";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { AuthApi, OnlyHeader } from "../api/index.ts";
+import { fromHeader, fromPermission, toRolePermission, toUserAdd } from "../codec/index.ts";
+import type { RpcMethod } from "./method.ts";
+import { unary } from "./services.ts";
 
 const header = async (answer: Promise<OnlyHeader>): Promise<{ readonly header: pb.ResponseHeaderInit }> => ({
   header: fromHeader((await answer).header),

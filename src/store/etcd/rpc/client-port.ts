@@ -1,6 +1,6 @@
 import { createServer as createHttp, type Server as HttpServer, type RequestListener } from "node:http";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.js";
+import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.ts";
 import {
   acceptBacklog,
   declineUpgradesWithBody,
@@ -14,11 +14,11 @@ import {
   serveHttp1,
   trackHttp1Memory,
   trackRequestMemory,
-} from "../../../lib/wire/socket/index.js";
-import { certificateNames } from "./certificate-names.js";
-import type { TakeUpgrade } from "./gateway-socket.js";
-import type { GrpcServer } from "./grpc-server.js";
-import { CONNECTIONS_MAX, ONLY_MEMBER_NEXT_REQUEST_MS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
+} from "../../../lib/wire/socket/index.ts";
+import { certificateNames } from "./certificate-names.ts";
+import type { TakeUpgrade } from "./gateway-socket.ts";
+import type { GrpcServer } from "./grpc-server.ts";
+import { CONNECTIONS_MAX, ONLY_MEMBER_NEXT_REQUEST_MS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.ts";
 
 /**
  * Shakes hands on a socket and gives back one that is verified. `certificateName` is the common name of its certificate, and `commonName`

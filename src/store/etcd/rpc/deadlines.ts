@@ -1,4 +1,4 @@
-import { DEADLINE_STEP_MS } from "./limits.js";
+import { DEADLINE_STEP_MS } from "./limits.ts";
 
 export interface Expiring {
   /** The time that the client gave is over. */

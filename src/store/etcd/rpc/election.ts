@@ -1,5 +1,5 @@
-import { type Bytes, equalBytes, leaseId, NO_BYTES, type Revision } from "../../../lib/base/index.js";
-import { ElectionService, type LeaderKey, type LeaderResponseInit } from "../../../lib/wire/gen/etcd-election.js";
+import { type Bytes, equalBytes, leaseId, NO_BYTES, type Revision } from "../../../lib/base/index.ts";
+import { ElectionService, type LeaderKey, type LeaderResponseInit } from "../../../lib/wire/gen/etcd-election.ts";
 import {
   type CallContext,
   type EtcdApi,
@@ -9,10 +9,10 @@ import {
   type RangeResult,
   type ResponseHeader,
   type WithHeader,
-} from "../api/index.js";
-import { fromHeader } from "../codec/index.js";
-import type { RpcMethod } from "./method.js";
-import { streamed, unary } from "./services.js";
+} from "../api/index.ts";
+import { fromHeader } from "../codec/index.ts";
+import type { RpcMethod } from "./method.ts";
+import { streamed, unary } from "./services.ts";
 import {
   createRevisionIs,
   firstCreated,
@@ -24,7 +24,7 @@ import {
   sessionLease,
   untilEvent,
   waitDeletes,
-} from "./sessions.js";
+} from "./sessions.ts";
 
 /** v3election over the store's interface. */
 export function electionMethods(api: EtcdApi): readonly RpcMethod[] {

@@ -1,4 +1,4 @@
-import { RoundRobin } from "../../../lib/host/index.js";
+import { RoundRobin } from "../../../lib/host/index.ts";
 
 /**
  * Schedules the encoding of large responses for all connections, round-robin and in short steps, so that no response

@@ -1,5 +1,5 @@
-import type { WatchResponse } from "../api/index.js";
-import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_TOTAL_BYTES_MAX, BATCHED_WATCHERS_MIN } from "./limits.js";
+import type { WatchResponse } from "../api/index.ts";
+import { BATCHED_BYTES_MAX, BATCHED_EVENT_OVERHEAD_BYTES, BATCHED_TOTAL_BYTES_MAX, BATCHED_WATCHERS_MIN } from "./limits.ts";
 
 type Send = (response: WatchResponse, ids: readonly bigint[]) => void;
 interface Group {

@@ -1,11 +1,11 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import { ByteCollector, type Bytes } from "../../../lib/base/index.js";
-import { type HttpExchange, WholeBody } from "../../../lib/wire/http/index.js";
-import { chargeConnectionMemory, chargeUntilSent, untilDrained, whenMemoryForBody } from "../../../lib/wire/socket/index.js";
-import { GRPC } from "../api/index.js";
-import { certificateNames } from "./certificate-names.js";
-import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
-import type { HttpService } from "./wire-server.js";
+import { ByteCollector, type Bytes } from "../../../lib/base/index.ts";
+import { type HttpExchange, WholeBody } from "../../../lib/wire/http/index.ts";
+import { chargeConnectionMemory, chargeUntilSent, untilDrained, whenMemoryForBody } from "../../../lib/wire/socket/index.ts";
+import { GRPC } from "../api/index.ts";
+import { certificateNames } from "./certificate-names.ts";
+import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.ts";
+import type { HttpService } from "./wire-server.ts";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
 

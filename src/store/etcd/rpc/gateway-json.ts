@@ -1,9 +1,9 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import { KeyValue } from "../../../lib/wire/gen/etcd-kv.js";
-import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../../../lib/wire/gen/etcd-rpc.js";
-import { messageToJson, Reader } from "../../../lib/wire/index.js";
-import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
-import { JSON_PIECE_BYTES } from "./limits.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { KeyValue } from "../../../lib/wire/gen/etcd-kv.ts";
+import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { messageToJson, Reader } from "../../../lib/wire/index.ts";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.ts";
+import { JSON_PIECE_BYTES } from "./limits.ts";
 
 // Converts large protobuf responses to JSON for etcd's HTTP gateway, piece by piece, so that one response neither
 // blocks the event loop nor exists as one huge string. A fragment is the JSON text of one field or list item. Fragments are

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.js";
+import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.ts";
 import {
   buildHandshakeHeaders,
   chargeConnectionMemory,
@@ -7,10 +7,10 @@ import {
   isWebSocket,
   type Upgrade,
   WebSocketStream,
-} from "../../../lib/wire/socket/index.js";
-import { certificateNames } from "./certificate-names.js";
-import type { GatewayRequest, GatewayResponse, LiveBody } from "./gateway.js";
-import { serverNameOf } from "./wire-server.js";
+} from "../../../lib/wire/socket/index.ts";
+import { certificateNames } from "./certificate-names.ts";
+import type { GatewayRequest, GatewayResponse, LiveBody } from "./gateway.ts";
+import { serverNameOf } from "./wire-server.ts";
 
 /** Serves a request that asks for another protocol. False: it is an ordinary request here. */
 export type TakeUpgrade = (upgrade: Upgrade) => boolean;

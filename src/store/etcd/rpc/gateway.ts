@@ -1,8 +1,8 @@
-import { type Bytes, equalBytes, noteGarbage, utf8 } from "../../../lib/base/index.js";
-import { ElectionService } from "../../../lib/wire/gen/etcd-election.js";
-import { LockService } from "../../../lib/wire/gen/etcd-lock.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import { timeoutMs } from "../../../lib/wire/grpc/index.js";
+import { type Bytes, equalBytes, noteGarbage, utf8 } from "../../../lib/base/index.ts";
+import { ElectionService } from "../../../lib/wire/gen/etcd-election.ts";
+import { LockService } from "../../../lib/wire/gen/etcd-lock.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import { timeoutMs } from "../../../lib/wire/grpc/index.ts";
 import {
   JsonError,
   type JsonValue,
@@ -12,12 +12,12 @@ import {
   messageToJson,
   type Reader,
   Reader as Readers,
-} from "../../../lib/wire/index.js";
-import { type CallContext, EtcdError, GRPC, type GrpcCode, type Soon } from "../api/index.js";
-import { streamAsJson, supportsStreamingJson } from "./gateway-json.js";
-import { BACKLOG_MESSAGE_OVERHEAD_BYTES, JSON_PIECE_BYTES } from "./limits.js";
-import type { RpcMethod, RpcStreamHandlers } from "./method.js";
-import { statusOf } from "./status.js";
+} from "../../../lib/wire/index.ts";
+import { type CallContext, EtcdError, GRPC, type GrpcCode, type Soon } from "../api/index.ts";
+import { streamAsJson, supportsStreamingJson } from "./gateway-json.ts";
+import { BACKLOG_MESSAGE_OVERHEAD_BYTES, JSON_PIECE_BYTES } from "./limits.ts";
+import type { RpcMethod, RpcStreamHandlers } from "./method.ts";
+import { statusOf } from "./status.ts";
 
 /** etcd's JSON gateway: the same table of methods, in other words. */
 

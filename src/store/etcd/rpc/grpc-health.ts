@@ -1,8 +1,8 @@
-import { HealthCheckResponseServingStatus, HealthService } from "../../../lib/wire/gen/grpc-health.js";
-import { EtcdError, GRPC } from "../api/index.js";
-import type { RpcMethod } from "./method.js";
-import { streamed, unary } from "./services.js";
-import { RpcError } from "./status.js";
+import { HealthCheckResponseServingStatus, HealthService } from "../../../lib/wire/gen/grpc-health.ts";
+import { EtcdError, GRPC } from "../api/index.ts";
+import type { RpcMethod } from "./method.ts";
+import { streamed, unary } from "./services.ts";
+import { RpcError } from "./status.ts";
 
 const SERVING = { status: HealthCheckResponseServingStatus.SERVING };
 const UNKNOWN = { status: HealthCheckResponseServingStatus.SERVICE_UNKNOWN };

@@ -1,9 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import type { CallContext, Caller, Soon } from "../api/index.js";
-import type { GrpcServer, GrpcServerOptions } from "./grpc-server.js";
-import type { RpcMethod, RpcStreamHandlers } from "./method.js";
-import { statusOf } from "./status.js";
+import { asBuffer, type Bytes } from "../../../lib/base/index.ts";
+import type { CallContext, Caller, Soon } from "../api/index.ts";
+import type { GrpcServer, GrpcServerOptions } from "./grpc-server.ts";
+import type { RpcMethod, RpcStreamHandlers } from "./method.ts";
+import { statusOf } from "./status.ts";
 
 /** grpc-js demands a time after which it cuts the connections that it has sent away. A stop closes them sooner. */
 const SEND_AWAY_MS_MAX = 60_000;

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_MIN_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "./limits.js";
-import type { RpcMethod } from "./method.js";
+import { KEEPALIVE_INTERVAL_MS, KEEPALIVE_MIN_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "./limits.ts";
+import type { RpcMethod } from "./method.ts";
 
 /** The server port: connections are handed in, so that one port can serve more than gRPC. Two adapters have it. */
 export interface GrpcServer {

@@ -1,8 +1,8 @@
-import { type Bytes, keptBytes } from "../../../lib/base/index.js";
-import { GRPC, Later, type Listener, type Soon } from "../api/index.js";
-import { BACKLOG_MESSAGE_OVERHEAD_BYTES, BACKLOG_MESSAGES_MAX } from "./limits.js";
-import type { RpcStream, RpcStreamHandlers } from "./method.js";
-import { RpcError } from "./status.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.ts";
+import { GRPC, Later, type Listener, type Soon } from "../api/index.ts";
+import { BACKLOG_MESSAGE_OVERHEAD_BYTES, BACKLOG_MESSAGES_MAX } from "./limits.ts";
+import type { RpcStream, RpcStreamHandlers } from "./method.ts";
+import { RpcError } from "./status.ts";
 
 interface Questions {
   /** Maximum number of requests in progress on one stream. Beyond it the stream is paused, because etcd reads no faster than it responds. */

@@ -1,11 +1,11 @@
-import { leaseId } from "../../../lib/base/index.js";
-import { LeaseService } from "../../../lib/wire/gen/etcd-rpc.js";
-import { type CallContext, changed, type EtcdApi } from "../api/index.js";
-import { keepAliveResponseBytes } from "../codec/index.js";
-import { answerInOrder } from "./in-order.js";
-import { KEEP_ALIVES_PENDING_MAX } from "./limits.js";
-import type { RpcMethod, RpcStream } from "./method.js";
-import { decodeWith } from "./status.js";
+import { leaseId } from "../../../lib/base/index.ts";
+import { LeaseService } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { type CallContext, changed, type EtcdApi } from "../api/index.ts";
+import { keepAliveResponseBytes } from "../codec/index.ts";
+import { answerInOrder } from "./in-order.ts";
+import { KEEP_ALIVES_PENDING_MAX } from "./limits.ts";
+import type { RpcMethod, RpcStream } from "./method.ts";
+import { decodeWith } from "./status.ts";
 
 /** A stream of renewals. */
 export function keepAliveMethod(api: EtcdApi): RpcMethod {

@@ -1,5 +1,5 @@
-import { type Bytes, borrowExactly, NO_BYTES, releaseBuffer } from "../../../lib/base/index.js";
-import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
+import { type Bytes, borrowExactly, NO_BYTES, releaseBuffer } from "../../../lib/base/index.ts";
+import type { ResponseQueue } from "../../../lib/wire/socket/index.ts";
 import {
   type CallContext,
   EtcdError,
@@ -9,11 +9,11 @@ import {
   type RecordStream,
   type RequestOp,
   type WithHeader,
-} from "../api/index.js";
-import { encodeLargeResult, type Gap } from "../codec/index.js";
-import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
-import { COPIED_PIECE_BYTES, FEW_KEYS_MAX, LONG_READS_WAITING_MAX, UNQUEUED_BYTES_MAX, WHOLE_RESPONSE_BYTES_MAX } from "./limits.js";
-import { WireOutlet } from "./wire-outlet.js";
+} from "../api/index.ts";
+import { encodeLargeResult, type Gap } from "../codec/index.ts";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.ts";
+import { COPIED_PIECE_BYTES, FEW_KEYS_MAX, LONG_READS_WAITING_MAX, UNQUEUED_BYTES_MAX, WHOLE_RESPONSE_BYTES_MAX } from "./limits.ts";
+import { WireOutlet } from "./wire-outlet.ts";
 
 /** Requests for a few single keys get no `LargeResponse`, which would double their cost. */
 export const mayReturnManyKeys = (op: RequestOp): boolean => countReturnedKeys(op) > FEW_KEYS_MAX;

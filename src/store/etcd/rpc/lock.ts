@@ -1,10 +1,10 @@
-import { NO_BYTES } from "../../../lib/base/index.js";
-import { LockService } from "../../../lib/wire/gen/etcd-lock.js";
-import type { EtcdApi, RangeResult } from "../api/index.js";
-import { fromHeader } from "../codec/index.js";
-import type { RpcMethod } from "./method.js";
-import { unary } from "./services.js";
-import { createRevisionIs, firstCreated, getKey, onBehalfOf, prefixOf, putKey, sessionKey, sessionLease, waitDeletes } from "./sessions.js";
+import { NO_BYTES } from "../../../lib/base/index.ts";
+import { LockService } from "../../../lib/wire/gen/etcd-lock.ts";
+import type { EtcdApi, RangeResult } from "../api/index.ts";
+import { fromHeader } from "../codec/index.ts";
+import type { RpcMethod } from "./method.ts";
+import { unary } from "./services.ts";
+import { createRevisionIs, firstCreated, getKey, onBehalfOf, prefixOf, putKey, sessionKey, sessionLease, waitDeletes } from "./sessions.ts";
 
 /** v3lock over the store's interface. Advisory: a lease may end while its holder believes; the key's create revision is the fence. */
 export function lockMethods(api: EtcdApi): readonly RpcMethod[] {

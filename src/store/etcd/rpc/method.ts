@@ -1,5 +1,5 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { CallContext, GrpcCode, Soon } from "../api/index.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { CallContext, GrpcCode, Soon } from "../api/index.ts";
 
 /** The port between gRPC servers and the services: bytes in, bytes out. Two adapters serve the same table of methods. */
 export type RpcMethod =

@@ -1,10 +1,10 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
-import { ElectionService } from "../../../lib/wire/gen/etcd-election.js";
-import { HealthService } from "../../../lib/wire/gen/grpc-health.js";
-import { type CallContext, EtcdError } from "../api/index.js";
-import { OPEN_ENDED_GRACE_MS } from "./limits.js";
-import type { RpcMethod, RpcStream, RpcStreamHandlers } from "./method.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import type { Clock } from "../../../lib/host/index.ts";
+import { ElectionService } from "../../../lib/wire/gen/etcd-election.ts";
+import { HealthService } from "../../../lib/wire/gen/grpc-health.ts";
+import { type CallContext, EtcdError } from "../api/index.ts";
+import { OPEN_ENDED_GRACE_MS } from "./limits.ts";
+import type { RpcMethod, RpcStream, RpcStreamHandlers } from "./method.ts";
 
 type Method<Kind> = Extract<RpcMethod, { readonly kind: Kind }>;
 

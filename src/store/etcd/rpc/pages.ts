@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
-import { judgePage, type PagePolicy, type PageVerdict, UNHEARD } from "../../../lib/wire/http/index.js";
-import { type HttpService, serverNameOf } from "./wire-server.js";
+import { judgePage, type PagePolicy, type PageVerdict, UNHEARD } from "../../../lib/wire/http/index.ts";
+import { type HttpService, serverNameOf } from "./wire-server.ts";
 
 /** Guards of the client port: what a browser can send is looked at before anything is served. gRPC never comes here, since browsers cannot
  *  speak it and Go's clients put other things than names into `:authority`. */

@@ -1,10 +1,10 @@
-import { type Bytes, keptBytes } from "../../../lib/base/index.js";
-import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
-import { type CallContext, GRPC, Later, type Listener, type Soon } from "../api/index.js";
-import type { AnswerLine, WaitingRead } from "./answer-line.js";
-import type { RpcMethod } from "./method.js";
-import { RpcError } from "./status.js";
-import type { WireOutlet } from "./wire-outlet.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.ts";
+import type { GrpcCall } from "../../../lib/wire/grpc/index.ts";
+import { type CallContext, GRPC, Later, type Listener, type Soon } from "../api/index.ts";
+import type { AnswerLine, WaitingRead } from "./answer-line.ts";
+import type { RpcMethod } from "./method.ts";
+import { RpcError } from "./status.ts";
+import type { WireOutlet } from "./wire-outlet.ts";
 
 /** What a call runs with. */
 export interface ReadParts {

@@ -1,15 +1,15 @@
-import type { ProtoFile } from "../../../lib/wire/gen/descriptors.js";
+import type { ProtoFile } from "../../../lib/wire/gen/descriptors.ts";
 import {
   type ServerReflectionRequest,
   type ServerReflectionResponseInit,
   ServerReflectionService,
-} from "../../../lib/wire/gen/grpc-reflection.js";
-import { ServerReflectionService as ReflectionAlpha } from "../../../lib/wire/gen/grpc-reflection_v1alpha.js";
-import { GRPC } from "../api/index.js";
-import { answerInOrder } from "./in-order.js";
-import { REFLECTIONS_PENDING_MAX } from "./limits.js";
-import type { RpcMethod, RpcStream, RpcStreamHandlers } from "./method.js";
-import { decodeWith, RpcError } from "./status.js";
+} from "../../../lib/wire/gen/grpc-reflection.ts";
+import { ServerReflectionService as ReflectionAlpha } from "../../../lib/wire/gen/grpc-reflection_v1alpha.ts";
+import { GRPC } from "../api/index.ts";
+import { answerInOrder } from "./in-order.ts";
+import { REFLECTIONS_PENDING_MAX } from "./limits.ts";
+import type { RpcMethod, RpcStream, RpcStreamHandlers } from "./method.ts";
+import { decodeWith, RpcError } from "./status.ts";
 
 /** grpc.reflection: what tools ask for that have no .proto files. etcd itself does not serve it. The descriptors are loaded at the first
  *  request: most stores never need them. */
@@ -29,7 +29,7 @@ function reflect(services: readonly string[], stream: RpcStream): RpcStreamHandl
     what: "questions",
     answer: async (bytes) => {
       const asked = decodeWith(V1.request, bytes);
-      const { PROTO_FILES } = await import("../../../lib/wire/index.js");
+      const { PROTO_FILES } = await import("../../../lib/wire/index.ts");
       const response = answerTo(asked, { files: PROTO_FILES, services, sent });
       return V1.response.bytes({ validHost: asked.host, originalRequest: asked, ...response });
     },

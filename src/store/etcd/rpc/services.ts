@@ -1,7 +1,7 @@
-import { type Bytes, leaseId, memberId } from "../../../lib/base/index.js";
-import * as pb from "../../../lib/wire/gen/etcd-rpc.js";
-import type { Reader } from "../../../lib/wire/index.js";
-import type { ResponseQueue } from "../../../lib/wire/socket/index.js";
+import { type Bytes, leaseId, memberId } from "../../../lib/base/index.ts";
+import * as pb from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { Reader } from "../../../lib/wire/index.ts";
+import type { ResponseQueue } from "../../../lib/wire/socket/index.ts";
 import {
   type CallContext,
   changed,
@@ -16,7 +16,7 @@ import {
   type TxnRequest,
   type TxnResult,
   type WithHeader,
-} from "../api/index.js";
+} from "../api/index.ts";
 import {
   encodeLargeResult,
   encodeRangeChunk,
@@ -39,11 +39,11 @@ import {
   toPut,
   toRange,
   toTxn,
-} from "../codec/index.js";
-import { ENCODING_SCHEDULER } from "./encoding-scheduler.js";
-import { LargeResponse, mayReturnManyKeys } from "./large-response.js";
-import type { RpcMethod } from "./method.js";
-import { decodeWith } from "./status.js";
+} from "../codec/index.ts";
+import { ENCODING_SCHEDULER } from "./encoding-scheduler.ts";
+import { LargeResponse, mayReturnManyKeys } from "./large-response.ts";
+import type { RpcMethod } from "./method.ts";
+import { decodeWith } from "./status.ts";
 
 interface Codec<Q, A> {
   readonly path: string;

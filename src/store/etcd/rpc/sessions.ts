@@ -1,4 +1,4 @@
-import { type Bytes, type LeaseId, leaseId, NO_BYTES, NO_LEASE } from "../../../lib/base/index.js";
+import { type Bytes, type LeaseId, leaseId, NO_BYTES, NO_LEASE } from "../../../lib/base/index.ts";
 import {
   type CallContext,
   type Compare,
@@ -10,8 +10,8 @@ import {
   type RangeRequest,
   rangeRequest,
   type WatchEvent,
-} from "../api/index.js";
-import { SESSION_TTL_SECONDS } from "./limits.js";
+} from "../api/index.ts";
+import { SESSION_TTL_SECONDS } from "./limits.ts";
 
 /** The same context without its deadline, for cleaning up after the call was given up. */
 export const onBehalfOf = ({ token, commonName, user, userAgent, certificateName }: CallContext): CallContext => ({

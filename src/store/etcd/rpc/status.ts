@@ -1,7 +1,7 @@
-import type { Bytes } from "../../../lib/base/index.js";
-import { Reader } from "../../../lib/wire/index.js";
-import { EtcdError, GRPC, type GrpcCode, RemoteError, UnproposedTimeout } from "../api/index.js";
-import type { RpcStatus } from "./method.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { Reader } from "../../../lib/wire/index.ts";
+import { EtcdError, GRPC, type GrpcCode, RemoteError, UnproposedTimeout } from "../api/index.ts";
+import type { RpcStatus } from "./method.ts";
 
 /** A request whose bytes are no message. grpc-go's words: clients in other languages search for them. */
 export class Undecodable extends Error {

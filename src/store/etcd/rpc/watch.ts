@@ -1,11 +1,11 @@
-import { type Bytes, keptBytes } from "../../../lib/base/index.js";
-import { WatchService } from "../../../lib/wire/gen/etcd-rpc.js";
-import type { EtcdApi, WatchResponse, WatchStream } from "../api/index.js";
-import { toWatchCreate, watchResponseBytes, watchResponsesFramed } from "../codec/index.js";
-import { EventBatcher } from "./event-batcher.js";
-import { WATCHER_OVERHEAD_BYTES } from "./limits.js";
-import type { RpcMethod, RpcStream } from "./method.js";
-import { decodeWith } from "./status.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.ts";
+import { WatchService } from "../../../lib/wire/gen/etcd-rpc.ts";
+import type { EtcdApi, WatchResponse, WatchStream } from "../api/index.ts";
+import { toWatchCreate, watchResponseBytes, watchResponsesFramed } from "../codec/index.ts";
+import { EventBatcher } from "./event-batcher.ts";
+import { WATCHER_OVERHEAD_BYTES } from "./limits.ts";
+import type { RpcMethod, RpcStream } from "./method.ts";
+import { decodeWith } from "./status.ts";
 
 /** One client stream of watchers. A client that does not read pauses its watchers: they re-read history later, nothing piles up here. */
 export function watchMethod(api: EtcdApi): RpcMethod {

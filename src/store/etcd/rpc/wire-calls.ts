@@ -1,10 +1,10 @@
-import { type Bytes, keptBytes } from "../../../lib/base/index.js";
-import type { CallHandler, GrpcCall, RequestHead } from "../../../lib/wire/grpc/index.js";
-import { type CallContext, type Caller, GRPC, type Soon } from "../api/index.js";
-import type { Expiring } from "./deadlines.js";
-import type { RpcMethod, RpcStatus, RpcStreamHandlers } from "./method.js";
-import { ReadCall, type ReadParts } from "./read-call.js";
-import { statusOf } from "./status.js";
+import { type Bytes, keptBytes } from "../../../lib/base/index.ts";
+import type { CallHandler, GrpcCall, RequestHead } from "../../../lib/wire/grpc/index.ts";
+import { type CallContext, type Caller, GRPC, type Soon } from "../api/index.ts";
+import type { Expiring } from "./deadlines.ts";
+import type { RpcMethod, RpcStatus, RpcStreamHandlers } from "./method.ts";
+import { ReadCall, type ReadParts } from "./read-call.ts";
+import { statusOf } from "./status.ts";
 
 /** The socket that a call's answers go to, as far as a call has to do with it. */
 export interface Drain {

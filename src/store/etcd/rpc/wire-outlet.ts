@@ -1,8 +1,8 @@
-import { type Bytes, releaseBuffer } from "../../../lib/base/index.js";
-import type { GrpcCall } from "../../../lib/wire/grpc/index.js";
-import type { Http2Socket } from "../../../lib/wire/socket/index.js";
-import type { Caller } from "../api/index.js";
-import { statusOf } from "./status.js";
+import { type Bytes, releaseBuffer } from "../../../lib/base/index.ts";
+import type { GrpcCall } from "../../../lib/wire/grpc/index.ts";
+import type { Http2Socket } from "../../../lib/wire/socket/index.ts";
+import type { Caller } from "../api/index.ts";
+import { statusOf } from "./status.ts";
 
 type Socket = Pick<Http2Socket, "isBusy" | "waitForDrain" | "forget" | "reportLimit" | "destroy">;
 

@@ -1,19 +1,19 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { gunzipSync } from "node:zlib";
-import type { Bytes } from "../../../lib/base/index.js";
-import { type CallHandler, type GrpcCall, GrpcServerSession, type RequestHead } from "../../../lib/wire/grpc/index.js";
-import { type HttpExchange, type HttpHandler, UNHEARD } from "../../../lib/wire/http/index.js";
-import { type Http2Socket, Http2Sockets, type SessionEvents } from "../../../lib/wire/socket/index.js";
-import { type CallContext, GRPC, Later, type Soon } from "../api/index.js";
-import { AnswerLine } from "./answer-line.js";
-import { CallClock } from "./call-clock.js";
-import { Deadlines } from "./deadlines.js";
-import { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepAlive } from "./grpc-server.js";
-import type { RpcMethod, RpcStatus } from "./method.js";
-import { ReadCall } from "./read-call.js";
-import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall, withCaller } from "./wire-calls.js";
-import { WireOutlet } from "./wire-outlet.js";
+import type { Bytes } from "../../../lib/base/index.ts";
+import { type CallHandler, type GrpcCall, GrpcServerSession, type RequestHead } from "../../../lib/wire/grpc/index.ts";
+import { type HttpExchange, type HttpHandler, UNHEARD } from "../../../lib/wire/http/index.ts";
+import { type Http2Socket, Http2Sockets, type SessionEvents } from "../../../lib/wire/socket/index.ts";
+import { type CallContext, GRPC, Later, type Soon } from "../api/index.ts";
+import { AnswerLine } from "./answer-line.ts";
+import { CallClock } from "./call-clock.ts";
+import { Deadlines } from "./deadlines.ts";
+import { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepAlive } from "./grpc-server.ts";
+import type { RpcMethod, RpcStatus } from "./method.ts";
+import { ReadCall } from "./read-call.ts";
+import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall, withCaller } from "./wire-calls.ts";
+import { WireOutlet } from "./wire-outlet.ts";
 
 /** Requests over HTTP/2 that are not gRPC; `serverName`: what the client called us in its TLS handshake. */
 export type HttpService = (exchange: HttpExchange, serverName?: string, certificateName?: string) => HttpHandler;

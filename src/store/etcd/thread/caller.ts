@@ -1,11 +1,11 @@
-import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
-import { type AuthenticateResponse, AuthService } from "../../../lib/wire/gen/etcd-rpc.js";
-import { Reader } from "../../../lib/wire/index.js";
-import { asUnsent, type CallContext, type Credentials, EtcdError, hasEnded, Later } from "../api/index.js";
-import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.js";
-import { type Frame, openNumber } from "./frames.js";
-import { TAKEN_BYTES_MIN } from "./limits.js";
-import { eachFrame, Outbox, type Port } from "./outbox.js";
+import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { type AuthenticateResponse, AuthService } from "../../../lib/wire/gen/etcd-rpc.ts";
+import { Reader } from "../../../lib/wire/index.ts";
+import { asUnsent, type CallContext, type Credentials, EtcdError, hasEnded, Later } from "../api/index.ts";
+import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.ts";
+import { type Frame, openNumber } from "./frames.ts";
+import { TAKEN_BYTES_MIN } from "./limits.ts";
+import { eachFrame, Outbox, type Port } from "./outbox.ts";
 
 /** What a call does with the frames that are sent to it. */
 interface Receiver {

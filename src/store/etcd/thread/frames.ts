@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes, NO_BYTES } from "../../../lib/base/index.js";
+import { asBuffer, type Bytes, NO_BYTES } from "../../../lib/base/index.ts";
 
 /**
  * What the threads tell each other about a call.

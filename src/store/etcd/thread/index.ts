@@ -1,3 +1,3 @@
-export { ThreadCalls } from "./caller.js";
-export type { Port } from "./outbox.js";
-export { serveThread } from "./server.js";
+export { ThreadCalls } from "./caller.ts";
+export type { Port } from "./outbox.ts";
+export { serveThread } from "./server.ts";

@@ -1,6 +1,6 @@
-import { type Bytes, fromLatin1 } from "../../../lib/base/index.js";
-import { decodeFrames, type Frame, type FrameKind, frameBytes, putFrame } from "./frames.js";
-import { BATCH_BYTES_MAX, GATHER_MS, TEXT_BYTES_MAX } from "./limits.js";
+import { type Bytes, fromLatin1 } from "../../../lib/base/index.ts";
+import { decodeFrames, type Frame, type FrameKind, frameBytes, putFrame } from "./frames.ts";
+import { BATCH_BYTES_MAX, GATHER_MS, TEXT_BYTES_MAX } from "./limits.ts";
 
 /** Text has one char per byte: V8 takes three times as long to hand over an array, and each is more work for the collector. */
 type Message = string | Bytes;

@@ -1,9 +1,9 @@
-import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
-import { type CallContext, type Caller, Later, outcomeOf } from "../api/index.js";
-import type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "../rpc/index.js";
-import { type Frame, openedBy } from "./frames.js";
-import { STREAM_WINDOW_BYTES } from "./limits.js";
-import { eachFrame, Outbox, type Port } from "./outbox.js";
+import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { type CallContext, type Caller, Later, outcomeOf } from "../api/index.ts";
+import type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "../rpc/index.ts";
+import { type Frame, openedBy } from "./frames.ts";
+import { STREAM_WINDOW_BYTES } from "./limits.ts";
+import { eachFrame, Outbox, type Port } from "./outbox.ts";
 
 export interface ServeThreadOptions {
   readonly port: Port;

@@ -1,4 +1,4 @@
-import { KEY_ORDER_AFTER_MISSES, KEY_ORDER_SHARE_MAX } from "../limits.js";
+import { KEY_ORDER_AFTER_MISSES, KEY_ORDER_SHARE_MAX } from "../limits.ts";
 
 /** This is the half-open range of keys [from, to). It has no upper end if `to` is undefined. */
 export interface KeyBounds {

@@ -1,5 +1,5 @@
-import { type Bytes, check, latin1 } from "../../../lib/base/index.js";
-import { NONE } from "./revision-log.js";
+import { type Bytes, check, latin1 } from "../../../lib/base/index.ts";
+import { NONE } from "./revision-log.ts";
 
 const EMPTY = 0;
 const SLOTS_START = 1024;

@@ -1,5 +1,5 @@
-import { check, pushAll } from "../../../lib/base/index.js";
-import { TREE_NODE_ENTRIES_MAX } from "../limits.js";
+import { check, pushAll } from "../../../lib/base/index.ts";
+import { TREE_NODE_ENTRIES_MAX } from "../limits.ts";
 
 const CAPACITY = TREE_NODE_ENTRIES_MAX;
 

@@ -1,4 +1,4 @@
-import { check } from "../../../lib/base/index.js";
+import { check } from "../../../lib/base/index.ts";
 import {
   KEY_ORDER_AFTER_MISSES,
   KEY_ORDER_SEARCH_SKIPS,
@@ -6,8 +6,8 @@ import {
   LOG_BLOCK_SPARSE,
   LOG_BLOCKS_MAX,
   LOG_SHORTCUT_STEPS,
-} from "../limits.js";
-import { isWithin, type KeyBounds, KeyOrder } from "./key-order.js";
+} from "../limits.ts";
+import { isWithin, type KeyBounds, KeyOrder } from "./key-order.ts";
 
 const BLOCK = 1 << LOG_BLOCK_BITS;
 const OFFSET_MASK = BLOCK - 1;

@@ -1,8 +1,8 @@
-import type { KeyValue, WatchEvent, WatchFilter } from "../../etcd/api/index.js";
-import { NONE } from "../index/revision-log.js";
-import { EVENT_OVERHEAD_BYTES, WATCH_RESPONSE_OVERHEAD_BYTES } from "../limits.js";
-import { IndexKeyValue, StoredKeyValue } from "../record.js";
-import type { Change, Store } from "../store.js";
+import type { KeyValue, WatchEvent, WatchFilter } from "../../etcd/api/index.ts";
+import { NONE } from "../index/revision-log.ts";
+import { EVENT_OVERHEAD_BYTES, WATCH_RESPONSE_OVERHEAD_BYTES } from "../limits.ts";
+import { IndexKeyValue, StoredKeyValue } from "../record.ts";
+import type { Change, Store } from "../store.ts";
 
 /** What decides which events a watcher gets and what they contain; watchers with equal options share their event arrays. */
 export interface EventOptions {

@@ -1,6 +1,6 @@
-import { HISTORY_CACHE_BYTES_MAX, HISTORY_CACHE_PARTS_MAX } from "../limits.js";
-import type { HistoryPart } from "./history.js";
-import type { Watcher } from "./stream.js";
+import { HISTORY_CACHE_BYTES_MAX, HISTORY_CACHE_PARTS_MAX } from "../limits.ts";
+import type { HistoryPart } from "./history.ts";
+import type { Watcher } from "./stream.ts";
 
 type Position = Pick<Watcher, "historyName" | "next">;
 const nameOf = ({ historyName, next }: Position): string => `${historyName}@${next}`;

@@ -1,10 +1,10 @@
-import { fromLatin1 } from "../../../lib/base/index.js";
-import type { KeyBounds } from "../index/key-order.js";
-import { type KeyWalker, NONE } from "../index/revision-log.js";
-import { CATCH_UP_BATCH_BYTES, CATCH_UP_CHAIN_MAX, CATCH_UP_SKIPS_PER_RECORD } from "../limits.js";
-import type { Store } from "../store.js";
-import { changeAt, type EventOptions, isWanted, RevisionEvents, storedEventBytes } from "./events.js";
-import type { WatchTarget } from "./interests.js";
+import { fromLatin1 } from "../../../lib/base/index.ts";
+import type { KeyBounds } from "../index/key-order.ts";
+import { type KeyWalker, NONE } from "../index/revision-log.ts";
+import { CATCH_UP_BATCH_BYTES, CATCH_UP_CHAIN_MAX, CATCH_UP_SKIPS_PER_RECORD } from "../limits.ts";
+import type { Store } from "../store.ts";
+import { changeAt, type EventOptions, isWanted, RevisionEvents, storedEventBytes } from "./events.ts";
+import type { WatchTarget } from "./interests.ts";
 
 export interface HistoryRequest {
   readonly target: WatchTarget;

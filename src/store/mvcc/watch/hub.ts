@@ -1,12 +1,12 @@
-import type { WatchEvent } from "../../etcd/api/index.js";
-import { CATCH_UP_TURN_RECORDS, DELIVERED_ALIKE_BYTES_MAX, DELIVERED_ALIKE_MAX, WATCH_RESPONSE_OVERHEAD_BYTES } from "../limits.js";
-import type { Change, Store } from "../store.js";
-import type { HubResponse, HubSink, WatchHub } from "../types.js";
-import { eventBytes, RevisionEvents } from "./events.js";
-import { type HistoryPart, readHistory } from "./history.js";
-import { HistoryCache } from "./history-cache.js";
-import { type Interest, Interests } from "./interests.js";
-import { Stream, type Watcher } from "./stream.js";
+import type { WatchEvent } from "../../etcd/api/index.ts";
+import { CATCH_UP_TURN_RECORDS, DELIVERED_ALIKE_BYTES_MAX, DELIVERED_ALIKE_MAX, WATCH_RESPONSE_OVERHEAD_BYTES } from "../limits.ts";
+import type { Change, Store } from "../store.ts";
+import type { HubResponse, HubSink, WatchHub } from "../types.ts";
+import { eventBytes, RevisionEvents } from "./events.ts";
+import { type HistoryPart, readHistory } from "./history.ts";
+import { HistoryCache } from "./history-cache.ts";
+import { type Interest, Interests } from "./interests.ts";
+import { Stream, type Watcher } from "./stream.ts";
 
 /**
  * Watchers and their positions. A synced watcher has received every event and is found by key. A lagging one needs history from a revision

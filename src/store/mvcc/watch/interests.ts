@@ -1,5 +1,5 @@
-import { type EventOptions, variantOf } from "./events.js";
-import { type Span, SpanTree } from "./span-tree.js";
+import { type EventOptions, variantOf } from "./events.ts";
+import { type Span, SpanTree } from "./span-tree.ts";
 
 /** One watched key or span of keys. Watchers of equal spans share it, grouped by event options. */
 export class Interest<W extends Interested> implements Span {

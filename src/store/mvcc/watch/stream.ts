@@ -1,10 +1,10 @@
-import { type Bytes, latin1 } from "../../../lib/base/index.js";
-import { ETCD_ERRORS, type WatchCreateRequest } from "../../etcd/api/index.js";
-import type { HubResponse, HubSink, HubStream } from "../types.js";
-import { spanEnd } from "../validate.js";
-import { type EventOptions, optionsOf, variantOf } from "./events.js";
-import type { Hub } from "./hub.js";
-import { type Interested, targetName, type WatchTarget } from "./interests.js";
+import { type Bytes, latin1 } from "../../../lib/base/index.ts";
+import { ETCD_ERRORS, type WatchCreateRequest } from "../../etcd/api/index.ts";
+import type { HubResponse, HubSink, HubStream } from "../types.ts";
+import { spanEnd } from "../validate.ts";
+import { type EventOptions, optionsOf, variantOf } from "./events.ts";
+import type { Hub } from "./hub.ts";
+import { type Interested, targetName, type WatchTarget } from "./interests.ts";
 
 const INVALID_WATCH_ID = -1n;
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";

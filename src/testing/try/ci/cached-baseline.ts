@@ -12,7 +12,7 @@
 
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import { VERSION } from "../../../cluster/settings/index.js";
+import { VERSION } from "../../../cluster/settings/index.ts";
 import {
   type Baseline,
   buildBaseline,
@@ -23,13 +23,13 @@ import {
   isPlainKey,
   type Snapshot,
   type StepRecord,
-} from "../../../faults/search/index.js";
-import { isCredentialName, SecretValues } from "../../../kube/secrets/index.js";
-import { encodeJson, parseJson } from "../../../lib/base/index.js";
-import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.js";
-import type { Scenario } from "../types.js";
-import { isIgnoredBy } from "./ignore.js";
-import { listSymptoms } from "./symptoms.js";
+} from "../../../faults/search/index.ts";
+import { isCredentialName, SecretValues } from "../../../kube/secrets/index.ts";
+import { encodeJson, parseJson } from "../../../lib/base/index.ts";
+import { BASELINE_JSON_BYTES_MAX, PACKED_BASELINE_BYTES_MAX } from "../limits.ts";
+import type { Scenario } from "../types.ts";
+import { isIgnoredBy } from "./ignore.ts";
+import { listSymptoms } from "./symptoms.ts";
 
 /** The cluster's state after the user's setup commands. A replay repeats the setup, and gets new UIDs and a new CA. */
 export interface SetupState {

@@ -1,6 +1,6 @@
-import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/index.js";
-import type { Outcome } from "../types.js";
-import { maskVarying, normalizeFindingKind, toCauseKey } from "./symptoms.js";
+import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/index.ts";
+import type { Outcome } from "../types.ts";
+import { maskVarying, normalizeFindingKind, toCauseKey } from "./symptoms.ts";
 
 // `trimast try` tests a controller under many fault plans, and one bug usually fails several of them. This file derives
 // keys that failures with the same cause tend to share, so that the bug is reported only once.

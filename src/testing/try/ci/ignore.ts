@@ -1,4 +1,4 @@
-import type { Difference } from "../../../faults/search/index.js";
+import type { Difference } from "../../../faults/search/index.ts";
 
 // Implements the `--ignore RESOURCE:PATH` rules of `trimast try`, which exclude objects or fields when the state after
 // a fault is compared with the state without faults.

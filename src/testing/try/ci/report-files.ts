@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { PlanResult } from "../types.js";
-import { toAcceptFileLines } from "./symptoms.js";
+import type { PlanResult } from "../types.ts";
+import { toAcceptFileLines } from "./symptoms.ts";
 
 // Writes the result files that CI jobs collect from `trimast try`, which tests a controller by injecting faults.
 

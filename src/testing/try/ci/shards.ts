@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Plan } from "../../../faults/search/index.js";
-import { encodeJson } from "../../../lib/base/index.js";
+import type { Plan } from "../../../faults/search/index.ts";
+import { encodeJson } from "../../../lib/base/index.ts";
 
 // Splits the plans (fault scenarios) of `trimast try` among parallel CI jobs, for its `--shard` flag.
 

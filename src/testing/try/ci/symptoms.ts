@@ -1,5 +1,5 @@
-import { type Difference, type Finding, type FindingKind, isPlanKind, type Plan, WHOLE_OBJECT } from "../../../faults/search/index.js";
-import { toOneLine } from "../../../lib/base/index.js";
+import { type Difference, type Finding, type FindingKind, isPlanKind, type Plan, WHOLE_OBJECT } from "../../../faults/search/index.ts";
+import { toOneLine } from "../../../lib/base/index.ts";
 
 // `trimast try` tests a controller by injecting faults. This file describes each failure that it finds (a `Finding`) in
 // one-line symptoms that are identical in every run. Symptoms are used to group findings by cause, and to match them

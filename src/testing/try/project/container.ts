@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join, posix } from "node:path";
-import { choosesCluster } from "../../../cluster/settings/index.js";
-import type { Snapshot } from "../../../faults/search/index.js";
-import type { ConfigMap, VolumeMount } from "../../../kube/api/index.js";
-import { type Bytes, parseJson, utf8, utf8Text } from "../../../lib/base/index.js";
-import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.js";
-import { SearchAbortedError } from "../types.js";
-import type { Workload } from "./installed.js";
-import { prepareMounts } from "./mounts.js";
-import { API_AUDIENCE } from "./tokens.js";
+import { choosesCluster } from "../../../cluster/settings/index.ts";
+import type { Snapshot } from "../../../faults/search/index.ts";
+import type { ConfigMap, VolumeMount } from "../../../kube/api/index.ts";
+import { type Bytes, parseJson, utf8, utf8Text } from "../../../lib/base/index.ts";
+import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.ts";
+import { SearchAbortedError } from "../types.ts";
+import type { Workload } from "./installed.ts";
+import { prepareMounts } from "./mounts.ts";
+import { API_AUDIENCE } from "./tokens.ts";
 
 // `trimast try` tests a user's controller by running it against a temporary cluster with injected faults. With `--for DEPLOYMENT`, the
 // controller runs as a local process, but gets the environment variables and volumes of that Deployment's pod. This file provides them.

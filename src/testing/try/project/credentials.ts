@@ -1,8 +1,8 @@
-import type { Snapshot } from "../../../faults/search/index.js";
-import { assertDefined } from "../../../lib/base/index.js";
-import { issue } from "../../../lib/pki/index.js";
-import type { Keys } from "../../cluster/inside/index.js";
-import { type Account, findServices, type Workload } from "./installed.js";
+import type { Snapshot } from "../../../faults/search/index.ts";
+import { assertDefined } from "../../../lib/base/index.ts";
+import { issue } from "../../../lib/pki/index.ts";
+import type { Keys } from "../../cluster/inside/index.ts";
+import { type Account, findServices, type Workload } from "./installed.ts";
 
 // `trimast try` tests a controller by running it as a local process against a test cluster and injecting faults. This
 // module provides the credentials that the controller would have in a pod: the identity of its service account, and the

@@ -1,9 +1,9 @@
 // `trimast try --for DEPLOYMENT` runs the controller under test locally in place of that Deployment's pods, and `--as`
 // gives it a service account. This file finds those objects in a snapshot of the cluster after the user's setup.
-import type { Snapshot } from "../../../faults/search/index.js";
-import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
-import { assertDefined, parseJson } from "../../../lib/base/index.js";
-import { type Scenario, SearchAbortedError } from "../types.js";
+import type { Snapshot } from "../../../faults/search/index.ts";
+import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.ts";
+import { assertDefined, parseJson } from "../../../lib/base/index.ts";
+import { type Scenario, SearchAbortedError } from "../types.ts";
 
 export interface Account {
   readonly namespace: string;

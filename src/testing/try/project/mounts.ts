@@ -6,7 +6,7 @@
 // 2. Each start of the controller goes through `ENTER_SCRIPT`, which performs the mounts in a new namespace and enters the new root.
 import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { tryProgram } from "../../../lib/host/programs/index.js";
+import { tryProgram } from "../../../lib/host/programs/index.ts";
 
 export interface Mount {
   /** The local directory or file to bind-mount. */

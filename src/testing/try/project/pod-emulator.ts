@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import type { StartedCluster } from "../../cluster/inside/index.js";
-import type { History } from "../history.js";
-import { type ContainerOptions, type InClusterConfig, LocalContainer } from "./container.js";
-import { type Account, findTargetPort, type Workload } from "./installed.js";
-import { PodTokens } from "./tokens.js";
+import type { StartedCluster } from "../../cluster/inside/index.ts";
+import type { History } from "../history.ts";
+import { type ContainerOptions, type InClusterConfig, LocalContainer } from "./container.ts";
+import { type Account, findTargetPort, type Workload } from "./installed.ts";
+import { PodTokens } from "./tokens.ts";
 
 /**
  * Implements `trimast try --for DEPLOYMENT` for one run: the controller under test runs locally in place of the

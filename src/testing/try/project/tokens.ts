@@ -1,7 +1,7 @@
-import { RESOURCES } from "../../../kube/api/index.js";
-import { parseJson } from "../../../lib/base/index.js";
-import type { StartedCluster } from "../../cluster/inside/index.js";
-import type { Account, Workload } from "./installed.js";
+import { RESOURCES } from "../../../kube/api/index.ts";
+import { parseJson } from "../../../lib/base/index.ts";
+import type { StartedCluster } from "../../cluster/inside/index.ts";
+import type { Account, Workload } from "./installed.ts";
 
 /** The tokens' lifetime, which is longer than any test run. */
 const TOKEN_SECONDS = 86_400;

@@ -8,11 +8,11 @@ import {
   isUnrepaired,
   STARTUP_STEP,
   selectReconcileWrites,
-} from "../../../faults/search/index.js";
-import { formatShortDuration } from "../../../faults/table/index.js";
-import { withoutDamagedObject } from "../damage.js";
-import { endRun } from "./outcome.js";
-import type { RunState } from "./state.js";
+} from "../../../faults/search/index.ts";
+import { formatShortDuration } from "../../../faults/table/index.ts";
+import { withoutDamagedObject } from "../damage.ts";
+import { endRun } from "./outcome.ts";
+import type { RunState } from "./state.ts";
 
 // `trimast try` tests a controller by running the user's test steps many times. The first runs have no faults, and record the expected
 // state of the cluster after each step (the baseline). In each later run, `run.executor` injects faults into the test cluster

@@ -1,9 +1,9 @@
-import { findExpectedFailures, isSameWatch } from "../../../faults/search/index.js";
-import { AFTER_FAULT_FACTOR, RECOVERY_WAIT_FACTOR } from "../limits.js";
-import { checkHistory, describeNeverIdle, describeWrongState, findStateDifferences } from "./compare.js";
-import { endRunOrKeepWaiting, getPassingOutcome, RunEnded, recordRecovery } from "./outcome.js";
-import type { RunState } from "./state.js";
-import { waitUntil } from "./wait.js";
+import { findExpectedFailures, isSameWatch } from "../../../faults/search/index.ts";
+import { AFTER_FAULT_FACTOR, RECOVERY_WAIT_FACTOR } from "../limits.ts";
+import { checkHistory, describeNeverIdle, describeWrongState, findStateDifferences } from "./compare.ts";
+import { endRunOrKeepWaiting, getPassingOutcome, RunEnded, recordRecovery } from "./outcome.ts";
+import type { RunState } from "./state.ts";
+import { waitUntil } from "./wait.ts";
 
 // `trimast try` tests a controller by running the user's test steps, first without faults (the baseline runs) and then with faults.
 // After each step, this file waits until the controller is idle. In a run with faults, the cluster must also reach the expected state,

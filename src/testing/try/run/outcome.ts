@@ -1,8 +1,8 @@
-import { type Finding, type FindingKind, isExtraLeasedKey, mayBeRace } from "../../../faults/search/index.js";
-import type { Command } from "../process.js";
-import type { Testbed } from "../testbed.js";
-import type { Outcome } from "../types.js";
-import type { RunState } from "./state.js";
+import { type Finding, type FindingKind, isExtraLeasedKey, mayBeRace } from "../../../faults/search/index.ts";
+import type { Command } from "../process.ts";
+import type { Testbed } from "../testbed.ts";
+import type { Outcome } from "../types.ts";
+import type { RunState } from "./state.ts";
 
 // `trimast try` tests a controller by running the user's test steps, first without faults (the baseline runs) and then with faults.
 // This file decides the outcome of one run.

@@ -7,14 +7,14 @@ import {
   type Plan,
   type Snapshot,
   STARTUP_STEP,
-} from "../../../faults/search/index.js";
-import { ExtendedWait } from "../extended-wait.js";
-import { IDLE_THRESHOLD_MS_MIN } from "../limits.js";
-import { PlanExecutor } from "../plan-executor.js";
-import { ControllerReplica } from "../replica.js";
-import type { Testbed } from "../testbed.js";
-import type { Outcome } from "../types.js";
-import { FIRST_REPLICA_USER } from "../users.js";
+} from "../../../faults/search/index.ts";
+import { ExtendedWait } from "../extended-wait.ts";
+import { IDLE_THRESHOLD_MS_MIN } from "../limits.ts";
+import { PlanExecutor } from "../plan-executor.ts";
+import { ControllerReplica } from "../replica.ts";
+import type { Testbed } from "../testbed.ts";
+import type { Outcome } from "../types.ts";
+import { FIRST_REPLICA_USER } from "../users.ts";
 
 // `trimast try` tests a controller by running the user's test steps many times: first without faults (the baseline runs), and then once
 // for each plan of faults. This file holds the state of one run.

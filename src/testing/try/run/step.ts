@@ -1,9 +1,9 @@
-import { BLOCKED_STEP_FACTOR, RECOVERY_WAIT_FACTOR } from "../limits.js";
-import type { Command } from "../process.js";
-import { formatStepTitle, resolveStepLimitMs } from "../steps.js";
-import { createFinding, endRun, endRunOrKeepWaiting, RunEnded, recordRecovery } from "./outcome.js";
-import type { RunState } from "./state.js";
-import { waitUntil } from "./wait.js";
+import { BLOCKED_STEP_FACTOR, RECOVERY_WAIT_FACTOR } from "../limits.ts";
+import type { Command } from "../process.ts";
+import { formatStepTitle, resolveStepLimitMs } from "../steps.ts";
+import { createFinding, endRun, endRunOrKeepWaiting, RunEnded, recordRecovery } from "./outcome.ts";
+import type { RunState } from "./state.ts";
+import { waitUntil } from "./wait.ts";
 
 // Runs one test step (a shell command) of `trimast try`, which tests a controller by injecting faults. A fault can affect the step too,
 // for example if the step needs the controller's webhook or waits for its work. That must not be blamed on the controller.

@@ -1,10 +1,10 @@
-import type { Action, Finding } from "../../../faults/search/index.js";
-import { formatShortDuration } from "../../../faults/table/index.js";
-import { DEADLINE_FACTOR, PROCESS_START_TIMEOUT_MS, TAKEOVER_MS_MAX } from "../limits.js";
-import type { Command } from "../process.js";
-import { resolveStepLimitMs } from "../steps.js";
-import { createFinding, endRun, RunEnded } from "./outcome.js";
-import type { RunState } from "./state.js";
+import type { Action, Finding } from "../../../faults/search/index.ts";
+import { formatShortDuration } from "../../../faults/table/index.ts";
+import { DEADLINE_FACTOR, PROCESS_START_TIMEOUT_MS, TAKEOVER_MS_MAX } from "../limits.ts";
+import type { Command } from "../process.ts";
+import { resolveStepLimitMs } from "../steps.ts";
+import { createFinding, endRun, RunEnded } from "./outcome.ts";
+import type { RunState } from "./state.ts";
 
 // The polling loop of a run of `trimast try`. That command tests a controller by running the user's test steps, first without faults
 // (the baseline) and then once for each plan of faults.

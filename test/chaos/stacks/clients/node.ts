@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect as connectHttp2 } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
-import { KVService, WatchService } from "../../../../src/lib/wire/gen/etcd-rpc.js";
-import { connect, openStream } from "../../../libraries/store-calls.js";
+import { KVService, WatchService } from "../../../../src/lib/wire/gen/etcd-rpc.ts";
+import { connect, openStream } from "../../../libraries/store-calls.ts";
 
 const CALL_MS_MAX = 60_000;
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { StatusError } from "../../../../src/kube/meta/index.js";
-import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
+import { StatusError } from "../../../../src/kube/meta/index.ts";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {

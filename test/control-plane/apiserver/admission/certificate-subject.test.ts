@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { certificateSubject } from "../../../../src/control-plane/apiserver/admission/plugins/signers.js";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { StatusError } from "../../../../src/kube/meta/index.js";
-import { pemBlocks, set, writePem } from "../../../../src/lib/pki/codec/index.js";
-import { makeRequest } from "../../../../src/lib/pki/index.js";
-import { attribute, O, rawRequest, withLongLength } from "../../../kit/raw-request.js";
+import { certificateSubject } from "../../../../src/control-plane/apiserver/admission/plugins/signers.ts";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { StatusError } from "../../../../src/kube/meta/index.ts";
+import { pemBlocks, set, writePem } from "../../../../src/lib/pki/codec/index.ts";
+import { makeRequest } from "../../../../src/lib/pki/index.ts";
+import { attribute, O, rawRequest, withLongLength } from "../../../kit/raw-request.ts";
 
 const CLIENTS = "kubernetes.io/kube-apiserver-client";
 const MASTERS = `use of ${CLIENTS} signer with system:masters group is not allowed`;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.js";
+import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.ts";
 
 const parsed = (plugins: string) =>
   parseAdmission(`apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: ${plugins}`, "f.yaml", () => {

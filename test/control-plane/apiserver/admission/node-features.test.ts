@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { nodeDeclaredFeatureValidator } from "../../../../src/control-plane/apiserver/admission/plugins/node-features.js";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { type JsonObject, OWN_NODE_FEATURES } from "../../../../src/kube/meta/index.js";
-import { TestReader, user } from "../reader.js";
+import { nodeDeclaredFeatureValidator } from "../../../../src/control-plane/apiserver/admission/plugins/node-features.ts";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { type JsonObject, OWN_NODE_FEATURES } from "../../../../src/kube/meta/index.ts";
+import { TestReader, user } from "../reader.ts";
 
 const podWith = (spec: JsonObject) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "p", namespace: "n" }, spec });
 const resized = (nodeName: string, before: JsonObject, now: JsonObject): AdmissionRequest => ({

@@ -2,17 +2,17 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { imagePolicy as imagePolicyPlugin } from "../../../../src/control-plane/apiserver/admission/optional/image-policy.js";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { admissionParts } from "../../../../src/control-plane/apiserver/admission-parts.js";
-import { RequestContext } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { assertDefined } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { serveWebhook } from "../../../kit/webhook.js";
+import { imagePolicy as imagePolicyPlugin } from "../../../../src/control-plane/apiserver/admission/optional/image-policy.ts";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { admissionParts } from "../../../../src/control-plane/apiserver/admission-parts.ts";
+import { RequestContext } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
+import { assertDefined } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { serveWebhook } from "../../../kit/webhook.ts";
 
 /** Plugins that a cluster's file enables, with their settings, in a whole apiserver. What kube-apiserver answers was compared. */
 const CONFIG = `

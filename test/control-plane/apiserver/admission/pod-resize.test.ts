@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { podResizeValidator } from "../../../../src/control-plane/apiserver/admission/plugins/pod-resize.js";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
-import { TestReader, user } from "../reader.js";
+import { podResizeValidator } from "../../../../src/control-plane/apiserver/admission/plugins/pod-resize.ts";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
+import { TestReader, user } from "../reader.ts";
 
 const resized = (requests: JsonObject, nodeName = "n1", generation = 2): AdmissionRequest => {
   const object = {

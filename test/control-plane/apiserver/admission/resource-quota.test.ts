@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { resourceQuota } from "../../../../src/control-plane/apiserver/admission/plugins/resource-quota.js";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
-import { TestReader, user } from "../reader.js";
+import { resourceQuota } from "../../../../src/control-plane/apiserver/admission/plugins/resource-quota.ts";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { TestReader, user } from "../reader.ts";
 
 const quota = (name: string, hard: JsonObject, used: JsonObject): KubeObject => ({
   apiVersion: "v1",

@@ -4,11 +4,11 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { afterEach, expect, test } from "vitest";
-import { discover } from "../../../../src/control-plane/controllers/shared/discovery.js";
-import { selfSigned } from "../../../../src/lib/pki/index.js";
-import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
-import { type Tls, upgrade } from "../../../kit/upgrades.js";
+import { discover } from "../../../../src/control-plane/controllers/shared/discovery.ts";
+import { selfSigned } from "../../../../src/lib/pki/index.ts";
+import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
+import { type Tls, upgrade } from "../../../kit/upgrades.ts";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);
 type ApiService = ApiObject & {

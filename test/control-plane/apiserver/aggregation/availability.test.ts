@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { failedCheck, PASSED, reach, remoteOf, withVerdict } from "../../../../src/control-plane/apiserver/aggregation/availability.js";
-import { remoteHeaders } from "../../../../src/control-plane/apiserver/aggregation/outgoing.js";
-import { aggregated, groupList } from "../../../../src/control-plane/apiserver/discovery/index.js";
-import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { failedCheck, PASSED, reach, remoteOf, withVerdict } from "../../../../src/control-plane/apiserver/aggregation/availability.ts";
+import { remoteHeaders } from "../../../../src/control-plane/apiserver/aggregation/outgoing.ts";
+import { aggregated, groupList } from "../../../../src/control-plane/apiserver/discovery/index.ts";
+import { builtinRows, type ResourceRow } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const NOW = "2026-01-01T00:00:00Z";
 const object = (value: object): KubeObject =>

@@ -3,11 +3,11 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { afterEach, expect, test } from "vitest";
-import { temporaryFrontProxy } from "../../../../src/cluster/pki/index.js";
-import { type TrustData, trustData } from "../../../../src/control-plane/apiserver/aggregation/index.js";
-import { makeCa, selfSigned } from "../../../../src/lib/pki/index.js";
-import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import { temporaryFrontProxy } from "../../../../src/cluster/pki/index.ts";
+import { type TrustData, trustData } from "../../../../src/control-plane/apiserver/aggregation/index.ts";
+import { makeCa, selfSigned } from "../../../../src/lib/pki/index.ts";
+import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);
 type ConfigMap = ApiObject & { readonly data: TrustData };

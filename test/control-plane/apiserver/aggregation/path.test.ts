@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { authorizedPath } from "../../../../src/control-plane/apiserver/aggregation/path.js";
-import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { authorizedPath } from "../../../../src/control-plane/apiserver/aggregation/path.ts";
+import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.ts";
 
 const GROUP = "/apis/flowers.dev/v1";
 test.each([

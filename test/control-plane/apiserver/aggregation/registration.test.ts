@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { customApiService, planRegistration } from "../../../../src/control-plane/apiserver/aggregation/registration.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { customApiService, planRegistration } from "../../../../src/control-plane/apiserver/aggregation/registration.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const LABEL = "kube-aggregator.kubernetes.io/automanaged";
 const object = (managed: string | undefined, version = 100): KubeObject => ({

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { parsePolicy, verdictOn } from "../../../../src/control-plane/apiserver/audit/policy.js";
-import { asked } from "../asked.js";
-import { user } from "../reader.js";
+import { parsePolicy, verdictOn } from "../../../../src/control-plane/apiserver/audit/policy.ts";
+import { asked } from "../asked.ts";
+import { user } from "../reader.ts";
 
 const policy = (rules: string, more = "") =>
   parsePolicy(`apiVersion: audit.k8s.io/v1\nkind: Policy\n${more}rules:\n${rules}`, "audit.yaml");

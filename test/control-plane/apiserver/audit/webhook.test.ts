@@ -1,15 +1,15 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, expect, test } from "vitest";
-import { Auditor, type AuditWebhook, parsePolicy } from "../../../../src/control-plane/apiserver/audit/index.js";
-import { ATTEMPTS_MAX, BATCHES_BYTES_MAX } from "../../../../src/control-plane/apiserver/audit/limits.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
-import { familiesText, seededRandom } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { sumOf } from "../../../kit/samples.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
-import { type Asked, serveWebhook, type TestWebhook } from "../../../kit/webhook.js";
+import { Auditor, type AuditWebhook, parsePolicy } from "../../../../src/control-plane/apiserver/audit/index.ts";
+import { ATTEMPTS_MAX, BATCHES_BYTES_MAX } from "../../../../src/control-plane/apiserver/audit/limits.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
+import { familiesText, seededRandom } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { sumOf } from "../../../kit/samples.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
+import { type Asked, serveWebhook, type TestWebhook } from "../../../kit/webhook.ts";
 
 const POLICY = parsePolicy(
   `{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [ann]}], omitStages: [ResponseStarted]}`,

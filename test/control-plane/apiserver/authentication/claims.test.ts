@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { OidcTokens, parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.js";
-import type { Log } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { TestCa } from "../../../kit/certificates.js";
-import { TestIssuer } from "../../../kit/issuer.js";
+import { OidcTokens, parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.ts";
+import type { Log } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { TestCa } from "../../../kit/certificates.ts";
+import { TestIssuer } from "../../../kit/issuer.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 let ca: TestCa;

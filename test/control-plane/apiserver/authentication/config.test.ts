@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.js";
-import { selfSigned } from "../../../../src/lib/pki/index.js";
+import { parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.ts";
+import { selfSigned } from "../../../../src/lib/pki/index.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 const ISSUER = { url: "https://issuer.example.com", audiences: ["trimast"] };

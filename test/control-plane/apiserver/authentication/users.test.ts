@@ -2,12 +2,12 @@
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.js";
-import { TestCa } from "../../../kit/certificates.js";
-import { TestIssuer } from "../../../kit/issuer.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { parseAuthentication } from "../../../../src/control-plane/apiserver/authentication/index.ts";
+import { TestCa } from "../../../kit/certificates.ts";
+import { TestIssuer } from "../../../kit/issuer.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const REVIEW = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 let issuers: TestCa;

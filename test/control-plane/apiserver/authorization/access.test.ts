@@ -2,15 +2,15 @@
 import type { ServerResponse } from "node:http";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { WebhookAuthorizer, WebhookMeasures } from "../../../../src/control-plane/apiserver/authorization/index.js";
-import { type Attributes, RequestContext, userOf } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.js";
-import type { Json } from "../../../../src/kube/meta/index.js";
-import { familiesText } from "../../../../src/lib/base/index.js";
-import type { Log } from "../../../../src/lib/host/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { sumOf } from "../../../kit/samples.js";
-import { serveWebhook, type TestWebhook } from "../../../kit/webhook.js";
+import { WebhookAuthorizer, WebhookMeasures } from "../../../../src/control-plane/apiserver/authorization/index.ts";
+import { type Attributes, RequestContext, userOf } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.ts";
+import type { Json } from "../../../../src/kube/meta/index.ts";
+import { familiesText } from "../../../../src/lib/base/index.ts";
+import type { Log } from "../../../../src/lib/host/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { sumOf } from "../../../kit/samples.ts";
+import { serveWebhook, type TestWebhook } from "../../../kit/webhook.ts";
 
 let webhook: TestWebhook;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.js";
+import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 const WEBHOOK = {

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { type FileAuthorizer, parseAuthorization } from "../../../../src/control-plane/apiserver/index.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
-import { serveWebhook, type TestWebhook } from "../../../kit/webhook.js";
+import { type FileAuthorizer, parseAuthorization } from "../../../../src/control-plane/apiserver/index.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
+import { serveWebhook, type TestWebhook } from "../../../kit/webhook.ts";
 
 const clock = new MovableClock();
 let webhook: TestWebhook;

@@ -1,14 +1,14 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { temporaryPki } from "../../../../src/cluster/pki/index.js";
-import { type Advertised, type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.js";
-import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { until } from "../../../kit/until.js";
+import { temporaryPki } from "../../../../src/cluster/pki/index.ts";
+import { type Advertised, type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.ts";
+import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { until } from "../../../kit/until.ts";
 
 const keys = temporaryPki();
 const clock = createNodeClock();

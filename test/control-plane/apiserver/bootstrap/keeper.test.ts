@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { revisionOf } from "../../../../src/control-plane/apiserver/bootstrap/revision.js";
-import type { FlowSchema } from "../../../../src/kube/api/index.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { revisionOf } from "../../../../src/control-plane/apiserver/bootstrap/revision.ts";
+import type { FlowSchema } from "../../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 /** The server looks a second after a change: the test looks more often, and lets it come sooner. */
 const STEP_MS = 100;

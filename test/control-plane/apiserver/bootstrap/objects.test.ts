@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { needing } from "../../../kit/needs.js";
-import { DATA, MISSING_DATA } from "../../../kube/schema/data.js";
+import { needing } from "../../../kit/needs.ts";
+import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
 
 const SCRIPT = resolve(import.meta.dirname, "../../../../scripts/generate-bootstrap.mjs");
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { reconcile } from "../../../../src/control-plane/apiserver/bootstrap/rights.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { openInMemory } from "../../../../src/master/memory/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { reconcile } from "../../../../src/control-plane/apiserver/bootstrap/rights.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { openInMemory } from "../../../../src/master/memory/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const AUTO = "rbac.authorization.kubernetes.io/autoupdate";
 const object = (fields: object, annotations: Readonly<Record<string, string>> = { [AUTO]: "true" }): KubeObject => ({

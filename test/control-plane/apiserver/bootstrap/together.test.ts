@@ -1,14 +1,14 @@
 import { beforeEach, expect, test } from "vitest";
-import { bootstrap, builtInApiServices, keptObjects, rightsObjects } from "../../../../src/control-plane/apiserver/bootstrap/bootstrap.js";
-import { keyOf, type NewObject, Registry, storedObject, type Target } from "../../../../src/control-plane/apiserver/registry/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import type { Api } from "../../../../src/control-plane/apiserver/verbs/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { ModelApi } from "../../../conformance/model-api.js";
-import { writer } from "../registry/writer.js";
+import { bootstrap, builtInApiServices, keptObjects, rightsObjects } from "../../../../src/control-plane/apiserver/bootstrap/bootstrap.ts";
+import { keyOf, type NewObject, Registry, storedObject, type Target } from "../../../../src/control-plane/apiserver/registry/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import type { Api } from "../../../../src/control-plane/apiserver/verbs/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { ModelApi } from "../../../conformance/model-api.ts";
+import { writer } from "../registry/writer.ts";
 
 /** A new cluster gets its first objects in few writes, which check nothing. */
 

@@ -5,9 +5,9 @@ import {
   RequestContext,
   requestInfo,
   textResponse,
-} from "../../../../src/control-plane/apiserver/chain/index.js";
-import type { StatusError } from "../../../../src/kube/meta/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
+} from "../../../../src/control-plane/apiserver/chain/index.ts";
+import type { StatusError } from "../../../../src/kube/meta/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
 
 const clock = new MovableClock();
 const deadlines = new Deadlines(clock);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Attributes, type Authorizer, impersonate } from "../../../../src/control-plane/apiserver/chain/index.js";
-import type { User } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { StatusError } from "../../../../src/kube/meta/index.js";
-import { asked } from "../asked.js";
-import { user } from "../reader.js";
+import { type Attributes, type Authorizer, impersonate } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import type { User } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { StatusError } from "../../../../src/kube/meta/index.ts";
+import { asked } from "../asked.ts";
+import { user } from "../reader.ts";
 
 const ROOT = user("root", "ops");
 type Headers = Readonly<Record<string, string | readonly string[]>>;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.ts";
 
 /** method and URL | verb group/version namespace resource name subresource; "-" is nothing. */
 const RESOURCES = `

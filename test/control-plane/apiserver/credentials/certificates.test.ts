@@ -2,12 +2,12 @@
 import { generateKeyPairSync } from "node:crypto";
 import type { ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { oid, sequence, set, utf8Text } from "../../../../src/lib/pki/codec/index.js";
-import { signRequest } from "../../../../src/lib/pki/index.js";
-import { TestCa } from "../../../kit/certificates.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { ask, type Client, client, PROTOCOLS, whole } from "../../../lib/http/clients.js";
+import { oid, sequence, set, utf8Text } from "../../../../src/lib/pki/codec/index.ts";
+import { signRequest } from "../../../../src/lib/pki/index.ts";
+import { TestCa } from "../../../kit/certificates.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { ask, type Client, client, PROTOCOLS, whole } from "../../../lib/http/clients.ts";
 
 /** What the whole server says to clients by the certificates that they show. */
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { asked } from "../asked.js";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { asked } from "../asked.ts";
 
 /** What is authorized is what is done, however a path is written. */
 

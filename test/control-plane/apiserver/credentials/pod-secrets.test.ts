@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 /** Which secrets pods may use, through the whole server. */
 

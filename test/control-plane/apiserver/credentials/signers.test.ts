@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { JANES_REQUEST } from "../../../kit/certificates.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import { JANES_REQUEST } from "../../../kit/certificates.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 /** Who may approve and sign certificate requests, through the whole server. */
 

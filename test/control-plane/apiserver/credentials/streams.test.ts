@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type FakeNode, startFakeNode } from "../../../kit/fake-node.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
-import { isOpen, type Tls, webSocket } from "../../../kit/upgrades.js";
+import { type FakeNode, startFakeNode } from "../../../kit/fake-node.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
+import { isOpen, type Tls, webSocket } from "../../../kit/upgrades.ts";
 
 /** What a certificate opened at a node ends with it. */
 

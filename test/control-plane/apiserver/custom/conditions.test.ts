@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { settledStatus, takenNames } from "../../../../src/control-plane/apiserver/custom/conditions.js";
-import { compareVersions } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
+import { settledStatus, takenNames } from "../../../../src/control-plane/apiserver/custom/conditions.ts";
+import { compareVersions } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const NOW = "2026-01-01T00:00:00Z";
 const names = (kind: string, more: JsonObject = {}): JsonObject => ({

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { definitionErrors, definitionUpdateErrors } from "../../../../src/control-plane/apiserver/custom/checks/definition.js";
-import { type JsonObject, type KubeObject, textOf } from "../../../../src/kube/meta/index.js";
-import { WIDGET } from "./schemas.js";
+import { definitionErrors, definitionUpdateErrors } from "../../../../src/control-plane/apiserver/custom/checks/definition.ts";
+import { type JsonObject, type KubeObject, textOf } from "../../../../src/kube/meta/index.ts";
+import { WIDGET } from "./schemas.ts";
 
 function definition(schema: JsonObject, spec: JsonObject = {}): KubeObject {
   return {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { ruleViolations } from "../../../../src/control-plane/apiserver/custom/expressions/evaluate.js";
-import { Correlated } from "../../../../src/control-plane/apiserver/custom/values/correlation.js";
-import { type Json, type JsonObject, textOf } from "../../../../src/kube/meta/index.js";
-import { schema } from "./schemas.js";
+import { ruleViolations } from "../../../../src/control-plane/apiserver/custom/expressions/evaluate.ts";
+import { Correlated } from "../../../../src/control-plane/apiserver/custom/values/correlation.ts";
+import { type Json, type JsonObject, textOf } from "../../../../src/kube/meta/index.ts";
+import { schema } from "./schemas.ts";
 
 interface Outcome {
   readonly errors: readonly string[];

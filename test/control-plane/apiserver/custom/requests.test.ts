@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const PATH = "/apis/tools.example/v1/namespaces/default/saws";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";

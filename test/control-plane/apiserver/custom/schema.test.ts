@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { copyJson, type Json, type JsonObject, type KubeObject } from "../../../../src/kube/meta/index.js";
-import { applySchemaDefaults, decodeJson, prune, pruneNulls } from "../../../../src/kube/schema/index.js";
-import { property } from "../../../kit/property.js";
-import { kindWith, schema, WIDGET } from "./schemas.js";
+import { copyJson, type Json, type JsonObject, type KubeObject } from "../../../../src/kube/meta/index.ts";
+import { applySchemaDefaults, decodeJson, prune, pruneNulls } from "../../../../src/kube/schema/index.ts";
+import { property } from "../../../kit/property.ts";
+import { kindWith, schema, WIDGET } from "./schemas.ts";
 
 const decoded = (text: string) => decodeJson(text, kindWith(WIDGET), { fieldValidation: "strict" });
 

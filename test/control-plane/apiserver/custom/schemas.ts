@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
-import { CustomKind, type Structural, structuralOf } from "../../../../src/kube/schema/index.js";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
+import { CustomKind, type Structural, structuralOf } from "../../../../src/kube/schema/index.ts";
 
 /** A version of a kind with this schema. */
 export const kindWith = (props: JsonObject): CustomKind =>

@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, onTestFinished, test } from "vitest";
-import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
-import type { ApiObject } from "../../../../src/kube/client/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES, resource } from "../../../../src/kube/api/index.ts";
+import type { ApiObject } from "../../../../src/kube/client/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const properties = { tags: { type: "array", items: { type: "string" }, "x-kubernetes-list-type": "set" }, note: { type: "string" } };
 const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };

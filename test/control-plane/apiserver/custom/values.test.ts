@@ -1,14 +1,14 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Correlated } from "../../../../src/control-plane/apiserver/custom/values/correlation.js";
-import { fitsFormat } from "../../../../src/control-plane/apiserver/custom/values/formats.js";
-import { listErrors } from "../../../../src/control-plane/apiserver/custom/values/lists.js";
-import { fieldErrors } from "../../../../src/control-plane/apiserver/custom/values/result.js";
-import { validateValue } from "../../../../src/control-plane/apiserver/custom/values/validator.js";
-import { isObject, type Json, type JsonObject, textOf } from "../../../../src/kube/meta/index.js";
-import { processorTimer } from "../../../kit/processor-time.js";
-import { property } from "../../../kit/property.js";
-import { schema, WIDGET } from "./schemas.js";
+import { Correlated } from "../../../../src/control-plane/apiserver/custom/values/correlation.ts";
+import { fitsFormat } from "../../../../src/control-plane/apiserver/custom/values/formats.ts";
+import { listErrors } from "../../../../src/control-plane/apiserver/custom/values/lists.ts";
+import { fieldErrors } from "../../../../src/control-plane/apiserver/custom/values/result.ts";
+import { validateValue } from "../../../../src/control-plane/apiserver/custom/values/validator.ts";
+import { isObject, type Json, type JsonObject, textOf } from "../../../../src/kube/meta/index.ts";
+import { processorTimer } from "../../../kit/processor-time.ts";
+import { property } from "../../../kit/property.ts";
+import { schema, WIDGET } from "./schemas.ts";
 
 const problems = (props: JsonObject, value: Json): readonly string[] =>
   fieldErrors("", validateValue(schema({ type: "object", properties: { f: props } }), { f: value }, "").problems).map(textOf);

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { aggregated, Discovery, groupList, resourceList } from "../../../../src/control-plane/apiserver/discovery/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { needing } from "../../../kit/needs.js";
-import { DATA, MISSING_DATA } from "../../../kube/schema/data.js";
-import { answered, asked } from "../asked.js";
+import { aggregated, Discovery, groupList, resourceList } from "../../../../src/control-plane/apiserver/discovery/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { needing } from "../../../kit/needs.ts";
+import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
+import { answered, asked } from "../asked.ts";
 
 type Groups = {
   readonly items: readonly { readonly metadata: { readonly name?: string }; readonly versions: readonly { readonly version: string }[] }[];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { parseEncryption } from "../../../../src/control-plane/apiserver/encryption/index.js";
+import { parseEncryption } from "../../../../src/control-plane/apiserver/encryption/index.ts";
 
 const SECRET = Buffer.alloc(32, 7).toString("base64");
 const IDENTITY = { identity: {} };

@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
-import { KeyManagementServiceService as SERVICE } from "../../../../src/lib/wire/gen/kms-kms.js";
-import { Reader, type Writer } from "../../../../src/lib/wire/index.js";
+import { KeyManagementServiceService as SERVICE } from "../../../../src/lib/wire/gen/kms-kms.ts";
+import { Reader, type Writer } from "../../../../src/lib/wire/index.ts";
 
 const MASK = 0x5a;
 const same = (bytes: Buffer): Buffer => bytes;

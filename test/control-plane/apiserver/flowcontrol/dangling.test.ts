@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { danglingOf } from "../../../../src/control-plane/apiserver/flowcontrol/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import { danglingOf } from "../../../../src/control-plane/apiserver/flowcontrol/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 const schema = (level: string, conditions: readonly object[] = []): KubeObject =>
   ({ kind: "FlowSchema", metadata: { name: "s" }, spec: { priorityLevelConfiguration: { name: level } }, status: { conditions } }) as never;

@@ -1,14 +1,14 @@
 // Tier change: it is too slow for the quick tier.
 import { setMaxListeners } from "node:events";
 import { expect, test } from "vitest";
-import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { allocate } from "../../../../src/control-plane/apiserver/flowcontrol/allocation.js";
-import { costOf } from "../../../../src/control-plane/apiserver/flowcontrol/cost.js";
-import { Fairness } from "../../../../src/control-plane/apiserver/flowcontrol/fairness.js";
-import { handOf } from "../../../../src/control-plane/apiserver/flowcontrol/hand.js";
-import type { User } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { FlowSchema, PriorityLevelConfiguration } from "../../../../src/kube/api/index.js";
-import { ManualClock, settle } from "../../../kube/client/manual-clock.js";
+import { requestInfo } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { allocate } from "../../../../src/control-plane/apiserver/flowcontrol/allocation.ts";
+import { costOf } from "../../../../src/control-plane/apiserver/flowcontrol/cost.ts";
+import { Fairness } from "../../../../src/control-plane/apiserver/flowcontrol/fairness.ts";
+import { handOf } from "../../../../src/control-plane/apiserver/flowcontrol/hand.ts";
+import type { User } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { FlowSchema, PriorityLevelConfiguration } from "../../../../src/kube/api/index.ts";
+import { ManualClock, settle } from "../../../kube/client/manual-clock.ts";
 
 const POD = requestInfo("POST", "/api/v1/namespaces/shop/pods");
 const user = (name: string, ...groups: readonly string[]): User => ({

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { temporaryPki } from "../../../../src/cluster/pki/index.js";
-import { isExpired, leaseNameOf } from "../../../../src/control-plane/apiserver/identity/index.js";
-import { type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.js";
-import type { Lease } from "../../../../src/kube/api/index.js";
-import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { until } from "../../../kit/until.js";
+import { temporaryPki } from "../../../../src/cluster/pki/index.ts";
+import { isExpired, leaseNameOf } from "../../../../src/control-plane/apiserver/identity/index.ts";
+import { type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.ts";
+import type { Lease } from "../../../../src/kube/api/index.ts";
+import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { until } from "../../../kit/until.ts";
 
 describe("the name of an apiserver's Lease", () => {
   test("is Kubernetes' hash of the machine's name", () => {

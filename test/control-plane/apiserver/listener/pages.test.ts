@@ -1,10 +1,10 @@
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { textResponse } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { listen } from "../../../../src/control-plane/apiserver/listener/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import type { Listener } from "../../../../src/lib/http/index.js";
-import { TestCa } from "../../../kit/certificates.js";
+import { textResponse } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { listen } from "../../../../src/control-plane/apiserver/listener/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import type { Listener } from "../../../../src/lib/http/index.ts";
+import { TestCa } from "../../../kit/certificates.ts";
 
 const ca = new TestCa();
 let listeners: readonly Listener[];

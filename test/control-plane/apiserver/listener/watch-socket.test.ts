@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiResponse, type ByteSink, textResponse } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { listen } from "../../../../src/control-plane/apiserver/listener/index.js";
-import { EVENT_BYTES_MAX } from "../../../../src/control-plane/apiserver/listener/limits.js";
-import { WatchEventSplitter } from "../../../../src/control-plane/apiserver/listener/watch-events.js";
-import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import type { Listener } from "../../../../src/lib/http/index.js";
-import { type WebSocketEvent, WebSocketReader } from "../../../../src/lib/wire/websocket/index.js";
-import { TestCa } from "../../../kit/certificates.js";
-import { until } from "../../../kit/until.js";
-import { upgrade } from "../../../kit/upgrades.js";
+import { type ApiResponse, type ByteSink, textResponse } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { listen } from "../../../../src/control-plane/apiserver/listener/index.ts";
+import { EVENT_BYTES_MAX } from "../../../../src/control-plane/apiserver/listener/limits.ts";
+import { WatchEventSplitter } from "../../../../src/control-plane/apiserver/listener/watch-events.ts";
+import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import type { Listener } from "../../../../src/lib/http/index.ts";
+import { type WebSocketEvent, WebSocketReader } from "../../../../src/lib/wire/websocket/index.ts";
+import { TestCa } from "../../../kit/certificates.ts";
+import { until } from "../../../kit/until.ts";
+import { upgrade } from "../../../kit/upgrades.ts";
 
 describe("cutting a stream into events", () => {
   test.each([

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { textResponse } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { RequestMetrics } from "../../../../src/control-plane/apiserver/metrics/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { familiesText } from "../../../../src/lib/base/index.js";
-import type { Clock } from "../../../../src/lib/host/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { asked } from "../asked.js";
+import { textResponse } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { RequestMetrics } from "../../../../src/control-plane/apiserver/metrics/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { familiesText } from "../../../../src/lib/base/index.ts";
+import type { Clock } from "../../../../src/lib/host/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { asked } from "../asked.ts";
 
 function metrics() {
   let now = 0;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { audienceFault } from "../../../../src/control-plane/apiserver/nodes/audiences.js";
-import type { Pod } from "../../../../src/kube/api/index.js";
-import { user } from "../reader.js";
+import { audienceFault } from "../../../../src/control-plane/apiserver/nodes/audiences.ts";
+import type { Pod } from "../../../../src/kube/api/index.ts";
+import { user } from "../reader.ts";
 
 // A node may have tokens for the audiences that the drivers of its pods' volumes ask for.
 

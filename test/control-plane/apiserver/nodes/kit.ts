@@ -1,5 +1,5 @@
-import { StatusError } from "../../../../src/kube/meta/index.js";
-import type { RestClient, TestCluster } from "../../../../src/testing/cluster/index.js";
+import { StatusError } from "../../../../src/kube/meta/index.ts";
+import type { RestClient, TestCluster } from "../../../../src/testing/cluster/index.ts";
 
 /** One request as somebody; the answer's JSON. */
 export interface Asker {

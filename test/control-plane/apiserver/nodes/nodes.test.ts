@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { makeRequest } from "../../../../src/lib/pki/index.js";
-import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { askerOf, asNode, podOn, refusalOf } from "./kit.js";
+import { makeRequest } from "../../../../src/lib/pki/index.ts";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { askerOf, asNode, podOn, refusalOf } from "./kit.ts";
 
 let cluster: TestCluster;
 const NS = "/api/v1/namespaces/default";

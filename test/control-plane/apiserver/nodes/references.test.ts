@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { secretsOfVolume } from "../../../../src/control-plane/apiserver/nodes/references.js";
-import type { PersistentVolume } from "../../../../src/kube/api/index.js";
+import { secretsOfVolume } from "../../../../src/control-plane/apiserver/nodes/references.ts";
+import type { PersistentVolume } from "../../../../src/kube/api/index.ts";
 
 // Kubernetes 1.36: VisitPVSecretNames, where "kubeletVisible" is true.
 const reference = (name: string, namespace?: string) => ({ name, ...(namespace === undefined ? {} : { namespace }) });

@@ -1,11 +1,11 @@
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { expect, onTestFinished, test } from "vitest";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { NODE_BINDINGS, toBindingConfigMap } from "../../../../src/kube/meta/index.js";
-import { type Issued, publicKeyHash } from "../../../../src/lib/pki/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { NODE_BINDINGS, toBindingConfigMap } from "../../../../src/kube/meta/index.ts";
+import { type Issued, publicKeyHash } from "../../../../src/lib/pki/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 test("the watches of a removed node end with its removal; those of its successor and of other nodes go on", async () => {
   const at = await openSecureApi();

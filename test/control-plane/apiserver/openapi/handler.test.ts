@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { documentV3, encodeDocument, groupOf, OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { Reader } from "../../../../src/lib/wire/index.js";
-import { answered, asked } from "../asked.js";
+import { documentV3, encodeDocument, groupOf, OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { Reader } from "../../../../src/lib/wire/index.ts";
+import { answered, asked } from "../asked.ts";
 
 const NOW = Date.parse("2024-05-01T12:00:00Z");
 const table = new ResourceTable(builtinRows);

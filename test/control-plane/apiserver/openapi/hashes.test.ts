@@ -1,19 +1,19 @@
 // Tier change: it is too slow for the quick tier.
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import { servedDefinition } from "../../../../src/control-plane/apiserver/custom/definition.js";
-import { customRules } from "../../../../src/control-plane/apiserver/custom/index.js";
-import { DOCUMENTS_DIGEST } from "../../../../src/control-plane/apiserver/openapi/hashes.js";
-import { OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.js";
+import { servedDefinition } from "../../../../src/control-plane/apiserver/custom/definition.ts";
+import { customRules } from "../../../../src/control-plane/apiserver/custom/index.ts";
+import { DOCUMENTS_DIGEST } from "../../../../src/control-plane/apiserver/openapi/hashes.ts";
+import { OpenApi } from "../../../../src/control-plane/apiserver/openapi/index.ts";
 import {
   builtinRows,
   customRow,
   type ResourceRow,
   ResourceTable,
   Retirement,
-} from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
-import { answered, asked } from "../asked.js";
+} from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
+import { answered, asked } from "../asked.ts";
 
 const SPEC: JsonObject = {
   type: "object",

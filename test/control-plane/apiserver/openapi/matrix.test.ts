@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { documentV2 } from "../../../../src/control-plane/apiserver/openapi/index.js";
-import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { lacks } from "../../../kit/needs.js";
-import { DATA, MISSING_DATA } from "../../../kube/schema/data.js";
+import { documentV2 } from "../../../../src/control-plane/apiserver/openapi/index.ts";
+import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { lacks } from "../../../kit/needs.ts";
+import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
 
 interface Parameter {
   readonly $ref?: string;

@@ -1,9 +1,9 @@
-import { AdmissionChain, type AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/index.js";
-import type { Attributes, Authorizer } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { type PolicyParts, policyPlugins } from "../../../../src/control-plane/apiserver/policies/index.js";
-import { builtinRows, type ObjectReader, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { copyJson, type Json, type JsonObject, type KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { AdmissionChain, type AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/index.ts";
+import type { Attributes, Authorizer } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { type PolicyParts, policyPlugins } from "../../../../src/control-plane/apiserver/policies/index.ts";
+import { builtinRows, type ObjectReader, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { copyJson, type Json, type JsonObject, type KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
 
 const GROUP = "admissionregistration.k8s.io";
 const V1 = `${GROUP}/v1`;

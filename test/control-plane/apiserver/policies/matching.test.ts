@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { Cluster, configMap } from "./kit.js";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { Cluster, configMap } from "./kit.ts";
 
 const NOTHING = { validations: [{ expression: "false", messageExpression: "request.resource.version + request.kind.kind" }] };
 const rule = (more: object) => ({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { Cluster, configMap } from "./kit.js";
+import { type KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
+import { Cluster, configMap } from "./kit.ts";
 
 const apply = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
 const patch = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });

@@ -1,6 +1,6 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { Cluster, configMap } from "./kit.js";
+import { Cluster, configMap } from "./kit.ts";
 
 const one = (expression: string, more: object = {}) => ({ validations: [{ expression, ...more }] });
 const PREFIX = "configmaps \"a\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'p-binding' denied request: ";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { humanDuration, printerOf } from "../../../../src/control-plane/apiserver/printers/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { Json, KubeObject } from "../../../../src/kube/meta/index.js";
+import { humanDuration, printerOf } from "../../../../src/control-plane/apiserver/printers/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { Json, KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const TABLE = new ResourceTable(builtinRows);
 const NOW = Date.parse("2024-05-01T12:00:00Z");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { findAll, parseJsonPath } from "../../../../src/control-plane/apiserver/printers/json-path.js";
-import type { Json } from "../../../../src/kube/meta/index.js";
+import { findAll, parseJsonPath } from "../../../../src/control-plane/apiserver/printers/json-path.ts";
+import type { Json } from "../../../../src/kube/meta/index.ts";
 
 const OBJECT: Json = {
   spec: {

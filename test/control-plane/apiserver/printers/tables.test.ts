@@ -1,12 +1,12 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type Printer, printerOf } from "../../../../src/control-plane/apiserver/printers/index.js";
-import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { apiVersionOf, type GroupVersionKind, type Json, type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.js";
-import { kindSchema, type ScalarType, type Schema } from "../../../../src/kube/schema/index.js";
-import { needing } from "../../../kit/needs.js";
-import { DATA, goldenObjects, MISSING_DATA } from "../../../kube/schema/data.js";
+import { type Printer, printerOf } from "../../../../src/control-plane/apiserver/printers/index.ts";
+import { builtinRows, ResourceTable } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { apiVersionOf, type GroupVersionKind, type Json, type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.ts";
+import { kindSchema, type ScalarType, type Schema } from "../../../../src/kube/schema/index.ts";
+import { needing } from "../../../kit/needs.ts";
+import { DATA, goldenObjects, MISSING_DATA } from "../../../kube/schema/data.ts";
 
 const TABLE = new ResourceTable(builtinRows);
 const NOW = Date.parse("2030-01-01T00:00:00Z");

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Attributes } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { RbacAuthorizer } from "../../../../src/control-plane/apiserver/rbac/index.js";
-import type { User } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { TestReader, user } from "../reader.js";
-import { binding, clusterBinding, clusterRole, group, named, role, rule, serviceAccount } from "./kit.js";
+import type { Attributes } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { RbacAuthorizer } from "../../../../src/control-plane/apiserver/rbac/index.ts";
+import type { User } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { TestReader, user } from "../reader.ts";
+import { binding, clusterBinding, clusterRole, group, named, role, rule, serviceAccount } from "./kit.ts";
 
 let reader: TestReader;
 let rbac: RbacAuthorizer;

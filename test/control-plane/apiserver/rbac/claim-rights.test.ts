@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import type { Attributes } from "../../../../src/control-plane/apiserver/chain/index.js";
-import { claimRights } from "../../../../src/control-plane/apiserver/rbac/index.js";
-import type { User } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { StatusError } from "../../../../src/kube/meta/index.js";
-import { user } from "../reader.js";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import type { Attributes } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import { claimRights } from "../../../../src/control-plane/apiserver/rbac/index.ts";
+import type { User } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { StatusError } from "../../../../src/kube/meta/index.ts";
+import { user } from "../reader.ts";
 
 // Kubernetes 1.36: pkg/registry/resource/utils.go.
 const nodeSelector = { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["n1"] }] }] };

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { lackingRules } from "../../../../src/control-plane/apiserver/rbac/coverage.js";
-import { allowsPath, allowsResource, type PolicyRule } from "../../../../src/control-plane/apiserver/rbac/rules.js";
+import { lackingRules } from "../../../../src/control-plane/apiserver/rbac/coverage.ts";
+import { allowsPath, allowsResource, type PolicyRule } from "../../../../src/control-plane/apiserver/rbac/rules.ts";
 
 const some = (...values: readonly string[]) => fc.uniqueArray(fc.constantFrom(...values), { maxLength: 3 });
 const rule = fc.record({

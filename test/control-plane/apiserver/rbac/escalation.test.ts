@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
-import { escalationCheck, RbacAuthorizer } from "../../../../src/control-plane/apiserver/rbac/index.js";
-import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { TestReader, user } from "../reader.js";
-import { binding, clusterBinding, clusterRole, named, role, rule } from "./kit.js";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.ts";
+import { escalationCheck, RbacAuthorizer } from "../../../../src/control-plane/apiserver/rbac/index.ts";
+import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
+import { TestReader, user } from "../reader.ts";
+import { binding, clusterBinding, clusterRole, named, role, rule } from "./kit.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 const PLURAL: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const apiVersion = "rbac.authorization.k8s.io/v1";
 const apiGroup = "rbac.authorization.k8s.io";

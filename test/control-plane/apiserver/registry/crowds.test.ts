@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { Crowds } from "../../../../src/control-plane/apiserver/registry/crowds.js";
-import { CROWDS_MAX } from "../../../../src/control-plane/apiserver/registry/limits.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
+import { Crowds } from "../../../../src/control-plane/apiserver/registry/crowds.ts";
+import { CROWDS_MAX } from "../../../../src/control-plane/apiserver/registry/limits.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
 
 const spec = (image: string): JsonObject => ({ containers: [{ name: "c", image, resources: { requests: { cpu: "1" } } }], hostPID: true });
 

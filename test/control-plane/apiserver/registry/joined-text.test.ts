@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { joinedJson, keepText } from "../../../../src/control-plane/apiserver/registry/joined-text.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
-import { property } from "../../../kit/property.js";
+import { joinedJson, keepText } from "../../../../src/control-plane/apiserver/registry/joined-text.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { property } from "../../../kit/property.ts";
 
 const text = fc.oneof(
   fc.string(),

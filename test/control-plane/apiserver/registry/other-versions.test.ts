@@ -1,14 +1,14 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
-import { fromKubeconfig, httpsTransport, RestClient } from "../../../../src/kube/client/index.js";
-import { type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.js";
-import { encodeProtobuf, kindSchema } from "../../../../src/kube/schema/index.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { putRequest } from "../../../../src/store/etcd/api/index.js";
-import { type ApiObject, type Resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES, resource } from "../../../../src/kube/api/index.ts";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../../src/kube/client/index.ts";
+import { type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.ts";
+import { encodeProtobuf, kindSchema } from "../../../../src/kube/schema/index.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { type ApiObject, type Resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 /** Objects as Kubernetes and earlier releases stored them, put below the apiserver. */
 

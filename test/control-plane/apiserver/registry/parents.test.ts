@@ -1,9 +1,9 @@
 // No object outlives its namespace or CRD, even if the master that handles the write has not seen the deletion yet.
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import { type EtcdApi, prefixEnd, rangeRequest, type WatchStream } from "../../../../src/store/etcd/api/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import { type EtcdApi, prefixEnd, rangeRequest, type WatchStream } from "../../../../src/store/etcd/api/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const NAMESPACES = "/api/v1/namespaces";
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";

@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import { beforeEach, describe, expect, test } from "vitest";
-import { deleteObject, keyOf, Registry, storedObject, type Target } from "../../../../src/control-plane/apiserver/registry/index.js";
-import { builtinRows, type ResourceRow, type ServedVersion } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { CachedObject, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { ModelApi } from "../../../conformance/model-api.js";
-import { writer } from "./writer.js";
+import { deleteObject, keyOf, Registry, storedObject, type Target } from "../../../../src/control-plane/apiserver/registry/index.ts";
+import { builtinRows, type ResourceRow, type ServedVersion } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { CachedObject, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { ModelApi } from "../../../conformance/model-api.ts";
+import { writer } from "./writer.ts";
 
 /** Writes that begin with what the cache shows, which may be a moment old. */
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { WriteQueues } from "../../../../src/control-plane/apiserver/registry/write-queues.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import { WriteQueues } from "../../../../src/control-plane/apiserver/registry/write-queues.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 let at: SecureApi;
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
-import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES, resource } from "../../../../src/kube/api/index.ts";
+import type { ApiObject, RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 /** A write that changes nothing writes nothing: no revision, no event, nothing for controllers to do. */
 

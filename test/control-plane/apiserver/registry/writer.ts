@@ -1,4 +1,4 @@
-import type { Writer } from "../../../../src/control-plane/apiserver/registry/index.js";
+import type { Writer } from "../../../../src/control-plane/apiserver/registry/index.ts";
 
 /** A user whose objects have the time 0. */
 export const writer: Writer = {

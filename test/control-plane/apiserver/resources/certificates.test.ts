@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { builtinRows, type Strategy, type WriteContext } from "../../../../src/control-plane/apiserver/resources/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { builtinRows, type Strategy, type WriteContext } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const context: WriteContext = {
   user: { name: "jane", uid: "", groups: ["dev", "system:authenticated"], extra: new Map([["k", ["v"]]]) },

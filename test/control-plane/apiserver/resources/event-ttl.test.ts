@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openSecureApi } from "../../../kit/secure-api.js";
+import { openSecureApi } from "../../../kit/secure-api.ts";
 
 /** Of the leases that the store has after one event was written. */
 async function lifetimes(eventTtlMs: number | undefined): Promise<readonly number[]> {

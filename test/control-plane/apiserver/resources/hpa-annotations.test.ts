@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { HPA_V1_CONVERSION } from "../../../../src/control-plane/apiserver/resources/conversions.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
+import { HPA_V1_CONVERSION } from "../../../../src/control-plane/apiserver/resources/conversions.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const METRICS = "autoscaling.alpha.kubernetes.io/metrics";
 const BEHAVIOR = "autoscaling.alpha.kubernetes.io/behavior";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { secretStrategy } from "../../../../src/control-plane/apiserver/resources/secrets.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { secretStrategy } from "../../../../src/control-plane/apiserver/resources/secrets.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const secret = (more: object): KubeObject => ({ apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, ...more });
 

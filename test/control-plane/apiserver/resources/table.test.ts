@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { RESOURCES, UNSTORED } from "../../../../src/kube/api/index.js";
+import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { RESOURCES, UNSTORED } from "../../../../src/kube/api/index.ts";
 
 test("RESOURCES has every kind that can be watched, and no other: programs make an informer for each", () => {
   const nameOf = (of: { readonly group: string; readonly resource: string }): string => `${of.resource}.${of.group}`;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Service } from "../../../../src/kube/api/index.js";
-import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import type { Service } from "../../../../src/kube/api/index.ts";
+import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 let api: SecureApi;
 let admin: RestClient;

@@ -1,8 +1,8 @@
 // Addresses of both families through the whole API, as with two ranges in kube-apiserver's --service-cluster-ip-range.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Service, ServiceCIDR } from "../../../../src/kube/api/index.js";
-import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import type { Service, ServiceCIDR } from "../../../../src/kube/api/index.ts";
+import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 let api: SecureApi;
 let admin: RestClient;

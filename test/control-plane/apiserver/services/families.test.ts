@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { initFamilies } from "../../../../src/control-plane/apiserver/services/families.js";
-import type { Claims } from "../../../../src/control-plane/apiserver/services/index.js";
-import { clusterRanges, serviceHooks } from "../../../../src/control-plane/apiserver/services/index.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
-import { user } from "../reader.js";
+import { initFamilies } from "../../../../src/control-plane/apiserver/services/families.ts";
+import type { Claims } from "../../../../src/control-plane/apiserver/services/index.ts";
+import { clusterRanges, serviceHooks } from "../../../../src/control-plane/apiserver/services/index.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { user } from "../reader.ts";
 
 test.each<readonly [string, JsonObject, string | undefined, readonly string[] | undefined]>([
   ["a plain service", { type: "ClusterIP" }, "SingleStack", ["IPv4"]],

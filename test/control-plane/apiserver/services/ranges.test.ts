@@ -7,8 +7,8 @@ import {
   clusterRanges,
   dryRunPort,
   outside,
-} from "../../../../src/control-plane/apiserver/services/ranges.js";
-import type { JsonObject } from "../../../../src/kube/meta/index.js";
+} from "../../../../src/control-plane/apiserver/services/ranges.ts";
+import type { JsonObject } from "../../../../src/kube/meta/index.ts";
 
 const object = (name: string, cidrs: readonly string[], more: { readonly metadata?: object; readonly status?: JsonObject } = {}) => ({
   ...{ kind: "ServiceCIDR", apiVersion: "networking.k8s.io/v1", metadata: { name, ...more.metadata }, spec: { cidrs: [...cidrs] } },

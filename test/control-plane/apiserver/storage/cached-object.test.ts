@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/codec.js";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { TEXT_BYTES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { Packer } from "../../../../src/control-plane/apiserver/storage/packed.js";
-import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
+import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/codec.ts";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { TEXT_BYTES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { Packer } from "../../../../src/control-plane/apiserver/storage/packed.ts";
+import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.ts";
 
 const UID = "e6fdf1b4-d5f6-459a-9595-eed37e2f8a61";
 const HEAD = { kind: "ConfigMap", apiVersion: "v1" };

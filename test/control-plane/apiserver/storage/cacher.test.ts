@@ -1,14 +1,14 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { HISTORY_AT_START, PAGE_KEYS_FIRST, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { revision, utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest, rangeRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.js";
-import { until } from "../../../kit/until.js";
-import { ManualClock, settle } from "../../../kube/client/manual-clock.js";
+import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { HISTORY_AT_START, PAGE_KEYS_FIRST, REVISION_OVERLAP_MS } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { revision, utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { putRequest, rangeRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.ts";
+import { until } from "../../../kit/until.ts";
+import { ManualClock, settle } from "../../../kube/client/manual-clock.ts";
 
 const PREFIX = "/registry/configmaps/";
 const clock = createNodeClock();

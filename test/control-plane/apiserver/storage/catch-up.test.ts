@@ -1,12 +1,12 @@
 // A watch that lags gets its events in several responses. Each header has the store's newest revision, which is ahead of the events.
 import { expect, onTestFinished, test } from "vitest";
-import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { REWATCH_PAUSE_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { EtcdError, type WatchCreateRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.js";
-import { violation } from "../../../kit/violation.js";
-import { ManualClock, settle } from "../../../kube/client/manual-clock.js";
+import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { REWATCH_PAUSE_MS } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { EtcdError, type WatchCreateRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.ts";
+import { violation } from "../../../kit/violation.ts";
+import { ManualClock, settle } from "../../../kube/client/manual-clock.ts";
 
 const NEWEST = 5;
 const isResolved = (promise: Promise<unknown>): Promise<boolean> => Promise.race([promise.then(() => true), settle().then(() => false)]);

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Cacher, ConsistencyChecker, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { CONSISTENCY_EVERY_MS, CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { familiesText, utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { type Clock, SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest } from "../../../../src/store/etcd/api/index.js";
-import { ManualClock } from "../../../kube/client/manual-clock.js";
+import { Cacher, ConsistencyChecker, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { CONSISTENCY_EVERY_MS, CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { familiesText, utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { type Clock, SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { ManualClock } from "../../../kube/client/manual-clock.ts";
 
 const [MAPS, SECRETS] = ["/registry/configmaps/", "/registry/secrets/"];
 const clock = createNodeClock();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { CachedObject, decodeAhead } from "../../../../src/control-plane/apiserver/storage/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import type { Clock } from "../../../../src/lib/host/index.js";
+import { CachedObject, decodeAhead } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import type { Clock } from "../../../../src/lib/host/index.ts";
 
 test("a thousand objects are decoded once each, and others have their turn in between", async () => {
   let [now, turns, decoded] = [0, 0, 0];

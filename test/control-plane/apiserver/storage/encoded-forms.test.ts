@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { EncodedForms } from "../../../../src/control-plane/apiserver/storage/encoded-forms.js";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.js";
+import { EncodedForms } from "../../../../src/control-plane/apiserver/storage/encoded-forms.ts";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.ts";
 
 test("objects are encoded once for each form and schema, within the budget and until the time is over", () => {
   const timers: (() => void)[] = [];

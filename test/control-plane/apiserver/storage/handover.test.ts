@@ -1,15 +1,15 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type CachedObject, Cacher, type Encoded, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { InformerFactory } from "../../../../src/kube/client/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock, createNodeRandom } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { type ApiObject, RESOURCES, startCluster } from "../../../../src/testing/cluster/index.js";
-import { MINIMAL_OBJECTS, minimalName } from "../../../kit/minimal-objects.js";
-import { until } from "../../../kit/until.js";
+import { type CachedObject, Cacher, type Encoded, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { InformerFactory } from "../../../../src/kube/client/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeRandom } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { type ApiObject, RESOURCES, startCluster } from "../../../../src/testing/cluster/index.ts";
+import { MINIMAL_OBJECTS, minimalName } from "../../../kit/minimal-objects.ts";
+import { until } from "../../../kit/until.ts";
 
 const clock = createNodeClock();
 

@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { expect, test, vi } from "vitest";
-import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/codec.js";
-import { History } from "../../../../src/control-plane/apiserver/storage/history.js";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
+import { COMPLETE } from "../../../../src/control-plane/apiserver/storage/codec.ts";
+import { History } from "../../../../src/control-plane/apiserver/storage/history.ts";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.ts";
 import {
   HISTORY_BYTES_MAX,
   HISTORY_CHANGES_MAX,
   NEWS_CHANGES_MAX,
   NEWS_MS_MIN,
-} from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
+} from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
 
 /** How often it is encoded when two ask for the same. */
 function encodings(object: CachedObject): number {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
-import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
-import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
-import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.ts";
+import { matchLabel, matchNodeName, UNKNOWN } from "../../../../src/control-plane/apiserver/storage/indexed-fields.ts";
+import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.ts";
+import { INDEX_BUILD_BATCH_SIZE, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
 
 const PODS = "/registry/pods/";
 const ALL = { prefix: PODS, from: PODS };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { LargeObjects } from "../../../../src/control-plane/apiserver/storage/large-objects.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { LargeObjects } from "../../../../src/control-plane/apiserver/storage/large-objects.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
 
 test("a large object that was decoded is forgotten after a while, a small one stays", () => {
   const timers: (() => void)[] = [];

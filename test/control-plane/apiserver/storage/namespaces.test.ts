@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from "vitest";
-import { type CachedObject, Cacher, matchLabel, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { INDEXED_OBJECTS_MIN, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { openInMemory } from "../../../../src/master/memory/index.js";
+import { type CachedObject, Cacher, matchLabel, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { INDEXED_OBJECTS_MIN, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { openInMemory } from "../../../../src/master/memory/index.ts";
 
 const ALL = "/registry/configmaps/";
 

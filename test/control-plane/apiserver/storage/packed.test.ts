@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { sought } from "../../../../src/control-plane/apiserver/storage/differences.js";
-import { Packer } from "../../../../src/control-plane/apiserver/storage/packed.js";
-import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { property } from "../../../kit/property.js";
+import { sought } from "../../../../src/control-plane/apiserver/storage/differences.ts";
+import { Packer } from "../../../../src/control-plane/apiserver/storage/packed.ts";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { property } from "../../../kit/property.ts";
 
 const KEY = "/registry/events/default/web-1.18f1";
 /** Packed and made of it again. */

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
-import { PAGE_BYTES_MAX, PAGE_KEYS_FIRST } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { revision, utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { type EtcdApi, EtcdError, GRPC, putRequest, RemoteError, rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
+import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.ts";
+import { PAGE_BYTES_MAX, PAGE_KEYS_FIRST } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { revision, utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { type EtcdApi, EtcdError, GRPC, putRequest, RemoteError, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
 
 const clock = createNodeClock();
 const [SMALL, LARGE, LARGE_BYTES] = [200, 40, 200_000];

@@ -1,13 +1,13 @@
 // Tier change: it starts a whole API server.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest } from "../../../../src/store/etcd/api/index.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { CONSISTENCY_FIRST_MS } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { openInMemory } from "../../../../src/master/memory/index.ts";
+import { putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 test("a running server finds an object that its cache has lost, serves it again, and makes its watchers list again", async () => {
   const store = await openInMemory();

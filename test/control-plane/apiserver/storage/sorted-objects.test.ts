@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
-import { SORTED_RUN_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { SortedObjects } from "../../../../src/control-plane/apiserver/storage/sorted-objects.js";
-import { property } from "../../../kit/property.js";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.ts";
+import { SORTED_RUN_MAX } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { SortedObjects } from "../../../../src/control-plane/apiserver/storage/sorted-objects.ts";
+import { property } from "../../../kit/property.ts";
 
 const object = (key: string): CachedObject => new CachedObject({ key, value: new Uint8Array(0), revision: 1 });
 const keysBelow = (objects: SortedObjects, prefix: string, from?: string): string[] => [...objects.below(prefix, from)].map((o) => o.key);

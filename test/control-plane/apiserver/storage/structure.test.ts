@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { unknownVersion } from "../../../../src/control-plane/apiserver/registry/index.js";
-import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.js";
-import { type FieldMatch, matchLabel, matchNodeName } from "../../../../src/control-plane/apiserver/storage/indexed-fields.js";
-import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.js";
-import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.js";
-import { concatBytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { property } from "../../../kit/property.js";
+import { unknownVersion } from "../../../../src/control-plane/apiserver/registry/index.ts";
+import { CachedObject } from "../../../../src/control-plane/apiserver/storage/cached-object.ts";
+import { type FieldMatch, matchLabel, matchNodeName } from "../../../../src/control-plane/apiserver/storage/indexed-fields.ts";
+import { Indexes } from "../../../../src/control-plane/apiserver/storage/indexes.ts";
+import { Subscribers } from "../../../../src/control-plane/apiserver/storage/subscribers.ts";
+import { concatBytes, utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { property } from "../../../kit/property.ts";
 
 const PREFIX = "/registry/things/";
 const REVISION = 7;

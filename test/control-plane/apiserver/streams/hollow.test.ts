@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { isMadeUp } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { nodePlace, podProxyPlace, serviceProxyPlace } from "../../../../src/control-plane/apiserver/streams/location.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { type ApiObject, RESOURCES, resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { isMadeUp } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { nodePlace, podProxyPlace, serviceProxyPlace } from "../../../../src/control-plane/apiserver/streams/location.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { type ApiObject, RESOURCES, resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 /** Addresses of hollow pods exist nowhere, or are somebody else's. */
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.js";
+import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.ts";
 import {
   containerOf,
   isGlobalUnicast,
@@ -8,8 +8,8 @@ import {
   podOf,
   podProxyPlace,
   serviceProxyPlace,
-} from "../../../../src/control-plane/apiserver/streams/location.js";
-import { type KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
+} from "../../../../src/control-plane/apiserver/streams/location.ts";
+import { type KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
 
 const reader = (objects: Readonly<Record<string, object>>): ObjectReader => ({
   get: async (_group, resource, namespace, name) => objects[`${resource}/${namespace}/${name}`] as KubeObject | undefined,

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
-import { nodeCertificateFault } from "../../../../src/control-plane/apiserver/streams/node-certificate.js";
-import { issue, type LeafRequest, makeCa, selfSigned } from "../../../../src/lib/pki/index.js";
+import { nodeCertificateFault } from "../../../../src/control-plane/apiserver/streams/node-certificate.ts";
+import { issue, type LeafRequest, makeCa, selfSigned } from "../../../../src/lib/pki/index.ts";
 
 const ca = makeCa();
 const authority = new X509Certificate(ca.certPem);

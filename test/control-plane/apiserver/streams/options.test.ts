@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { commandQuery, flag, logQuery, portQuery } from "../../../../src/control-plane/apiserver/streams/options.js";
-import { StatusError } from "../../../../src/kube/meta/index.js";
+import { commandQuery, flag, logQuery, portQuery } from "../../../../src/control-plane/apiserver/streams/options.ts";
+import { StatusError } from "../../../../src/kube/meta/index.ts";
 
 const q = (text: string): URLSearchParams => new URLSearchParams(text);
 const refusal = (f: () => unknown): StatusError["status"] => {

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { refusedBy } from "../../../../src/control-plane/apiserver/streams/errors.js";
-import { withLinks } from "../../../../src/control-plane/apiserver/streams/html.js";
-import { headerMap, headersWithout, withoutHops } from "../../../../src/control-plane/apiserver/streams/outgoing.js";
-import { proxied, rewritten } from "../../../../src/control-plane/apiserver/streams/proxy.js";
-import { dialText } from "../../../../src/lib/http/index.js";
-import { processorTimer } from "../../../kit/processor-time.js";
+import { refusedBy } from "../../../../src/control-plane/apiserver/streams/errors.ts";
+import { withLinks } from "../../../../src/control-plane/apiserver/streams/html.ts";
+import { headerMap, headersWithout, withoutHops } from "../../../../src/control-plane/apiserver/streams/outgoing.ts";
+import { proxied, rewritten } from "../../../../src/control-plane/apiserver/streams/proxy.ts";
+import { dialText } from "../../../../src/lib/http/index.ts";
+import { processorTimer } from "../../../kit/processor-time.ts";
 
 const BASE = "/api/v1/namespaces/default/pods/web:80/proxy";
 

@@ -10,9 +10,9 @@ import {
   type TokenClaims,
   TokenKey,
   TokenSources,
-} from "../../../../src/control-plane/apiserver/tokens/index.js";
-import { asked } from "../asked.js";
-import { TestReader, user } from "../reader.js";
+} from "../../../../src/control-plane/apiserver/tokens/index.ts";
+import { asked } from "../asked.ts";
+import { TestReader, user } from "../reader.ts";
 
 const pem = (): string => generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 const PEM = pem();

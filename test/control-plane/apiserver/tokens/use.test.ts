@@ -1,8 +1,8 @@
 import { get } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ConfigMap, RESOURCES, type Secret, type ServiceAccount } from "../../../../src/kube/api/index.js";
-import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import { type ConfigMap, RESOURCES, type Secret, type ServiceAccount } from "../../../../src/kube/api/index.ts";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 const TRACKING = "kube-apiserver-legacy-service-account-token-tracking";
 let cluster: TestCluster;

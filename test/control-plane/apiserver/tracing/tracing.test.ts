@@ -1,14 +1,14 @@
 import { createServer } from "node:net";
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, expect, test } from "vitest";
-import { requestInfo, userOf } from "../../../../src/control-plane/apiserver/chain/index.js";
-import type { Answered } from "../../../../src/control-plane/apiserver/metrics/index.js";
-import { parseTracing, Tracer, type TracingConfig } from "../../../../src/control-plane/apiserver/tracing/index.js";
-import type { Clock } from "../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { ExportTraceServiceRequest, type Span } from "../../../../src/lib/wire/gen/otlp-trace.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { until } from "../../../kit/until.js";
+import { requestInfo, userOf } from "../../../../src/control-plane/apiserver/chain/index.ts";
+import type { Answered } from "../../../../src/control-plane/apiserver/metrics/index.ts";
+import { parseTracing, Tracer, type TracingConfig } from "../../../../src/control-plane/apiserver/tracing/index.ts";
+import type { Clock } from "../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { ExportTraceServiceRequest, type Span } from "../../../../src/lib/wire/gen/otlp-trace.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { until } from "../../../kit/until.ts";
 
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: TracingConfiguration\n";
 const TRACE = "0af7651916cd43dd8448eb211c80319c";

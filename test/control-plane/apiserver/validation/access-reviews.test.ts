@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { kindOf } from "./kit.js";
+import { kindOf } from "./kit.ts";
 
 const GROUP = "authorization.k8s.io";
 const resourceAttributes = { verb: "list", resource: "pods", namespace: "n" };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { kindOf } from "./kit.js";
+import { kindOf } from "./kit.ts";
 
 describe("horizontal pod autoscalers", () => {
   const autoscalers = kindOf("autoscaling", "HorizontalPodAutoscaler", "v2");

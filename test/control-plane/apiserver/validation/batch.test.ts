@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { validateCronSchedule } from "../../../../src/control-plane/apiserver/validation/workloads/cron.js";
-import { countIndexes, firstOverlap } from "../../../../src/control-plane/apiserver/validation/workloads/indexes.js";
-import { isTimeZone } from "../../../../src/control-plane/apiserver/validation/workloads/time-zone.js";
-import { kindOf } from "./kit.js";
+import { validateCronSchedule } from "../../../../src/control-plane/apiserver/validation/workloads/cron.ts";
+import { countIndexes, firstOverlap } from "../../../../src/control-plane/apiserver/validation/workloads/indexes.ts";
+import { isTimeZone } from "../../../../src/control-plane/apiserver/validation/workloads/time-zone.ts";
+import { kindOf } from "./kit.ts";
 
 describe("schedules", () => {
   test.each(["* * * * *", "*/5 0-23/2 1,15 jan-Mar MON", "? ? ? ? ?", "@hourly", "@every 1h30m", "TZ=Europe/Berlin 0 0 * * *"])("%s", (s) =>

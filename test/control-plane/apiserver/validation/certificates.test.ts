@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.js";
-import { textOf } from "../../../../src/kube/meta/index.js";
-import { kindOf } from "./kit.js";
+import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.ts";
+import { textOf } from "../../../../src/kube/meta/index.ts";
+import { kindOf } from "./kit.ts";
 
 /** An ECDSA request of CN=jane, O=dev, as openssl req made it. */
 const REQUEST =

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { kindOf } from "./kit.js";
+import { kindOf } from "./kit.ts";
 
 const meta = { name: "x", namespace: "n", resourceVersion: "1" };
 const cluster = { name: "x", resourceVersion: "1" };

@@ -1,15 +1,15 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { configKey, envName, percent, portName } from "../../../../src/control-plane/apiserver/validation/formats/names.js";
+import { configKey, envName, percent, portName } from "../../../../src/control-plane/apiserver/validation/formats/names.ts";
 import {
   canonicalIpErrors,
   cidrErrors,
   cidrWarnings,
   ipErrors,
   ipWarnings,
-} from "../../../../src/control-plane/apiserver/validation/shared/addresses.js";
-import { endpointIpErrors } from "../../../../src/control-plane/apiserver/validation/shared/endpoint-ip.js";
-import { formatCidr, formatIp, parseCidr, parseIp } from "../../../../src/lib/base/ip/index.js";
+} from "../../../../src/control-plane/apiserver/validation/shared/addresses.ts";
+import { endpointIpErrors } from "../../../../src/control-plane/apiserver/validation/shared/endpoint-ip.ts";
+import { formatCidr, formatIp, parseCidr, parseIp } from "../../../../src/lib/base/ip/index.ts";
 
 const details = (errors: readonly { readonly detail: string }[]) => errors.map((e) => e.detail);
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { kindOf } from "./kit.js";
+import { kindOf } from "./kit.ts";
 
 const template = { metadata: { labels: { app: "x" } }, spec: { containers: [{ name: "web", image: "i" }] } };
 const selector = { matchLabels: { app: "x" } };

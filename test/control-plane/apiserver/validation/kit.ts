@@ -1,6 +1,6 @@
-import { rulesOf } from "../../../../src/control-plane/apiserver/validation/index.js";
-import { type KubeObject, textOf } from "../../../../src/kube/meta/index.js";
-import { applyDefaults, decodeJson, kindSchema } from "../../../../src/kube/schema/index.js";
+import { rulesOf } from "../../../../src/control-plane/apiserver/validation/index.ts";
+import { type KubeObject, textOf } from "../../../../src/kube/meta/index.ts";
+import { applyDefaults, decodeJson, kindSchema } from "../../../../src/kube/schema/index.ts";
 
 /** Rules of a kind, told as texts; objects go through decoding and defaults first, as requests do. */
 export function kindOf(group: string, kind: string, version = "v1") {

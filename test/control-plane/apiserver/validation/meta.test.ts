@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { metaErrors, metaUpdateErrors } from "../../../../src/control-plane/apiserver/validation/index.js";
-import { dnsSubdomainErrors, type ObjectMeta, textOf } from "../../../../src/kube/meta/index.js";
+import { metaErrors, metaUpdateErrors } from "../../../../src/control-plane/apiserver/validation/index.ts";
+import { dnsSubdomainErrors, type ObjectMeta, textOf } from "../../../../src/kube/meta/index.ts";
 
 const rules = { namespaced: true, name: dnsSubdomainErrors, standardFinalizers: true };
 const good: ObjectMeta = { name: "a", namespace: "n", uid: "u", resourceVersion: "1", generation: 2 };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { oncePerSpec } from "../../../../src/control-plane/apiserver/validation/pods/once.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
+import { oncePerSpec } from "../../../../src/control-plane/apiserver/validation/pods/once.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
 
 const pod = (spec: JsonObject, annotations?: Record<string, string>): KubeObject => ({
   apiVersion: "v1",

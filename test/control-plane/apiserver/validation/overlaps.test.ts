@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { overlapWarnings } from "../../../../src/control-plane/apiserver/validation/pods/overlaps.js";
+import { overlapWarnings } from "../../../../src/control-plane/apiserver/validation/pods/overlaps.ts";
 
 const warningsOf = (paths: readonly string[]): readonly string[] =>
   overlapWarnings([{ name: "v", configMap: { name: "m", items: paths.map((path) => ({ path })) } }]);

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { qosClass } from "../../../../src/control-plane/apiserver/validation/index.js";
-import { jsonDiff } from "../../../../src/control-plane/apiserver/validation/shared/diff.js";
-import { kindOf } from "./kit.js";
+import { qosClass } from "../../../../src/control-plane/apiserver/validation/index.ts";
+import { jsonDiff } from "../../../../src/control-plane/apiserver/validation/shared/diff.ts";
+import { kindOf } from "./kit.ts";
 
 const pods = kindOf("", "Pod");
 const web = { name: "web", image: "registry.example/web:1" };

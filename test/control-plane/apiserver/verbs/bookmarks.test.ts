@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from "vitest";
-import { BOOKMARK_MS } from "../../../../src/control-plane/apiserver/verbs/limits.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
+import { BOOKMARK_MS } from "../../../../src/control-plane/apiserver/verbs/limits.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
 
 const AHEAD = 50;
 

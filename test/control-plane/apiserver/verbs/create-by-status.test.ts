@@ -1,9 +1,9 @@
 // test/beside/stale-writes.test.ts compares the responses with kube-apiserver's. This file has the checks that such a creation must pass.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES, type Service } from "../../../../src/kube/api/index.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES, type Service } from "../../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const RBAC_GROUP = "rbac.authorization.k8s.io";
 const WRITERS = { status: ["services/status"], service: ["services"], both: ["services", "services/status"] };

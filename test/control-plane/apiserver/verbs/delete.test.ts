@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 let at: SecureApi;
 let client: RestClient;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import type { JsonObject, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 let at: SecureApi;
 let client: RestClient;

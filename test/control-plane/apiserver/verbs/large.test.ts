@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { BODY_BYTES_MAX } from "../../../../src/control-plane/apiserver/verbs/index.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
+import { BODY_BYTES_MAX } from "../../../../src/control-plane/apiserver/verbs/index.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
 import {
   allKinds,
   createListItemEncoder,
@@ -12,11 +12,11 @@ import {
   fieldAt,
   type KindSchema,
   kindSchema,
-} from "../../../../src/kube/schema/index.js";
-import { BODY_MESSAGES_MAX } from "../../../../src/kube/schema/limits.js";
-import { YAML_TOKENS_MAX } from "../../../../src/lib/base/yaml/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { ask, client, PROTOCOLS, type Protocol } from "../../../lib/http/clients.js";
+} from "../../../../src/kube/schema/index.ts";
+import { BODY_MESSAGES_MAX } from "../../../../src/kube/schema/limits.ts";
+import { YAML_TOKENS_MAX } from "../../../../src/lib/base/yaml/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { ask, client, PROTOCOLS, type Protocol } from "../../../lib/http/clients.ts";
 
 const PATH = "/api/v1/namespaces/large/configmaps";
 const PROTOBUF = "application/vnd.kubernetes.protobuf";

@@ -2,11 +2,11 @@
 import { randomUUID } from "node:crypto";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX, PAGE_KEYS_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { encodeContinue } from "../../../../src/control-plane/apiserver/verbs/continue-token.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX, PAGE_KEYS_MAX } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { encodeContinue } from "../../../../src/control-plane/apiserver/verbs/continue-token.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import type { ApiObject, RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
 
 interface Page {
   readonly items: readonly ApiObject[];

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { podStatus } from "../../../../src/control-plane/apiserver/resources/pods.js";
-import type { Exchange } from "../../../../src/control-plane/apiserver/verbs/exchange.js";
-import type { WriteOptions } from "../../../../src/control-plane/apiserver/verbs/options.js";
-import { type PatchForm, patchedObject } from "../../../../src/control-plane/apiserver/verbs/patch-forms.js";
-import type { KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
-import { kindSchema } from "../../../../src/kube/schema/index.js";
+import { podStatus } from "../../../../src/control-plane/apiserver/resources/pods.ts";
+import type { Exchange } from "../../../../src/control-plane/apiserver/verbs/exchange.ts";
+import type { WriteOptions } from "../../../../src/control-plane/apiserver/verbs/options.ts";
+import { type PatchForm, patchedObject } from "../../../../src/control-plane/apiserver/verbs/patch-forms.ts";
+import type { KubeObject, StatusError } from "../../../../src/kube/meta/index.ts";
+import { kindSchema } from "../../../../src/kube/schema/index.ts";
 
 const version = { name: "v1", schema: () => kindSchema({ group: "", version: "v1", kind: "ConfigMap" }), conversion: undefined };
 const row = { group: "", kind: "ConfigMap", versions: [version], stored: undefined };

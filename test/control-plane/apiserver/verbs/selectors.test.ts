@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { History } from "../../../../src/control-plane/apiserver/storage/history.js";
-import { INDEXED_OBJECTS_MIN } from "../../../../src/control-plane/apiserver/storage/limits.js";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
+import { History } from "../../../../src/control-plane/apiserver/storage/history.ts";
+import { INDEXED_OBJECTS_MIN } from "../../../../src/control-plane/apiserver/storage/limits.ts";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import type { ApiObject, RestClient } from "../../../../src/kube/client/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string } };
 const NAMESPACES = ["default", "kube-public"];

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { utf8Text } from "../../../../src/lib/base/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { openSecureApi } from "../../../kit/secure-api.js";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { utf8Text } from "../../../../src/lib/base/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { openSecureApi } from "../../../kit/secure-api.ts";
 
 test("ages in a watched table are those of each event", async () => {
   const clock = new MovableClock();

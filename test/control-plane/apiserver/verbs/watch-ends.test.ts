@@ -2,14 +2,14 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
-import type { RestClient } from "../../../../src/kube/client/index.js";
-import { utf8Text } from "../../../../src/lib/base/index.js";
-import { selfSigned } from "../../../../src/lib/pki/index.js";
-import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
-import { until } from "../../../kit/until.js";
-import { isOpen, webSocket } from "../../../kit/upgrades.js";
-import { answerTo, Converter, definition } from "../custom/conversion/converter.js";
+import { RESOURCES, resource } from "../../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../../src/kube/client/index.ts";
+import { utf8Text } from "../../../../src/lib/base/index.ts";
+import { selfSigned } from "../../../../src/lib/pki/index.ts";
+import { openSecureApi, type SecureApi } from "../../../kit/secure-api.ts";
+import { until } from "../../../kit/until.ts";
+import { isOpen, webSocket } from "../../../kit/upgrades.ts";
+import { answerTo, Converter, definition } from "../custom/conversion/converter.ts";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);
 const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };

@@ -2,11 +2,11 @@
 import { request } from "node:https";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { RESOURCES } from "../../../../src/kube/api/index.js";
-import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.js";
-import type { Bytes } from "../../../../src/lib/base/index.js";
-import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES } from "../../../../src/kube/api/index.ts";
+import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.ts";
+import type { Bytes } from "../../../../src/lib/base/index.ts";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.ts";
+import { until } from "../../../kit/until.ts";
 
 /** More than a watcher may leave unread: what it begins with must come as it reads. */
 const MAPS = 24;

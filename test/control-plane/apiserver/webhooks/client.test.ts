@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { CallError, type ClientConfig, WebhookClient } from "../../../../src/control-plane/apiserver/webhooks/index.js";
-import type { Json, KubeObject } from "../../../../src/kube/meta/index.js";
-import { type Dial, dialTcp } from "../../../../src/lib/http/index.js";
-import { selfSigned } from "../../../../src/lib/pki/index.js";
-import { serveWebhook } from "../../../kit/webhook.js";
-import { TestReader } from "../reader.js";
+import { CallError, type ClientConfig, WebhookClient } from "../../../../src/control-plane/apiserver/webhooks/index.ts";
+import type { Json, KubeObject } from "../../../../src/kube/meta/index.ts";
+import { type Dial, dialTcp } from "../../../../src/lib/http/index.ts";
+import { selfSigned } from "../../../../src/lib/pki/index.ts";
+import { serveWebhook } from "../../../kit/webhook.ts";
+import { TestReader } from "../reader.ts";
 
 const ends: (() => Promise<void>)[] = [];
 afterEach(async () => {

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { WebhookClient } from "../../../../src/control-plane/apiserver/webhooks/index.js";
-import { credentialsFor } from "../../../../src/control-plane/apiserver/webhooks/login.js";
-import { readUsers } from "../../../../src/kube/client/index.js";
-import { serveWebhook } from "../../../kit/webhook.js";
-import { TestReader } from "../reader.js";
+import { WebhookClient } from "../../../../src/control-plane/apiserver/webhooks/index.ts";
+import { credentialsFor } from "../../../../src/control-plane/apiserver/webhooks/login.ts";
+import { readUsers } from "../../../../src/kube/client/index.ts";
+import { serveWebhook } from "../../../kit/webhook.ts";
+import { TestReader } from "../reader.ts";
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {

@@ -1,7 +1,7 @@
-import { type Plan, plan } from "../../../../src/control-plane/controllers/cronjob/plan.js";
-import type { CronJob, Draft, Job } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { decisions, words } from "./table.js";
+import { type Plan, plan } from "../../../../src/control-plane/controllers/cronjob/plan.ts";
+import type { CronJob, Draft, Job } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   /** Of the day on which it was made at 10:00:30. */

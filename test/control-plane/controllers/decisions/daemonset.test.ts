@@ -1,8 +1,8 @@
-import { type Observed, plan, planUpdate } from "../../../../src/control-plane/controllers/daemonset/plan.js";
-import type { DaemonSet, Node, Pod, Taint } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, type PodGiven, pod } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { type Observed, plan, planUpdate } from "../../../../src/control-plane/controllers/daemonset/plan.ts";
+import type { DaemonSet, Node, Pod, Taint } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, type PodGiven, pod } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   readonly spec?: object;

@@ -1,8 +1,8 @@
-import { plan } from "../../../../src/control-plane/controllers/deployment/plan.js";
-import { planRollback } from "../../../../src/control-plane/controllers/deployment/rollback.js";
-import type { Pod, ReplicaSet } from "../../../../src/kube/api/index.js";
-import { type DeploymentGiven, deployment, NOW, pod, type SetGiven, set, time } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { plan } from "../../../../src/control-plane/controllers/deployment/plan.ts";
+import { planRollback } from "../../../../src/control-plane/controllers/deployment/rollback.ts";
+import type { Pod, ReplicaSet } from "../../../../src/kube/api/index.ts";
+import { type DeploymentGiven, deployment, NOW, pod, type SetGiven, set, time } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   readonly d?: DeploymentGiven;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { planClaim } from "../../../../src/control-plane/controllers/resourceclaim/plan.js";
-import type { Pod, ResourceClaim } from "../../../../src/kube/api/index.js";
+import { planClaim } from "../../../../src/control-plane/controllers/resourceclaim/plan.ts";
+import type { Pod, ResourceClaim } from "../../../../src/kube/api/index.ts";
 
 /** What becomes of a claim for devices, as Kubernetes 1.36 decides (resourceclaim/controller.go, syncClaim). */
 const HELD = "resource.kubernetes.io/delete-protection";

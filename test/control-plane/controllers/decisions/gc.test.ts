@@ -1,11 +1,11 @@
-import { type Node, OwnerGraph } from "../../../../src/control-plane/controllers/gc/graph.js";
-import { OwnerKinds } from "../../../../src/control-plane/controllers/gc/kinds.js";
-import { type OwnerState, plan } from "../../../../src/control-plane/controllers/gc/plan.js";
-import type { Discovered } from "../../../../src/control-plane/controllers/shared/discovery.js";
-import type { ApiObject } from "../../../../src/kube/client/index.js";
-import type { OwnerReference } from "../../../../src/kube/meta/index.js";
-import { stored } from "../../../kit/stored.js";
-import { decisions, words } from "./table.js";
+import { type Node, OwnerGraph } from "../../../../src/control-plane/controllers/gc/graph.ts";
+import { OwnerKinds } from "../../../../src/control-plane/controllers/gc/kinds.ts";
+import { type OwnerState, plan } from "../../../../src/control-plane/controllers/gc/plan.ts";
+import type { Discovered } from "../../../../src/control-plane/controllers/shared/discovery.ts";
+import type { ApiObject } from "../../../../src/kube/client/index.ts";
+import type { OwnerReference } from "../../../../src/kube/meta/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { decisions, words } from "./table.ts";
 
 const served = (group: string, kind: string, resource: string, servedVersions: readonly string[], namespaced = true): Discovered => ({
   ...{ group, kind, resource, namespaced, servedVersions },

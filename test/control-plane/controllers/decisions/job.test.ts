@@ -1,9 +1,9 @@
-import { type Plan, plan } from "../../../../src/control-plane/controllers/job/plan.js";
-import { TRACKING } from "../../../../src/control-plane/controllers/job/tracking.js";
-import type { Draft, Job, Pod } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, type PodGiven, pod, time } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { type Plan, plan } from "../../../../src/control-plane/controllers/job/plan.ts";
+import { TRACKING } from "../../../../src/control-plane/controllers/job/tracking.ts";
+import type { Draft, Job, Pod } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, type PodGiven, pod, time } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   readonly spec?: Draft<Job["spec"]>;

@@ -1,17 +1,17 @@
-import { staleInMs } from "../../../../src/control-plane/controllers/disruption/stale.js";
+import { staleInMs } from "../../../../src/control-plane/controllers/disruption/stale.ts";
 import {
   evictionRate,
   labelPlan,
   silentConditions,
   taintPlan,
   type Zone,
-} from "../../../../src/control-plane/controllers/nodelifecycle/plan.js";
-import { plan as planGarbage } from "../../../../src/control-plane/controllers/podgc/plan.js";
-import { leaving, staysMs } from "../../../../src/control-plane/controllers/tainteviction/plan.js";
-import type { Condition, Node, Pod, Taint, Toleration } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, pod, time } from "../objects.js";
-import { decisions, words } from "./table.js";
+} from "../../../../src/control-plane/controllers/nodelifecycle/plan.ts";
+import { plan as planGarbage } from "../../../../src/control-plane/controllers/podgc/plan.ts";
+import { leaving, staysMs } from "../../../../src/control-plane/controllers/tainteviction/plan.ts";
+import type { Condition, Node, Pod, Taint, Toleration } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, pod, time } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface NodeGiven {
   /** Conditions and their status. */

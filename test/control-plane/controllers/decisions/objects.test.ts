@@ -1,10 +1,10 @@
-import { plan as planNeeds } from "../../../../src/control-plane/controllers/disruption/plan.js";
-import { plan as planOwnClaims } from "../../../../src/control-plane/controllers/ephemeralvolume/plan.js";
-import { type OwnerState, plan as planOwned } from "../../../../src/control-plane/controllers/gc/plan.js";
-import { plan as planQuota } from "../../../../src/control-plane/controllers/resourcequota/plan.js";
-import { plan as planAccounts } from "../../../../src/control-plane/controllers/serviceaccount/plan.js";
-import { leftMs } from "../../../../src/control-plane/controllers/ttlafterfinished/plan.js";
-import { plan as planProtection } from "../../../../src/control-plane/controllers/volumeprotection/plan.js";
+import { plan as planNeeds } from "../../../../src/control-plane/controllers/disruption/plan.ts";
+import { plan as planOwnClaims } from "../../../../src/control-plane/controllers/ephemeralvolume/plan.ts";
+import { type OwnerState, plan as planOwned } from "../../../../src/control-plane/controllers/gc/plan.ts";
+import { plan as planQuota } from "../../../../src/control-plane/controllers/resourcequota/plan.ts";
+import { plan as planAccounts } from "../../../../src/control-plane/controllers/serviceaccount/plan.ts";
+import { leftMs } from "../../../../src/control-plane/controllers/ttlafterfinished/plan.ts";
+import { plan as planProtection } from "../../../../src/control-plane/controllers/volumeprotection/plan.ts";
 import type {
   ApiObject,
   Draft,
@@ -14,10 +14,10 @@ import type {
   Pod,
   PodDisruptionBudget,
   ResourceQuota,
-} from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, pod, time } from "../objects.js";
-import { decisions, words } from "./table.js";
+} from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, pod, time } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Budget {
   readonly spec: Draft<NonNullable<PodDisruptionBudget["spec"]>>;

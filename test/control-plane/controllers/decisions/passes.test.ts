@@ -1,17 +1,17 @@
 // The decisions of the workload controllers that depend on errors, watch events and late caches. "|" separates passes.
-import { daemonSetRow } from "../../../../src/control-plane/controllers/daemonset/reconcile.js";
-import { deploymentRow } from "../../../../src/control-plane/controllers/deployment/reconcile.js";
-import { jobRow } from "../../../../src/control-plane/controllers/job/reconcile.js";
-import { TRACKING } from "../../../../src/control-plane/controllers/job/tracking.js";
-import { replicaSetRow } from "../../../../src/control-plane/controllers/replicaset/reconcile.js";
-import { ownerReference } from "../../../../src/control-plane/controllers/shared/claim.js";
-import { templateData } from "../../../../src/control-plane/controllers/shared/revisions.js";
-import { statefulSetRow } from "../../../../src/control-plane/controllers/statefulset/reconcile.js";
-import type { DaemonSet, Deployment } from "../../../../src/kube/api/index.js";
-import type { ApiObject } from "../../../../src/kube/client/index.js";
-import { deployment, type PodGiven, pod, set, time } from "../objects.js";
-import { type Describe, scripted } from "./scripted.js";
-import { decisions } from "./table.js";
+import { daemonSetRow } from "../../../../src/control-plane/controllers/daemonset/reconcile.ts";
+import { deploymentRow } from "../../../../src/control-plane/controllers/deployment/reconcile.ts";
+import { jobRow } from "../../../../src/control-plane/controllers/job/reconcile.ts";
+import { TRACKING } from "../../../../src/control-plane/controllers/job/tracking.ts";
+import { replicaSetRow } from "../../../../src/control-plane/controllers/replicaset/reconcile.ts";
+import { ownerReference } from "../../../../src/control-plane/controllers/shared/claim.ts";
+import { templateData } from "../../../../src/control-plane/controllers/shared/revisions.ts";
+import { statefulSetRow } from "../../../../src/control-plane/controllers/statefulset/reconcile.ts";
+import type { DaemonSet, Deployment } from "../../../../src/kube/api/index.ts";
+import type { ApiObject } from "../../../../src/kube/client/index.ts";
+import { deployment, type PodGiven, pod, set, time } from "../objects.ts";
+import { type Describe, scripted } from "./scripted.ts";
+import { decisions } from "./table.ts";
 
 const labels = { app: "web" };
 const object = (kind: string, name: string, more: object = {}): ApiObject => ({

@@ -1,8 +1,8 @@
-import { plan, statusOf } from "../../../../src/control-plane/controllers/replicaset/plan.js";
-import type { Pod } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, pod, set } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { plan, statusOf } from "../../../../src/control-plane/controllers/replicaset/plan.ts";
+import type { Pod } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, pod, set } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   readonly replicas: number;

@@ -1,11 +1,11 @@
-import type { ControllerContext, ControllerDefinition } from "../../../../src/control-plane/controllers/framework/types.js";
-import type { ApiObject, Resource } from "../../../../src/kube/client/index.js";
-import { Indexer } from "../../../../src/kube/client/indexer.js";
-import type { Handlers } from "../../../../src/kube/client/informer.js";
-import { StatusError } from "../../../../src/kube/meta/index.js";
-import { createNodeRandom } from "../../../../src/lib/host/node/index.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { words } from "./table.js";
+import type { ControllerContext, ControllerDefinition } from "../../../../src/control-plane/controllers/framework/types.ts";
+import type { ApiObject, Resource } from "../../../../src/kube/client/index.ts";
+import { Indexer } from "../../../../src/kube/client/indexer.ts";
+import type { Handlers } from "../../../../src/kube/client/informer.ts";
+import { StatusError } from "../../../../src/kube/meta/index.ts";
+import { createNodeRandom } from "../../../../src/lib/host/node/index.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { words } from "./table.ts";
 
 /** What happens before one pass of a controller. Its caches never show its own writes, unless a step puts them there. */
 export interface Step {

@@ -1,10 +1,10 @@
-import { plan as planEndpoints } from "../../../../src/control-plane/controllers/endpoints/plan.js";
-import { type Action, plan as planSlices } from "../../../../src/control-plane/controllers/endpointslice/plan.js";
-import { isMirrored, plan as planMirror } from "../../../../src/control-plane/controllers/endpointslicemirroring/plan.js";
-import type { Draft, EndpointSlice, Endpoints, Node, Pod, Service } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { pod } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { plan as planEndpoints } from "../../../../src/control-plane/controllers/endpoints/plan.ts";
+import { type Action, plan as planSlices } from "../../../../src/control-plane/controllers/endpointslice/plan.ts";
+import { isMirrored, plan as planMirror } from "../../../../src/control-plane/controllers/endpointslicemirroring/plan.ts";
+import type { Draft, EndpointSlice, Endpoints, Node, Pod, Service } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { pod } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 const serviceOf = (spec: Draft<Service["spec"]>): Service =>
   stored<Service>({

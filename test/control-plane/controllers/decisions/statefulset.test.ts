@@ -1,8 +1,8 @@
-import { plan, statusOf } from "../../../../src/control-plane/controllers/statefulset/plan.js";
-import type { Draft, Pod, StatefulSet } from "../../../../src/kube/api/index.js";
-import { stored } from "../../../kit/stored.js";
-import { NOW, type PodGiven, pod, time } from "../objects.js";
-import { decisions, words } from "./table.js";
+import { plan, statusOf } from "../../../../src/control-plane/controllers/statefulset/plan.ts";
+import type { Draft, Pod, StatefulSet } from "../../../../src/kube/api/index.ts";
+import { stored } from "../../../kit/stored.ts";
+import { NOW, type PodGiven, pod, time } from "../objects.ts";
+import { decisions, words } from "./table.ts";
 
 interface Given {
   readonly spec?: Draft<StatefulSet["spec"]>;

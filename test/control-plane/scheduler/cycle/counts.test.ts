@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Cluster, fitErrorText, podInfo, preempt, schedule, scoresOf } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { clusterOf, node, OPTIONS, pod } from "./kit.js";
+import { type Cluster, fitErrorText, podInfo, preempt, schedule, scoresOf } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { clusterOf, node, OPTIONS, pod } from "./kit.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const HOST = "kubernetes.io/hostname";

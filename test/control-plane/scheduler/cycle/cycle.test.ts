@@ -11,9 +11,9 @@ import {
   schedule,
   scoresOf,
   startFilters,
-} from "../../../../src/control-plane/scheduler/cycle/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { clusterOf, node, OPTIONS, on, pod, type World } from "./kit.js";
+} from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { clusterOf, node, OPTIONS, on, pod, type World } from "./kit.ts";
 
 /** The node's name, or why there is none. */
 function verdict(p: KubeObject, world: World): string {

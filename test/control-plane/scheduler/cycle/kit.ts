@@ -5,8 +5,8 @@ import {
   DEFAULT_PLUGINS,
   type PodInfo,
   podInfo,
-} from "../../../../src/control-plane/scheduler/cycle/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
+} from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
 
 let uids = 0;
 type Some = Readonly<Record<string, unknown>>;

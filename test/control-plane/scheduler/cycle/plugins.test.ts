@@ -7,9 +7,9 @@ import {
   podInfo,
   scoresOf,
   type WeightedPlugin,
-} from "../../../../src/control-plane/scheduler/cycle/index.js";
-import type { KubeObject } from "../../../../src/kube/meta/index.js";
-import { clusterOf } from "./kit.js";
+} from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import type { KubeObject } from "../../../../src/kube/meta/index.ts";
+import { clusterOf } from "./kit.ts";
 
 /**
  * Pods and nodes with what each plugin of kube-scheduler 1.36 answered about them, one case a line: why it refuses a node, and its scores where

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Cluster, podInfo } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { INDEXED_LABELS_MAX } from "../../../../src/control-plane/scheduler/cycle/limits.js";
-import { countingPods } from "../../../../src/control-plane/scheduler/cycle/tally.js";
-import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../../src/kube/meta/index.js";
-import { clusterOf, node, pod } from "./kit.js";
+import { type Cluster, podInfo } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { INDEXED_LABELS_MAX } from "../../../../src/control-plane/scheduler/cycle/limits.ts";
+import { countingPods } from "../../../../src/control-plane/scheduler/cycle/tally.ts";
+import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../../src/kube/meta/index.ts";
+import { clusterOf, node, pod } from "./kit.ts";
 
 const NODES = ["n0", "n1", "n2"];
 const emptyCluster = (): Cluster => clusterOf({ nodes: NODES.map((name) => node(name)) });

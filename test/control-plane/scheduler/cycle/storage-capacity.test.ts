@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { fitErrorText, podInfo, schedule } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { clusterOf, node, OPTIONS, pod } from "./kit.js";
+import { fitErrorText, podInfo, schedule } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { clusterOf, node, OPTIONS, pod } from "./kit.ts";
 
 const claim = (size: string) => ({
   metadata: { name: "data", namespace: "default" },

@@ -6,8 +6,8 @@ import {
   nodesAt,
   podInfo,
   search,
-} from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { clusterOf, node, OPTIONS, pod } from "./kit.js";
+} from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { clusterOf, node, OPTIONS, pod } from "./kit.ts";
 
 /** Where a pod with claims can run, as kube-scheduler's plugin VolumeBinding 1.36 decides. `at`: its function. */
 const ZONE = "topology.kubernetes.io/zone";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { fitErrorText, podInfo, schedule } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { clusterOf, node, OPTIONS, pod } from "./kit.js";
+import { fitErrorText, podInfo, schedule } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { clusterOf, node, OPTIONS, pod } from "./kit.ts";
 
 /** Whether a node takes one more pod with volumes, as kube-scheduler's plugin NodeVolumeLimits 1.36 decides. `at`: its function. */
 const csi = (driver = "csi.dev", volumeHandle = "") => ({ csi: { driver, volumeHandle } });

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, test } from "vitest";
-import { byTime } from "../../../../src/control-plane/scheduler/devices/patience.js";
-import { cel, claim, DRIVER, device, exactly, firstOf, found, shared, slice, summary } from "./kit.js";
+import { byTime } from "../../../../src/control-plane/scheduler/devices/patience.ts";
+import { cel, claim, DRIVER, device, exactly, firstOf, found, shared, slice, summary } from "./kit.ts";
 
 /**
  * Which devices claims get, as kube-scheduler 1.36 decides with its default features. `at`: the function of its allocator (package

@@ -1,9 +1,9 @@
-import { allocate } from "../../../../src/control-plane/scheduler/devices/allocate.js";
-import { takenBy } from "../../../../src/control-plane/scheduler/devices/ledger.js";
-import { byChoices, type Patience } from "../../../../src/control-plane/scheduler/devices/patience.js";
-import { Inventory } from "../../../../src/control-plane/scheduler/devices/pools.js";
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.js";
-import { deviceSelector } from "../../../../src/kube/expressions/index.js";
+import { allocate } from "../../../../src/control-plane/scheduler/devices/allocate.ts";
+import { takenBy } from "../../../../src/control-plane/scheduler/devices/ledger.ts";
+import { byChoices, type Patience } from "../../../../src/control-plane/scheduler/devices/patience.ts";
+import { Inventory } from "../../../../src/control-plane/scheduler/devices/pools.ts";
+import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.ts";
+import { deviceSelector } from "../../../../src/kube/expressions/index.ts";
 
 export const DRIVER = "gpu.example.com";
 interface Given {

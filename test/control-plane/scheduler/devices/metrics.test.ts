@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { DeviceMetrics } from "../../../../src/control-plane/scheduler/device-metrics.js";
-import type { ResourceClaim } from "../../../../src/kube/api/index.js";
+import { DeviceMetrics } from "../../../../src/control-plane/scheduler/device-metrics.ts";
+import type { ResourceClaim } from "../../../../src/kube/api/index.ts";
 
 const claimOf = (...results: object[]) => ({ status: { allocation: { devices: { results } } } }) as unknown as ResourceClaim;
 

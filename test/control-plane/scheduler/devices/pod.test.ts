@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { NodeInfo, podInfo } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { extendedRequests } from "../../../../src/control-plane/scheduler/devices/extended.js";
-import { DeviceFinder } from "../../../../src/control-plane/scheduler/devices/index.js";
-import type { DeviceClass, Pod, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.js";
-import { claim, device, exactly, firstOf, shared, slice } from "./kit.js";
+import { NodeInfo, podInfo } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { extendedRequests } from "../../../../src/control-plane/scheduler/devices/extended.ts";
+import { DeviceFinder } from "../../../../src/control-plane/scheduler/devices/index.ts";
+import type { DeviceClass, Pod, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.ts";
+import { claim, device, exactly, firstOf, shared, slice } from "./kit.ts";
 
 /** What becomes of a pod and its claims, as kube-scheduler's plugin DynamicResources 1.36 decides. `at`: its function. */
 

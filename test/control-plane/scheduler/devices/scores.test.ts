@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { balancedAllocation, nodeResourcesFit, podInfo, scoresOf } from "../../../../src/control-plane/scheduler/cycle/index.js";
-import { DeviceFinder } from "../../../../src/control-plane/scheduler/devices/index.js";
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.js";
-import { clusterOf, node, pod } from "../cycle/kit.js";
-import { claim, DRIVER, device, exactly, shared, slice } from "./kit.js";
+import { balancedAllocation, nodeResourcesFit, podInfo, scoresOf } from "../../../../src/control-plane/scheduler/cycle/index.ts";
+import { DeviceFinder } from "../../../../src/control-plane/scheduler/devices/index.ts";
+import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../src/kube/api/index.ts";
+import { clusterOf, node, pod } from "../cycle/kit.ts";
+import { claim, DRIVER, device, exactly, shared, slice } from "./kit.ts";
 
 /**
  * How kube-scheduler 1.36 scores a node for extended resources that DeviceClasses stand for (noderesources/resource_allocation.go). `at`: the

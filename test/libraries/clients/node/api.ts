@@ -1,6 +1,6 @@
 import { CoreV1Api, KubeConfig, makeInformer, type V1ConfigMap } from "@kubernetes/client-node";
-import { ApiCalls, configMapsPath, revisionOf } from "../../api-calls.js";
-import { type Follow, IS_HARDENED, RETRY_MS, reconnect, type Watcher } from "./watcher.js";
+import { ApiCalls, configMapsPath, revisionOf } from "../../api-calls.ts";
+import { type Follow, IS_HARDENED, RETRY_MS, reconnect, type Watcher } from "./watcher.ts";
 
 const INITIAL_EVENTS = "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
 /** The watched namespace changes every second. */

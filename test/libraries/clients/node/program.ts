@@ -1,6 +1,6 @@
-import { API_WAYS } from "./api.js";
-import { STORE_WAYS } from "./store.js";
-import type { Follow } from "./watcher.js";
+import { API_WAYS } from "./api.ts";
+import { STORE_WAYS } from "./store.ts";
+import type { Follow } from "./watcher.ts";
 
 // The first argument selects the watch strategy. The rest are the same for every client (see test/libraries/README.md).
 const WAYS: Readonly<Record<string, Follow>> = { ...STORE_WAYS, ...API_WAYS };

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@grpc/grpc-js";
 import { Etcd3 } from "etcd3";
-import { EventEventType } from "../../../../src/lib/wire/gen/etcd-kv.js";
-import { KVService, type WatchResponse, WatchService } from "../../../../src/lib/wire/gen/etcd-rpc.js";
-import { watchKeys } from "../../bugs/store-clients.js";
-import { callUnary, connect, openStream, prefixRange } from "../../store-calls.js";
-import { type Follow, IS_HARDENED, PROCESSING_MS, reconnect, type Watcher } from "./watcher.js";
+import { EventEventType } from "../../../../src/lib/wire/gen/etcd-kv.ts";
+import { KVService, type WatchResponse, WatchService } from "../../../../src/lib/wire/gen/etcd-rpc.ts";
+import { watchKeys } from "../../bugs/store-clients.ts";
+import { callUnary, connect, openStream, prefixRange } from "../../store-calls.ts";
+import { type Follow, IS_HARDENED, PROCESSING_MS, reconnect, type Watcher } from "./watcher.ts";
 
 /** As a start revision, 0 means "from now on". */
 const NO_REVISION = 0;

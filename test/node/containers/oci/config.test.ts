@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { capabilityNames, toOciConfig } from "../../../../src/node/containers/oci/index.js";
-import type { ContainerConfig, Mount, SecurityContext } from "../../../../src/node/cri/api/index.js";
-import type { ImageConfig } from "../../../../src/node/images/format/index.js";
-import { CONTAINER, IMAGE } from "../samples.js";
-import { PARTS } from "./parts.js";
+import { capabilityNames, toOciConfig } from "../../../../src/node/containers/oci/index.ts";
+import type { ContainerConfig, Mount, SecurityContext } from "../../../../src/node/cri/api/index.ts";
+import type { ImageConfig } from "../../../../src/node/images/format/index.ts";
+import { CONTAINER, IMAGE } from "../samples.ts";
+import { PARTS } from "./parts.ts";
 
 const configOf = (container: Partial<ContainerConfig>, image: Partial<ImageConfig> = {}): ReturnType<typeof toOciConfig> =>
   toOciConfig({ ...PARTS, container: { ...CONTAINER, ...container }, image: { ...IMAGE, ...image } });

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { toOciConfig } from "../../../../src/node/containers/oci/index.js";
-import type { ContainerConfig, Mount, PodSandboxConfig } from "../../../../src/node/cri/api/index.js";
-import { FULL_CONTAINER, FULL_MOUNT } from "../../cri/fields/samples.js";
-import { CONTAINER } from "../samples.js";
-import { PARTS } from "./parts.js";
+import { toOciConfig } from "../../../../src/node/containers/oci/index.ts";
+import type { ContainerConfig, Mount, PodSandboxConfig } from "../../../../src/node/cri/api/index.ts";
+import { FULL_CONTAINER, FULL_MOUNT } from "../../cri/fields/samples.ts";
+import { CONTAINER } from "../samples.ts";
+import { PARTS } from "./parts.ts";
 
 // What our runtime does with each field of a container.
 

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { resolveUser, toOciConfig } from "../../../../src/node/containers/oci/index.js";
-import { decodeConfig } from "../../../../src/node/images/format/index.js";
-import { CONTAINER } from "../samples.js";
-import { PARTS } from "./parts.js";
+import { resolveUser, toOciConfig } from "../../../../src/node/containers/oci/index.ts";
+import { decodeConfig } from "../../../../src/node/images/format/index.ts";
+import { CONTAINER } from "../samples.ts";
+import { PARTS } from "./parts.ts";
 
 // What our runtime does with each field of an image's configuration: those of OCI's config.md, and Docker's own.
 

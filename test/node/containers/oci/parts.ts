@@ -1,5 +1,5 @@
-import { type ContainerParts, capabilityNames } from "../../../../src/node/containers/oci/index.js";
-import { CONTAINER, IMAGE, POD } from "../samples.js";
+import { type ContainerParts, capabilityNames } from "../../../../src/node/containers/oci/index.ts";
+import { CONTAINER, IMAGE, POD } from "../samples.ts";
 
 /** An ordinary container on a machine that can do everything. */
 export const PARTS: ContainerParts = {

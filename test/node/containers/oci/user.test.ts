@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { resolveUser } from "../../../../src/node/containers/oci/index.js";
+import { resolveUser } from "../../../../src/node/containers/oci/index.ts";
 
 const FILES = {
   passwd: "root:x:0:0:root:/root:/bin/sh\nweb:x:101:102::/:/bin/sh\nbroken\n",

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import * as messages from "../../../../src/lib/wire/gen/cri-runtime.js";
-import { Reader } from "../../../../src/lib/wire/index.js";
-import type { Container, ContainerStatus, ContainerUsage, Image, PodSandboxStatus } from "../../../../src/node/cri/api/index.js";
-import { containerOf, containerStatusOf, imageOf, sandboxStatusOf, usageOf } from "../../../../src/node/cri/client/answers.js";
+import * as messages from "../../../../src/lib/wire/gen/cri-runtime.ts";
+import { Reader } from "../../../../src/lib/wire/index.ts";
+import type { Container, ContainerStatus, ContainerUsage, Image, PodSandboxStatus } from "../../../../src/node/cri/api/index.ts";
+import { containerOf, containerStatusOf, imageOf, sandboxStatusOf, usageOf } from "../../../../src/node/cri/client/answers.ts";
 import {
   containerMessage,
   containerStatusMessage,
   imageMessage,
   podStatusMessage,
   usageMessage,
-} from "../../../../src/node/cri/server/answers.js";
-import { decode, pathsOf, valueAt } from "./messages.js";
-import { FULL_CONTAINER, FULL_MOUNT, FULL_POD } from "./samples.js";
+} from "../../../../src/node/cri/server/answers.ts";
+import { decode, pathsOf, valueAt } from "./messages.ts";
+import { FULL_CONTAINER, FULL_MOUNT, FULL_POD } from "./samples.ts";
 
 // What our runtime answers to any kubelet, and what our node reads of such an answer.
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { ContainerConfig, PodSandboxConfig } from "../../../../src/lib/wire/gen/cri-runtime.js";
-import { Reader } from "../../../../src/lib/wire/index.js";
-import { containerConfig, sandboxConfig } from "../../../../src/node/cri/client/requests.js";
-import { containerConfigOf, podConfigOf } from "../../../../src/node/cri/server/configs.js";
-import { changed, decode, encode, fullMessage, type Message, pathsOf, valueAt } from "./messages.js";
-import { FULL_CONTAINERS, FULL_POD } from "./samples.js";
+import { ContainerConfig, PodSandboxConfig } from "../../../../src/lib/wire/gen/cri-runtime.ts";
+import { Reader } from "../../../../src/lib/wire/index.ts";
+import { containerConfig, sandboxConfig } from "../../../../src/node/cri/client/requests.ts";
+import { containerConfigOf, podConfigOf } from "../../../../src/node/cri/server/configs.ts";
+import { changed, decode, encode, fullMessage, type Message, pathsOf, valueAt } from "./messages.ts";
+import { FULL_CONTAINERS, FULL_POD } from "./samples.ts";
 
 // What kubelets ask of runtimes: our node as a client of containerd, and our runtime as a server of any kubelet.
 

@@ -1,5 +1,5 @@
-import type { ContainerConfig, Mount, PodSandboxConfig } from "../../../../src/node/cri/api/index.js";
-import { CONTAINER, POD } from "../../containers/samples.js";
+import type { ContainerConfig, Mount, PodSandboxConfig } from "../../../../src/node/cri/api/index.ts";
+import { CONTAINER, POD } from "../../containers/samples.ts";
 
 /** With all that may be left out: a new field has to get a value here. */
 type Full<T> = T extends string | number | boolean | readonly unknown[]

@@ -6,7 +6,7 @@ import {
   type IndexEntry,
   isForeign,
   isLayer,
-} from "../../../../src/node/images/format/index.js";
+} from "../../../../src/node/images/format/index.ts";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;
 const bytes = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseReference } from "../../../../src/node/images/format/index.js";
+import { parseReference } from "../../../../src/node/images/format/index.ts";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;
 

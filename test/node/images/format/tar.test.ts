@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { layerEntryOf, TarReader } from "../../../../src/node/images/format/index.js";
-import { property } from "../../../kit/property.js";
-import { type Entry, record, tar } from "../tar.js";
+import { layerEntryOf, TarReader } from "../../../../src/node/images/format/index.ts";
+import { property } from "../../../kit/property.ts";
+import { type Entry, record, tar } from "../tar.ts";
 
 interface ReadEntry {
   readonly path: string;

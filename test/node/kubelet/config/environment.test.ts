@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Container, Pod, Service } from "../../../../src/kube/api/index.js";
-import { ConfigError, environmentOf, expand, type Sources, serviceVariables } from "../../../../src/node/kubelet/config/index.js";
+import type { Container, Pod, Service } from "../../../../src/kube/api/index.ts";
+import { ConfigError, environmentOf, expand, type Sources, serviceVariables } from "../../../../src/node/kubelet/config/index.ts";
 
 const pod = {
   metadata: { name: "p", namespace: "n", uid: "u", labels: { l: "x" } },

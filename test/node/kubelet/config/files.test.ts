@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Pod, Volume, VolumeProjection } from "../../../../src/kube/api/index.js";
-import { type FileSources, filesOf } from "../../../../src/node/kubelet/config/index.js";
+import type { Pod, Volume, VolumeProjection } from "../../../../src/kube/api/index.ts";
+import { type FileSources, filesOf } from "../../../../src/node/kubelet/config/index.ts";
 
 const pod = { metadata: { name: "p", namespace: "n" }, spec: { containers: [{ name: "c" }] } } as unknown as Pod;
 const there = new Map([["key", Buffer.from("text")]]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Container, Pod } from "../../../../src/kube/api/index.js";
-import { hugePageLimits, hugePageSize } from "../../../../src/node/kubelet/config/huge-pages.js";
+import type { Container, Pod } from "../../../../src/kube/api/index.ts";
+import { hugePageLimits, hugePageSize } from "../../../../src/node/kubelet/config/huge-pages.ts";
 
 const containerOf = (amounts: object): Container =>
   ({ name: "c", resources: { requests: amounts, limits: amounts } }) as unknown as Container;

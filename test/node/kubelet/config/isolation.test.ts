@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { Container, Pod } from "../../../../src/kube/api/index.js";
-import type { Image } from "../../../../src/node/cri/api/index.js";
-import { podSizeOf, refuseRoot, resourcesOf, securityOf } from "../../../../src/node/kubelet/config/index.js";
-import { oomScoreOf } from "../../../../src/node/kubelet/config/oom-score.js";
+import type { Container, Pod } from "../../../../src/kube/api/index.ts";
+import type { Image } from "../../../../src/node/cri/api/index.ts";
+import { podSizeOf, refuseRoot, resourcesOf, securityOf } from "../../../../src/node/kubelet/config/index.ts";
+import { oomScoreOf } from "../../../../src/node/kubelet/config/oom-score.ts";
 
 const podOf = (spec: object): Pod =>
   ({ metadata: { name: "p", namespace: "n", uid: "u" }, spec, status: { qosClass: "Burstable" } }) as unknown as Pod;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { loginsFor } from "../../../../src/node/kubelet/config/index.js";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { loginsFor } from "../../../../src/node/kubelet/config/index.ts";
 
 const secretWith = (auths: object): { readonly data: ReadonlyMap<string, Uint8Array> } => ({
   data: new Map([[".dockerconfigjson", utf8(JSON.stringify({ auths }))]]),

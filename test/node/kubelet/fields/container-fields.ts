@@ -1,4 +1,4 @@
-import { container, elsewhere, ignored, mount, type Outcomes, pod, pulled, refused, refusedMount, tested, volume } from "./outcomes.js";
+import { container, elsewhere, ignored, mount, type Outcomes, pod, pulled, refused, refusedMount, tested, volume } from "./outcomes.ts";
 
 const API = "src/control-plane/apiserver";
 const PROBES = "test/node/kubelet/probes.test.ts";

@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { kindSchema } from "../../../../src/kube/schema/index.js";
-import { CONTAINER_FIELDS } from "./container-fields.js";
-import type { Outcome, Outcomes } from "./outcomes.js";
-import { POD_FIELDS } from "./pod-fields.js";
-import { type TypeField, typesBelow } from "./types.js";
-import { VOLUME_FIELDS } from "./volume-fields.js";
-import { WatchedNode } from "./watched-node.js";
+import { kindSchema } from "../../../../src/kube/schema/index.ts";
+import { CONTAINER_FIELDS } from "./container-fields.ts";
+import type { Outcome, Outcomes } from "./outcomes.ts";
+import { POD_FIELDS } from "./pod-fields.ts";
+import { type TypeField, typesBelow } from "./types.ts";
+import { VOLUME_FIELDS } from "./volume-fields.ts";
+import { WatchedNode } from "./watched-node.ts";
 
 const OUTCOMES: Readonly<Record<string, Outcomes>> = { ...POD_FIELDS, ...CONTAINER_FIELDS, ...VOLUME_FIELDS };
 const KINDS = [

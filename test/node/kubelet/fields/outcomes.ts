@@ -1,4 +1,4 @@
-import { OWN_NAME } from "./watched-node.js";
+import { OWN_NAME } from "./watched-node.ts";
 
 /** What becomes of a field that a pod sets. */
 export type Outcome =

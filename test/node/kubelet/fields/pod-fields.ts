@@ -1,4 +1,4 @@
-import { container, elsewhere, ignored, type Outcomes, pod, pulled, refused, tested, volume } from "./outcomes.js";
+import { container, elsewhere, ignored, type Outcomes, pod, pulled, refused, tested, volume } from "./outcomes.ts";
 
 const SCHEDULER = "src/control-plane/scheduler";
 const API = "src/control-plane/apiserver";

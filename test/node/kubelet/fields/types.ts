@@ -1,4 +1,4 @@
-import type { KindSchema, Schema } from "../../../../src/kube/schema/index.js";
+import type { KindSchema, Schema } from "../../../../src/kube/schema/index.ts";
 
 /** One field of a type that is written down in an object: "Container.tty". */
 export interface TypeField {

@@ -1,4 +1,4 @@
-import { elsewhere, noDriver, type Outcomes, tested, translated, volume } from "./outcomes.js";
+import { elsewhere, noDriver, type Outcomes, tested, translated, volume } from "./outcomes.ts";
 
 const API = "src/control-plane/apiserver";
 const CSI = "test/node/csi/volumes.test.ts";

@@ -1,12 +1,12 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { type Event, type Pod, RESOURCES } from "../../../../src/kube/api/index.js";
-import { StatusError } from "../../../../src/kube/meta/index.js";
-import type { ContainerConfig, PodSandboxConfig } from "../../../../src/node/cri/api/index.js";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
+import { type Event, type Pod, RESOURCES } from "../../../../src/kube/api/index.ts";
+import { StatusError } from "../../../../src/kube/meta/index.ts";
+import type { ContainerConfig, PodSandboxConfig } from "../../../../src/node/cri/api/index.ts";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
 
 /** Remembers, by the pod's name, all that a kubelet asks of a runtime. */
 class WatchedCri extends MemoryCri {

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import type { Pod } from "../../../../src/kube/api/index.js";
-import { restoreRunsFromStatus } from "../../../../src/node/kubelet/plan/earlier-runs.js";
-import { type ContainerRun, type Observed, type PodPlan, planPod } from "../../../../src/node/kubelet/plan/index.js";
+import type { Pod } from "../../../../src/kube/api/index.ts";
+import { restoreRunsFromStatus } from "../../../../src/node/kubelet/plan/earlier-runs.ts";
+import { type ContainerRun, type Observed, type PodPlan, planPod } from "../../../../src/node/kubelet/plan/index.ts";
 
 const NOW_MS = Date.parse("2026-01-01T00:10:00Z");
 const SANDBOX = { id: "s", attempt: 0, isReady: true, ips: ["10.0.0.2"] } as const;

@@ -1,14 +1,14 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES, type Secret } from "../../../../src/kube/api/index.js";
-import { utf8Text } from "../../../../src/lib/base/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { RemoteCri } from "../../../../src/node/cri/client/index.js";
-import { type Containerd, containerdLacks, IMAGE, startContainerd } from "../../../kit/containerd.js";
-import { lacks } from "../../../kit/needs.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
+import { RESOURCES, type Secret } from "../../../../src/kube/api/index.ts";
+import { utf8Text } from "../../../../src/lib/base/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { RemoteCri } from "../../../../src/node/cri/client/index.ts";
+import { type Containerd, containerdLacks, IMAGE, startContainerd } from "../../../kit/containerd.ts";
+import { lacks } from "../../../kit/needs.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const missing = containerdLacks();
 

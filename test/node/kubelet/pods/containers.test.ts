@@ -3,11 +3,11 @@ import { request } from "node:https";
 import { text } from "node:stream/consumers";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ConfigMap, type Pod, RESOURCES } from "../../../../src/kube/api/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { lacks } from "../../../kit/needs.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { missingForContainers, TestMachine } from "../../containers/machine.js";
+import { type ConfigMap, type Pod, RESOURCES } from "../../../../src/kube/api/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { lacks } from "../../../kit/needs.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { missingForContainers, TestMachine } from "../../containers/machine.ts";
 
 const missing = missingForContainers();
 /** Until it is told to end: the first process of a container hears no signal that it has no handler for. */

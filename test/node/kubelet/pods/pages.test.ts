@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { ContainerRuntime } from "../../../../src/node/containers/index.js";
-import { CriError } from "../../../../src/node/cri/api/index.js";
-import { serveLogFiles } from "../../../../src/node/kubelet/server/log-files.js";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { ContainerRuntime } from "../../../../src/node/containers/index.ts";
+import { CriError } from "../../../../src/node/cri/api/index.ts";
+import { serveLogFiles } from "../../../../src/node/kubelet/server/log-files.ts";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
 
 /** A runtime that can write containers down, once it is told how that ends. */
 class CheckpointCri extends MemoryCri {

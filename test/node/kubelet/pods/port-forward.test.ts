@@ -1,12 +1,12 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SpdyConnection } from "../../../../src/lib/http/index.js";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
-import { isOpen, upgrade, webSocket } from "../../../kit/upgrades.js";
+import { SpdyConnection } from "../../../../src/lib/http/index.ts";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
+import { isOpen, upgrade, webSocket } from "../../../kit/upgrades.ts";
 
 /** Clients keep a session open while its pod is deleted: `kubectl port-forward` opens a stream for each connection that it accepts. */
 

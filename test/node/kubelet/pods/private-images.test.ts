@@ -1,13 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Pod, RESOURCES, type Secret } from "../../../../src/kube/api/index.js";
-import { createNodeClock } from "../../../../src/lib/host/node/index.js";
-import { folderFor } from "../../../kit/folder.js";
-import { lacks } from "../../../kit/needs.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { busyboxImage, missingForContainers, TestMachine } from "../../containers/machine.js";
-import { startRegistry, type TestRegistry } from "../../images/registry.js";
+import { type Pod, RESOURCES, type Secret } from "../../../../src/kube/api/index.ts";
+import { createNodeClock } from "../../../../src/lib/host/node/index.ts";
+import { folderFor } from "../../../kit/folder.ts";
+import { lacks } from "../../../kit/needs.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { busyboxImage, missingForContainers, TestMachine } from "../../containers/machine.ts";
+import { startRegistry, type TestRegistry } from "../../images/registry.ts";
 
 const missing = missingForContainers();
 const PASSWORDS = ["first", "second"];

@@ -1,11 +1,11 @@
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Pod, RESOURCES } from "../../../../src/kube/api/index.js";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
+import { type Pod, RESOURCES } from "../../../../src/kube/api/index.ts";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const clock = new MovableClock();
 const cri = new MemoryCri(() => clock.wallMs());

@@ -3,10 +3,10 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const clock = new MovableClock();
 const cri = new MemoryCri(() => clock.wallMs());

@@ -3,11 +3,11 @@ import { request } from "node:https";
 import { type AddressInfo, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type Node, RESOURCES } from "../../../../src/kube/api/index.js";
-import { MemoryCri } from "../../../kit/memory-cri.js";
-import { MovableClock } from "../../../kit/movable-clock.js";
-import { isReady, NodeApi } from "../../../kit/node-api.js";
-import { until } from "../../../kit/until.js";
+import { type Node, RESOURCES } from "../../../../src/kube/api/index.ts";
+import { MemoryCri } from "../../../kit/memory-cri.ts";
+import { MovableClock } from "../../../kit/movable-clock.ts";
+import { isReady, NodeApi } from "../../../kit/node-api.ts";
+import { until } from "../../../kit/until.ts";
 
 const clock = new MovableClock();
 const cri = new MemoryCri(() => clock.wallMs());

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { Pod } from "../../../../src/kube/api/index.js";
-import { podNamespaces } from "../../../../src/node/kubelet/pods/user-ranges.js";
-import { stored } from "../../../kit/stored.js";
+import type { Pod } from "../../../../src/kube/api/index.ts";
+import { podNamespaces } from "../../../../src/node/kubelet/pods/user-ranges.ts";
+import { stored } from "../../../kit/stored.ts";
 
 const root = mkdtempSync(join(tmpdir(), "trimast-ranges-"));
 afterAll(() => rmSync(root, { recursive: true }));

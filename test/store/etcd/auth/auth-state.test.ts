@@ -1,13 +1,13 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Bytes, fromLatin1, NO_BYTES, utf8 } from "../../../../src/lib/base/index.js";
-import { KEY_BYTES_MAX } from "../../../../src/store/backend/limits.js";
-import type { CallContext, EtcdError, PermissionType } from "../../../../src/store/etcd/api/index.js";
-import { AUTH_FROM, AUTH_TO, type AuthCommand, AuthState, NOBODY } from "../../../../src/store/etcd/auth/index.js";
-import { ModelApi } from "../../../conformance/model-api.js";
-import type { ModelAuth } from "../../../conformance/model-auth.js";
-import { violation } from "../../../kit/violation.js";
-import { plain } from "../../mvcc/kit.js";
+import { type Bytes, fromLatin1, NO_BYTES, utf8 } from "../../../../src/lib/base/index.ts";
+import { KEY_BYTES_MAX } from "../../../../src/store/backend/limits.ts";
+import type { CallContext, EtcdError, PermissionType } from "../../../../src/store/etcd/api/index.ts";
+import { AUTH_FROM, AUTH_TO, type AuthCommand, AuthState, NOBODY } from "../../../../src/store/etcd/auth/index.ts";
+import { ModelApi } from "../../../conformance/model-api.ts";
+import type { ModelAuth } from "../../../conformance/model-auth.ts";
+import { violation } from "../../../kit/violation.ts";
+import { plain } from "../../mvcc/kit.ts";
 
 class Space {
   readonly pairs = new Map<string, Bytes>();

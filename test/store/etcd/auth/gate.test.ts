@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fromLatin1, NO_BYTES, NO_LEASE, utf8 } from "../../../../src/lib/base/index.js";
-import { type CallContext, EtcdError, type PutRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { openAlone } from "../../../kit/alone.js";
+import { fromLatin1, NO_BYTES, NO_LEASE, utf8 } from "../../../../src/lib/base/index.ts";
+import { type CallContext, EtcdError, type PutRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { openAlone } from "../../../kit/alone.ts";
 
 /** One member: what is decided at the gate, and what again when the entry is applied. */
 

@@ -1,10 +1,10 @@
 // Tier change: it is too slow for the quick tier.
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { fromLatin1 } from "../../../../src/lib/base/index.js";
-import type { Permission } from "../../../../src/store/etcd/api/index.js";
-import { KeySpans } from "../../../../src/store/etcd/auth/index.js";
-import { coversByBruteForce } from "../../../conformance/model-auth.js";
+import { fromLatin1 } from "../../../../src/lib/base/index.ts";
+import type { Permission } from "../../../../src/store/etcd/api/index.ts";
+import { KeySpans } from "../../../../src/store/etcd/auth/index.ts";
+import { coversByBruteForce } from "../../../conformance/model-auth.ts";
 
 const key = fc.string({ unit: fc.constantFrom("\0", "a", "b", "c", "\xff"), minLength: 1, maxLength: 3 });
 const end = fc.oneof(key, fc.constant(""), fc.constant("\0"));

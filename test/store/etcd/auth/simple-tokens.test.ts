@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { indexOfToken, SimpleTokens, simpleToken } from "../../../../src/store/etcd/auth/index.js";
+import { indexOfToken, SimpleTokens, simpleToken } from "../../../../src/store/etcd/auth/index.ts";
 
 describe("simple tokens", () => {
   test("live for their time from the last use on", () => {

@@ -1,9 +1,9 @@
 // Hashing a password takes long, and users and roles may change meanwhile.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import type { AuthApi, EtcdError } from "../../../../src/store/etcd/api/index.js";
-import { violation } from "../../../kit/violation.js";
+import { type Bytes, utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import type { AuthApi, EtcdError } from "../../../../src/store/etcd/api/index.ts";
+import { violation } from "../../../kit/violation.ts";
 
 type Call = () => Promise<unknown>;
 const ROOT = { user: "root" };

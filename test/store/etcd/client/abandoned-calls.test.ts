@@ -1,15 +1,15 @@
 // Tier change: it waits for real timers.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
-import { openInMemory } from "../../../../src/master/memory/index.js";
-import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
-import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.js";
-import { RESET_CHECK_MS } from "../../../../src/store/etcd/rpc/client/limits.js";
-import { ResetCheck } from "../../../../src/store/etcd/rpc/client/reset-check.js";
-import * as rpc from "../../../../src/store/etcd/rpc/index.js";
-import { until } from "../../../kit/until.js";
-import { delegate } from "../../../sim/bug-hooks.js";
+import { utf8, utf8Text } from "../../../../src/lib/base/index.ts";
+import { openInMemory } from "../../../../src/master/memory/index.ts";
+import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.ts";
+import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.ts";
+import { RESET_CHECK_MS } from "../../../../src/store/etcd/rpc/client/limits.ts";
+import { ResetCheck } from "../../../../src/store/etcd/rpc/client/reset-check.ts";
+import * as rpc from "../../../../src/store/etcd/rpc/index.ts";
+import { until } from "../../../kit/until.ts";
+import { delegate } from "../../../sim/bug-hooks.ts";
 
 const BYTES_MAX = 1024 * 1024;
 const READ = rangeRequest({ key: utf8("a") });

@@ -1,9 +1,9 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, test, vi } from "vitest";
-import { EtcdError, outcomeOf } from "../../../../src/store/etcd/api/index.js";
-import { Endpoints } from "../../../../src/store/etcd/rpc/client/endpoints.js";
-import { type Outcome, UnaryCall } from "../../../../src/store/etcd/rpc/client/unary.js";
-import { fakeTime } from "./fake-time.js";
+import { EtcdError, outcomeOf } from "../../../../src/store/etcd/api/index.ts";
+import { Endpoints } from "../../../../src/store/etcd/rpc/client/endpoints.ts";
+import { type Outcome, UnaryCall } from "../../../../src/store/etcd/rpc/client/unary.ts";
+import { fakeTime } from "./fake-time.ts";
 
 const clock = fakeTime();
 const PROMISE_MS = 3_000;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, vi } from "vitest";
-import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.js";
+import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.ts";
 
 /** Enables Vitest's fake timers for each test, and returns the client's clock, which follows them. */
 export function fakeTime(): typeof CLOCK {

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { expect, test, vi } from "vitest";
-import { EtcdError, type WatchCreateRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.js";
-import { ResumingWatch } from "../../../../src/store/etcd/rpc/client/resuming-watch.js";
-import { fakeTime } from "./fake-time.js";
+import { EtcdError, type WatchCreateRequest, type WatchResponse, type WatchSink } from "../../../../src/store/etcd/api/index.ts";
+import { ResumingWatch } from "../../../../src/store/etcd/rpc/client/resuming-watch.ts";
+import { fakeTime } from "./fake-time.ts";
 
 const clock = fakeTime();
 const REQUEST = { startRevision: 0, progressNotify: false, watchId: 0n } as WatchCreateRequest;

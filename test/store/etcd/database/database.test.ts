@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { crc32c, index, latin1, leaseId, NO_LEASE, term, utf8 } from "../../../../src/lib/base/index.js";
-import { Writer } from "../../../../src/lib/wire/index.js";
+import { crc32c, index, latin1, leaseId, NO_LEASE, term, utf8 } from "../../../../src/lib/base/index.ts";
+import { Writer } from "../../../../src/lib/wire/index.ts";
 import {
   type DatabaseHead,
   EtcdDatabase,
   EtcdDatabaseWriter,
   EtcdLogTail,
   parseRequest,
-} from "../../../../src/store/etcd/database/index.js";
+} from "../../../../src/store/etcd/database/index.ts";
 import {
   encodeNumbers,
   encodeRecord,
@@ -16,7 +16,7 @@ import {
   META_COMPACT,
   recordKey,
   StoredKeyValue,
-} from "../../../../src/store/mvcc/index.js";
+} from "../../../../src/store/mvcc/index.ts";
 
 const HEAD: DatabaseHead = {
   index: index(70),

@@ -10,8 +10,8 @@ import {
   NO_REPLIES,
   nextNonce,
   queriesForUrls,
-} from "../../../../src/store/etcd/decision/index.js";
-import { id, OTHER, OURS, type Peers, started, withAnswers } from "./situations.js";
+} from "../../../../src/store/etcd/decision/index.ts";
+import { id, OTHER, OURS, type Peers, started, withAnswers } from "./situations.ts";
 
 test.each([
   ["the recorded start", { count: 5, nonce: 50, earlierNonces: [] }, "continues"],

@@ -1,5 +1,5 @@
-import { clusterId, memberId } from "../../../../src/lib/base/index.js";
-import type { Member } from "../../../../src/store/etcd/api/index.js";
+import { clusterId, memberId } from "../../../../src/lib/base/index.ts";
+import type { Member } from "../../../../src/store/etcd/api/index.ts";
 import {
   type Decision,
   decideStart,
@@ -11,7 +11,7 @@ import {
   type PeerReplies,
   type PeerStatus,
   type RepliesByTopic,
-} from "../../../../src/store/etcd/decision/index.js";
+} from "../../../../src/store/etcd/decision/index.ts";
 
 /* Builds the inputs for table tests of startup decisions. The deciding member is m1, and mN listens at "uN". */
 

@@ -1,8 +1,8 @@
 // Table tests of the startup decision, given the data directory, the flags and the peers' responses.
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import type { Decision, DirectoryScan } from "../../../../src/store/etcd/decision/index.js";
-import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";
+import type { Decision, DirectoryScan } from "../../../../src/store/etcd/decision/index.ts";
+import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.ts";
 
 const ALL = [1, 2, 3].map((n) => started(n));
 const NEW = [1, 2, 3].map((n) => unstarted(n));

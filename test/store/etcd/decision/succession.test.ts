@@ -8,8 +8,8 @@ import {
   PEER_STATUS_BYTES_MAX,
   type PeerStatus,
   provesOldClusterAlive,
-} from "../../../../src/store/etcd/decision/index.js";
-import { id } from "./situations.js";
+} from "../../../../src/store/etcd/decision/index.ts";
+import { id } from "./situations.ts";
 
 const recovered = (clusterId: string, ageMs: number, ...ancestors: string[]) => ({ clusterId, recovery: { ageMs, ancestors } });
 

@@ -2,13 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { defaultClusterSpec } from "../../../../src/cluster/settings/index.js";
-import { assertDefined, hexId, index, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
-import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
-import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
-import { buildGuardDependencies } from "../../../../src/master/process/start/guard-dependencies.js";
-import { StartGuard } from "../../../../src/store/etcd/guard/index.js";
-import { createWal } from "../../../../src/store/wal/index.js";
+import { defaultClusterSpec } from "../../../../src/cluster/settings/index.ts";
+import { assertDefined, hexId, index, NO_MEMBER, term } from "../../../../src/lib/base/index.ts";
+import { type Disk, SILENT as log } from "../../../../src/lib/host/index.ts";
+import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.ts";
+import { buildGuardDependencies } from "../../../../src/master/process/start/guard-dependencies.ts";
+import { StartGuard } from "../../../../src/store/etcd/guard/index.ts";
+import { createWal } from "../../../../src/store/wal/index.ts";
 
 let directory = "";
 beforeEach(() => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { AutoCompaction } from "../../../../src/store/etcd/member/upkeep/auto-compaction.js";
+import { AutoCompaction } from "../../../../src/store/etcd/member/upkeep/auto-compaction.ts";
 
 test("a compaction whose proposal was lost is proposed again, until the store has it", () => {
   const proposed: number[] = [];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Clock } from "../../../../src/lib/host/index.js";
-import { Chores } from "../../../../src/store/etcd/member/upkeep/chores.js";
+import type { Clock } from "../../../../src/lib/host/index.ts";
+import { Chores } from "../../../../src/store/etcd/member/upkeep/chores.ts";
 
 /** A clock that counts how often it woke anybody, and can stand still for a while. */
 class CountedClock implements Clock {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { HandshakeRejectionHandler } from "../../../../src/store/etcd/member/start/handshake-rejection.js";
+import { HandshakeRejectionHandler } from "../../../../src/store/etcd/member/start/handshake-rejection.ts";
 
 const FOUNDERS = [{ id: 1n }, { id: 2n }];
 /** A founder that has applied its first entries, none of which was a client's. */

@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { describe, expect, test } from "vitest";
-import { memberId, seededRandom } from "../../../../src/lib/base/index.js";
-import { SimDisk } from "../../../../src/lib/host/sim/index.js";
-import { deriveTimeouts } from "../../../../src/store/etcd/member/index.js";
-import { IncarnationTracker } from "../../../../src/store/etcd/member/membership/incarnation.js";
-import { type Lineage, readLineage, writeLineage } from "../../../../src/store/etcd/member/membership/lineage.js";
-import { SILENT } from "../../../sim/world.js";
+import { memberId, seededRandom } from "../../../../src/lib/base/index.ts";
+import { SimDisk } from "../../../../src/lib/host/sim/index.ts";
+import { deriveTimeouts } from "../../../../src/store/etcd/member/index.ts";
+import { IncarnationTracker } from "../../../../src/store/etcd/member/membership/incarnation.ts";
+import { type Lineage, readLineage, writeLineage } from "../../../../src/store/etcd/member/membership/lineage.ts";
+import { SILENT } from "../../../sim/world.ts";
 
 const [SELF, PEER] = [memberId(1n), memberId(2n)];
 const forcedAt = (id: bigint, survivor: bigint) => ({ id, survivor, beganWallMs: 1_000 });

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { clusterId, memberId, term, utf8 } from "../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../src/lib/host/index.js";
-import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.js";
-import { outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
-import { ClusterMembers } from "../../../../src/store/etcd/member/membership/membership.js";
-import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.js";
-import { Installation } from "../../../../src/store/etcd/member/snapshots/installation.js";
-import { beginLoad } from "../../../../src/store/mvcc/index.js";
-import type { RaftStatus } from "../../../../src/store/raft/index.js";
-import { violation } from "../../../kit/violation.js";
-import { fresh } from "../../mvcc/kit.js";
+import { clusterId, memberId, term, utf8 } from "../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../src/lib/host/index.ts";
+import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.ts";
+import { outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { ClusterMembers } from "../../../../src/store/etcd/member/membership/membership.ts";
+import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.ts";
+import { Installation } from "../../../../src/store/etcd/member/snapshots/installation.ts";
+import { beginLoad } from "../../../../src/store/mvcc/index.ts";
+import type { RaftStatus } from "../../../../src/store/raft/index.ts";
+import { violation } from "../../../kit/violation.ts";
+import { fresh } from "../../mvcc/kit.ts";
 
 const SNAPSHOT = { index: 50, term: 3 };
 const STATUS = { leader: memberId(2n), term: term(4) } as RaftStatus;

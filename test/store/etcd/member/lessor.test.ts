@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { leaseId } from "../../../../src/lib/base/index.js";
-import type { Clock } from "../../../../src/lib/host/index.js";
-import { Lessor } from "../../../../src/store/etcd/member/lessor.js";
-import { LEASE_REVOKES_AT_ONCE } from "../../../../src/store/etcd/member/limits.js";
-import { deriveTimeouts } from "../../../../src/store/etcd/member/timeouts.js";
-import type { LeaseView, Mvcc } from "../../../../src/store/mvcc/types.js";
-import { fresh, grant, revoke } from "../../mvcc/kit.js";
+import { leaseId } from "../../../../src/lib/base/index.ts";
+import type { Clock } from "../../../../src/lib/host/index.ts";
+import { Lessor } from "../../../../src/store/etcd/member/lessor.ts";
+import { LEASE_REVOKES_AT_ONCE } from "../../../../src/store/etcd/member/limits.ts";
+import { deriveTimeouts } from "../../../../src/store/etcd/member/timeouts.ts";
+import type { LeaseView, Mvcc } from "../../../../src/store/mvcc/types.ts";
+import { fresh, grant, revoke } from "../../mvcc/kit.ts";
 
 const ID = leaseId(1n);
 const TIMES = deriveTimeouts({ electionMs: 1_000 });

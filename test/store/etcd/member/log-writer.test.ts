@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { LogWriter } from "../../../../src/store/etcd/member/log-writer.js";
-import { entry, floorAt } from "../../raft/single.js";
+import { LogWriter } from "../../../../src/store/etcd/member/log-writer.ts";
+import { entry, floorAt } from "../../raft/single.ts";
 
 const RECORD = { term: 1, vote: 0n };
 

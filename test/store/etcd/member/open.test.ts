@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { index, memberId, NO_BYTES, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
-import type { HardStateRecord } from "../../../../src/store/etcd/member/start/hard-state-file.js";
-import { type DiskContents, planStartup, type StateOnDisk, type WalOnDisk } from "../../../../src/store/etcd/member/start/startup-plan.js";
-import { UNKNOWN_INDEX } from "../../../../src/store/raft/index.js";
+import { index, memberId, NO_BYTES, NO_MEMBER, term } from "../../../../src/lib/base/index.ts";
+import type { HardStateRecord } from "../../../../src/store/etcd/member/start/hard-state-file.ts";
+import { type DiskContents, planStartup, type StateOnDisk, type WalOnDisk } from "../../../../src/store/etcd/member/start/startup-plan.ts";
+import { UNKNOWN_INDEX } from "../../../../src/store/raft/index.ts";
 
 // By default the member has entries 11 to 30 of term 2 in its WAL and a checkpoint at index 20, and was killed in term 2.
 const at = (i: number, t = 2) => ({ index: index(i), term: term(t) });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkPeerUrls } from "../../../../src/store/etcd/member/membership/membership.js";
+import { checkPeerUrls } from "../../../../src/store/etcd/member/membership/membership.ts";
 
 test("a member's address is one that others can dial: more than etcd asks, whose members then try for ever", () => {
   for (const url of ["http://host:2380", "https://127.0.0.1:1", "unix://localhost:1"])

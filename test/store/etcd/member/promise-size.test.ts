@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { seededRandom } from "../../../../src/lib/base/index.js";
-import { SimDisk } from "../../../../src/lib/host/sim/index.js";
-import { HardStateFile, NONCES_MAX, PEER_BOOTS_MAX, readHardStateRecord } from "../../../../src/store/etcd/member/start/hard-state-file.js";
+import { seededRandom } from "../../../../src/lib/base/index.ts";
+import { SimDisk } from "../../../../src/lib/host/sim/index.ts";
+import { HardStateFile, NONCES_MAX, PEER_BOOTS_MAX, readHardStateRecord } from "../../../../src/store/etcd/member/start/hard-state-file.ts";
 
 test("a promise record with every field at its largest fits its sector, and is read back", async () => {
   const [id, large] = [2n ** 64n - 1n, Number.MAX_SAFE_INTEGER];

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { memberId, term, utf8 } from "../../../../src/lib/base/index.js";
-import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.js";
-import { GRPC, outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
-import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.js";
-import { statusOf } from "../../../../src/store/etcd/rpc/index.js";
-import type { Effects, RaftEvent, RaftStatus } from "../../../../src/store/raft/index.js";
+import { memberId, term, utf8 } from "../../../../src/lib/base/index.ts";
+import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.ts";
+import { GRPC, outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.ts";
+import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.ts";
+import { statusOf } from "../../../../src/store/etcd/rpc/index.ts";
+import type { Effects, RaftEvent, RaftStatus } from "../../../../src/store/raft/index.ts";
 
 const DEADLINE_MS = 7_000;
 const ACCEPTED = { refused: [] } as unknown as Effects;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { Index } from "../../../../src/lib/base/index.js";
-import { READ_OVERLAP_MS } from "../../../../src/store/etcd/member/limits.js";
-import { Reads } from "../../../../src/store/etcd/member/requests/reads.js";
+import type { Index } from "../../../../src/lib/base/index.ts";
+import { READ_OVERLAP_MS } from "../../../../src/store/etcd/member/limits.ts";
+import { Reads } from "../../../../src/store/etcd/member/requests/reads.ts";
 
 const INDEX = 1 as Index;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Turn } from "../../../../src/store/etcd/member/turn.js";
-import { StoreContradiction } from "../../../../src/store/mvcc/index.js";
+import { Turn } from "../../../../src/store/etcd/member/turn.ts";
+import { StoreContradiction } from "../../../../src/store/mvcc/index.ts";
 
 const DAMAGE = new StoreContradiction("a key has no revision");
 const NOW_MS = 5;

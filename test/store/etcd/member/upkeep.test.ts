@@ -5,8 +5,8 @@ import {
   LEASE_SCAN_MS,
   REPAIR_CHECK_MS,
   ROUND_TRIP_EVERY_MS,
-} from "../../../../src/store/etcd/member/limits.js";
-import { addUpkeep } from "../../../../src/store/etcd/member/upkeep/upkeep.js";
+} from "../../../../src/store/etcd/member/limits.ts";
+import { addUpkeep } from "../../../../src/store/etcd/member/upkeep/upkeep.ts";
 
 const ELECTION_MS = 1_000;
 const TERM = 3;

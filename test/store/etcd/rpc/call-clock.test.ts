@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CallClock } from "../../../../src/store/etcd/rpc/call-clock.js";
+import { CallClock } from "../../../../src/store/etcd/rpc/call-clock.ts";
 
 test("calls of one chunk share a look at the clock; the next turn has another", async () => {
   let [ms, looks] = [100, 0];

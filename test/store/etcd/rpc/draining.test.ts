@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { Agent, get, type IncomingMessage } from "node:http";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openClientPort } from "../../../../src/store/etcd/rpc/index.js";
+import { openClientPort } from "../../../../src/store/etcd/rpc/index.ts";
 
 /** Begins to drain a port that has one idle HTTP/1.1 connection, while the clock stands still. */
 async function drainWithIdleClient(isOnlyMember: boolean) {

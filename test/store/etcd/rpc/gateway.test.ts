@@ -8,11 +8,11 @@ import {
   RangeResponse,
   WatchResponse,
   WatchService,
-} from "../../../../src/lib/wire/gen/etcd-rpc.js";
-import { Reader } from "../../../../src/lib/wire/protobuf.js";
-import { EtcdError } from "../../../../src/store/etcd/api/index.js";
-import { createGateway, type GatewayResponse } from "../../../../src/store/etcd/rpc/index.js";
-import type { RpcMethod } from "../../../../src/store/etcd/rpc/method.js";
+} from "../../../../src/lib/wire/gen/etcd-rpc.ts";
+import { Reader } from "../../../../src/lib/wire/protobuf.ts";
+import { EtcdError } from "../../../../src/store/etcd/api/index.ts";
+import { createGateway, type GatewayResponse } from "../../../../src/store/etcd/rpc/index.ts";
+import type { RpcMethod } from "../../../../src/store/etcd/rpc/method.ts";
 
 /** Written over with every answer, as a method may do. */
 const ANSWER = Buffer.alloc(64);

@@ -1,13 +1,13 @@
 import { connect } from "node:http2";
 import { expect, onTestFinished, test } from "vitest";
-import type { Bytes } from "../../../../src/lib/base/index.js";
-import { HTTP2_LIMITS } from "../../../../src/lib/wire/http2/index.js";
-import { answerInOrder } from "../../../../src/store/etcd/rpc/in-order.js";
-import type { RpcMethod } from "../../../../src/store/etcd/rpc/index.js";
-import { until } from "../../../kit/until.js";
-import { Later } from "../../../lib/http/field.js";
-import { Field } from "../../../lib/wire/field.js";
-import { message } from "../../../lib/wire/frames.js";
+import type { Bytes } from "../../../../src/lib/base/index.ts";
+import { HTTP2_LIMITS } from "../../../../src/lib/wire/http2/index.ts";
+import { answerInOrder } from "../../../../src/store/etcd/rpc/in-order.ts";
+import type { RpcMethod } from "../../../../src/store/etcd/rpc/index.ts";
+import { until } from "../../../kit/until.ts";
+import { Later } from "../../../lib/http/field.ts";
+import { Field } from "../../../lib/wire/field.ts";
+import { message } from "../../../lib/wire/frames.ts";
 
 async function streamOf(answer: (bytes: Bytes) => Bytes | Promise<Bytes>) {
   const method: RpcMethod = {

@@ -1,20 +1,20 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { runAll, utf8 } from "../../../../src/lib/base/index.js";
-import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
-import { messageToJson, Reader } from "../../../../src/lib/wire/index.js";
-import { ConnectionMemoryBudget, ResponseQueue } from "../../../../src/lib/wire/socket/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest, rangeRequest, type TxnRequest } from "../../../../src/store/etcd/api/index.js";
+import { runAll, utf8 } from "../../../../src/lib/base/index.ts";
+import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.ts";
+import { messageToJson, Reader } from "../../../../src/lib/wire/index.ts";
+import { ConnectionMemoryBudget, ResponseQueue } from "../../../../src/lib/wire/socket/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { putRequest, rangeRequest, type TxnRequest } from "../../../../src/store/etcd/api/index.ts";
 import {
   encodeLargeResult,
   fromDeleteResult,
   fromTxnResult,
   isLargeResult,
   rangeResponseBytes,
-} from "../../../../src/store/etcd/codec/index.js";
-import { createGateway, etcdMethods } from "../../../../src/store/etcd/rpc/index.js";
-import { until } from "../../../kit/until.js";
+} from "../../../../src/store/etcd/codec/index.ts";
+import { createGateway, etcdMethods } from "../../../../src/store/etcd/rpc/index.ts";
+import { until } from "../../../kit/until.ts";
 
 const KEYS = 20_000;
 const SPAN = { key: utf8("k"), rangeEnd: utf8("l") };

@@ -1,11 +1,11 @@
 // Tier change: it is too slow for the quick tier.
 import { Worker } from "node:worker_threads";
 import { afterEach, expect, test, vi } from "vitest";
-import { decodeMessage } from "../../../../src/lib/wire/grpc/index.js";
-import { ERROR } from "../../../../src/lib/wire/http2/index.js";
-import { ConnectionMemoryBudget, getMemoryBudget } from "../../../../src/lib/wire/socket/memory.js";
-import { until } from "../../../kit/until.js";
-import { call, Field, soon } from "../../../lib/wire/field.js";
+import { decodeMessage } from "../../../../src/lib/wire/grpc/index.ts";
+import { ERROR } from "../../../../src/lib/wire/http2/index.ts";
+import { ConnectionMemoryBudget, getMemoryBudget } from "../../../../src/lib/wire/socket/memory.ts";
+import { until } from "../../../kit/until.ts";
+import { call, Field, soon } from "../../../lib/wire/field.ts";
 import {
   ACK,
   END_HEADERS,
@@ -18,8 +18,8 @@ import {
   settings,
   TYPE,
   uint32,
-} from "../../../lib/wire/frames.js";
-import type { Raw } from "../../../lib/wire/raw.js";
+} from "../../../lib/wire/frames.ts";
+import type { Raw } from "../../../lib/wire/raw.ts";
 
 /** What time and memory a client may take of the server that is our own. */
 

@@ -3,10 +3,10 @@ import { connect } from "node:http2";
 import { get } from "node:https";
 import * as grpc from "@grpc/grpc-js";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { TestCa } from "../../../kit/certificates.js";
-import { pacedCall } from "../../../kit/paced-call.js";
-import { until } from "../../../kit/until.js";
-import { call, Field, type FieldTls, FLOOD_MESSAGES, soon } from "../../../lib/wire/field.js";
+import { TestCa } from "../../../kit/certificates.ts";
+import { pacedCall } from "../../../kit/paced-call.ts";
+import { until } from "../../../kit/until.ts";
+import { call, Field, type FieldTls, FLOOD_MESSAGES, soon } from "../../../lib/wire/field.ts";
 
 /** The server port: one suite, two adapters, in plain text and within TLS, a client that is neither. */
 

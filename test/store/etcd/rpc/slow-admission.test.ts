@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openClientPort } from "../../../../src/store/etcd/rpc/index.js";
-import { until } from "../../../kit/until.js";
-import { HELLO } from "../../../lib/wire/frames.js";
-import { Raw } from "../../../lib/wire/raw.js";
+import { openClientPort } from "../../../../src/store/etcd/rpc/index.ts";
+import { until } from "../../../kit/until.ts";
+import { HELLO } from "../../../lib/wire/frames.ts";
+import { Raw } from "../../../lib/wire/raw.ts";
 
 const SNIFFING_MAX = vi.hoisted(() => 4);
-vi.mock("../../../../src/store/etcd/rpc/limits.js", async (original) => ({ ...(await original<object>()), SNIFFING_MAX }));
+vi.mock("../../../../src/store/etcd/rpc/limits.ts", async (original) => ({ ...(await original<object>()), SNIFFING_MAX }));
 
 test("connections that only wait for the check of their user are not closed as silent", async () => {
   const admissions: ((refusal: undefined) => void)[] = [];

@@ -1,24 +1,24 @@
 import { connect } from "node:http2";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { LockRequest, LockService } from "../../../../src/lib/wire/gen/etcd-lock.js";
-import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { LockRequest, LockService } from "../../../../src/lib/wire/gen/etcd-lock.ts";
+import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.ts";
 import {
   ConnectionMemoryBudget,
   getMemoryBudget,
   type Http2Socket,
   logExceededLimits,
   ResponseQueue,
-} from "../../../../src/lib/wire/socket/index.js";
-import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
-import { openLoopbackPort } from "../../../../src/master/process/client-ports/loopback.js";
-import { EtcdError, outcomeOf, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { fromTxnResult, rangeResponseBytes } from "../../../../src/store/etcd/codec/index.js";
-import { MemberRecordStream } from "../../../../src/store/etcd/member/requests/record-stream.js";
-import { etcdMethods } from "../../../../src/store/etcd/rpc/index.js";
-import { type Pace, pacedCall } from "../../../kit/paced-call.js";
-import { until } from "../../../kit/until.js";
-import { fresh } from "../../mvcc/kit.js";
+} from "../../../../src/lib/wire/socket/index.ts";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.ts";
+import { openLoopbackPort } from "../../../../src/master/process/client-ports/loopback.ts";
+import { EtcdError, outcomeOf, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { fromTxnResult, rangeResponseBytes } from "../../../../src/store/etcd/codec/index.ts";
+import { MemberRecordStream } from "../../../../src/store/etcd/member/requests/record-stream.ts";
+import { etcdMethods } from "../../../../src/store/etcd/rpc/index.ts";
+import { type Pace, pacedCall } from "../../../kit/paced-call.ts";
+import { until } from "../../../kit/until.ts";
+import { fresh } from "../../mvcc/kit.ts";
 
 const MB = 1024 * 1024;
 const SPAN = { key: utf8("k"), rangeEnd: utf8("l") };

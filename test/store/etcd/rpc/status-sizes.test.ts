@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
-import { utf8 } from "../../../../src/lib/base/index.js";
-import { openInMemory } from "../../../../src/master/memory/index.js";
-import { putRequest } from "../../../../src/store/etcd/api/index.js";
+import { utf8 } from "../../../../src/lib/base/index.ts";
+import { openInMemory } from "../../../../src/master/memory/index.ts";
+import { putRequest } from "../../../../src/store/etcd/api/index.ts";
 
 const VALUE_BYTES = 100_000;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { EtcdError, GRPC, RemoteError } from "../../../../src/store/etcd/api/index.js";
-import { statusOf } from "../../../../src/store/etcd/rpc/index.js";
+import { EtcdError, GRPC, RemoteError } from "../../../../src/store/etcd/api/index.ts";
+import { statusOf } from "../../../../src/store/etcd/rpc/index.ts";
 
 test.each([
   { name: "of the error table", error: new EtcdError("compacted"), code: GRPC.outOfRange },

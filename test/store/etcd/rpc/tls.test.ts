@@ -4,15 +4,15 @@ import { connect as connectPlain } from "node:net";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import type { TlsFiles } from "../../../../src/lib/host/index.js";
-import { BrokenCertificate, Credentials } from "../../../../src/lib/host/node/tls/index.js";
-import { REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "../../../../src/lib/host/node/tls/limits.js";
-import { TestCa } from "../../../kit/certificates.js";
-import { missingProgram } from "../../../kit/missing.js";
-import { needing } from "../../../kit/needs.js";
-import { until } from "../../../kit/until.js";
-import { call, Field, type FieldTls, soon } from "../../../lib/wire/field.js";
-import { HELLO } from "../../../lib/wire/frames.js";
+import type { TlsFiles } from "../../../../src/lib/host/index.ts";
+import { BrokenCertificate, Credentials } from "../../../../src/lib/host/node/tls/index.ts";
+import { REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "../../../../src/lib/host/node/tls/limits.ts";
+import { TestCa } from "../../../kit/certificates.ts";
+import { missingProgram } from "../../../kit/missing.ts";
+import { needing } from "../../../kit/needs.ts";
+import { until } from "../../../kit/until.ts";
+import { call, Field, type FieldTls, soon } from "../../../lib/wire/field.ts";
+import { HELLO } from "../../../lib/wire/frames.ts";
 
 /** Who gets in over TLS, who does not, and what both sides hear of it. */
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { NO_BYTES } from "../../../../src/lib/base/index.js";
-import type { CallContext, EtcdApi, WatchResponse, WatchSink } from "../../../../src/store/etcd/api/index.js";
-import { BATCHED_WATCHERS_MIN } from "../../../../src/store/etcd/rpc/limits.js";
-import { watchMethod } from "../../../../src/store/etcd/rpc/watch.js";
+import { NO_BYTES } from "../../../../src/lib/base/index.ts";
+import type { CallContext, EtcdApi, WatchResponse, WatchSink } from "../../../../src/store/etcd/api/index.ts";
+import { BATCHED_WATCHERS_MIN } from "../../../../src/store/etcd/rpc/limits.ts";
+import { watchMethod } from "../../../../src/store/etcd/rpc/watch.ts";
 
 const IDS = Array.from({ length: BATCHED_WATCHERS_MIN }, (_, id) => BigInt(id));
 const HEADER = { clusterId: 1n, memberId: 1n, revision: 2, raftTerm: 1 };

@@ -2,17 +2,17 @@
 import { MessageChannel } from "node:worker_threads";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
-import { NO_LEASE } from "../../../../src/lib/base/index.js";
-import { prefixEnd, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.js";
-import { etcdMethods, type RpcMethod, statusOf } from "../../../../src/store/etcd/rpc/index.js";
-import { EtcdStub } from "../../../../src/store/etcd/rpc/stub/index.js";
-import { decodeFrames, frameBytes, KINDS, openedBy, openNumber, putFrame } from "../../../../src/store/etcd/thread/frames.js";
-import { serveThread, ThreadCalls } from "../../../../src/store/etcd/thread/index.js";
-import { STREAM_WINDOW_BYTES } from "../../../../src/store/etcd/thread/limits.js";
-import { openAlone } from "../../../kit/alone.js";
-import { openBehindThread } from "../../../kit/behind-thread.js";
-import { property } from "../../../kit/property.js";
-import { until } from "../../../kit/until.js";
+import { NO_LEASE } from "../../../../src/lib/base/index.ts";
+import { prefixEnd, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
+import { etcdMethods, type RpcMethod, statusOf } from "../../../../src/store/etcd/rpc/index.ts";
+import { EtcdStub } from "../../../../src/store/etcd/rpc/stub/index.ts";
+import { decodeFrames, frameBytes, KINDS, openedBy, openNumber, putFrame } from "../../../../src/store/etcd/thread/frames.ts";
+import { serveThread, ThreadCalls } from "../../../../src/store/etcd/thread/index.ts";
+import { STREAM_WINDOW_BYTES } from "../../../../src/store/etcd/thread/limits.ts";
+import { openAlone } from "../../../kit/alone.ts";
+import { openBehindThread } from "../../../kit/behind-thread.ts";
+import { property } from "../../../kit/property.ts";
+import { until } from "../../../kit/until.ts";
 
 const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
 const frames = fc.array(

@@ -1,9 +1,9 @@
-import type { Json } from "../../../../kube/meta/index.js";
-import { parseStrictYaml } from "../../../../kube/schema/index.js";
-import { readConfiguration, Section } from "../../authentication/index.js";
-import { type AdmissionSettings, PLUGIN_NAMES } from "../index.js";
-import { eventLimitsOf, imagePolicyOf, limitedResourcesOf, nodeSelectorsOf, tolerationsOf } from "./plugins.js";
-import { podSecurityOf } from "./pod-security.js";
+import type { Json } from "../../../../kube/meta/index.ts";
+import { parseStrictYaml } from "../../../../kube/schema/index.ts";
+import { readConfiguration, Section } from "../../authentication/index.ts";
+import { type AdmissionSettings, PLUGIN_NAMES } from "../index.ts";
+import { eventLimitsOf, imagePolicyOf, limitedResourcesOf, nodeSelectorsOf, tolerationsOf } from "./plugins.ts";
+import { podSecurityOf } from "./pod-security.ts";
 
 /** What an AdmissionConfiguration says. */
 export interface AdmissionFile extends Omit<AdmissionSettings, "enabled" | "disabled"> {

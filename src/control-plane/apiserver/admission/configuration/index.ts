@@ -1,2 +1,2 @@
-export { type AdmissionFile, parseAdmission } from "./config.js";
-export { admissionSettings } from "./settings.js";
+export { type AdmissionFile, parseAdmission } from "./config.ts";
+export { admissionSettings } from "./settings.ts";

@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from "../../../../kube/meta/index.js";
-import { Section } from "../../authentication/index.js";
+import { isObject, type JsonObject } from "../../../../kube/meta/index.ts";
+import { Section } from "../../authentication/index.ts";
 import {
   EVENT_LIMIT_TYPES,
   type EventLimit,
@@ -8,9 +8,9 @@ import {
   readLabels,
   type Toleration,
   type TolerationSettings,
-} from "../index.js";
-import type { AdmissionFile, Source } from "./config.js";
-import { versioned } from "./versioned.js";
+} from "../index.ts";
+import type { AdmissionFile, Source } from "./config.ts";
+import { versioned } from "./versioned.ts";
 
 const SELECTORS = "podNodeSelectorPluginConfig";
 const USUAL = "clusterDefaultNodeSelector";

@@ -1,8 +1,8 @@
-import { dnsLabelErrors, dnsSubdomainErrors } from "../../../../kube/meta/index.js";
-import type { Section } from "../../authentication/index.js";
-import { type PodSecurityPolicy, type PodSecuritySettings, readLevel, readVersion } from "../index.js";
-import type { Source } from "./config.js";
-import { versioned } from "./versioned.js";
+import { dnsLabelErrors, dnsSubdomainErrors } from "../../../../kube/meta/index.ts";
+import type { Section } from "../../authentication/index.ts";
+import { type PodSecurityPolicy, type PodSecuritySettings, readLevel, readVersion } from "../index.ts";
+import type { Source } from "./config.ts";
+import { versioned } from "./versioned.ts";
 
 const VERSIONS = ["v1", "v1beta1", "v1alpha1"].map((version) => `pod-security.admission.config.k8s.io/${version}`);
 const MODES = ["enforce", "audit", "warn"] as const;

@@ -1,6 +1,6 @@
-import { AuthenticationConfigError } from "../../authentication/index.js";
-import { type AdmissionSettings, isEnabled, PLUGIN_NAMES } from "../index.js";
-import type { AdmissionFile } from "./config.js";
+import { AuthenticationConfigError } from "../../authentication/index.ts";
+import { type AdmissionSettings, isEnabled, PLUGIN_NAMES } from "../index.ts";
+import type { AdmissionFile } from "./config.ts";
 
 interface Chosen {
   readonly enabled: readonly string[];

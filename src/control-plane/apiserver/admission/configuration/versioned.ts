@@ -1,5 +1,5 @@
-import { Section } from "../../authentication/index.js";
-import type { Source } from "./config.js";
+import { Section } from "../../authentication/index.ts";
+import type { Source } from "./config.ts";
 
 /** A section whose kind and version have to be written. */
 export function versioned({ value, at }: Source, kind: string, versions: readonly string[], keys: readonly string[]): Section {

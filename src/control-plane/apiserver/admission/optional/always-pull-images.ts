@@ -1,8 +1,8 @@
-import { encodeJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
+import { encodeJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
 
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 interface Pulled {

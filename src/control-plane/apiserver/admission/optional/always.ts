@@ -1,5 +1,5 @@
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
 
 /** Changes nothing. Old scripts still name it. */
 export const alwaysAdmit: AdmissionPlugin = { name: "AlwaysAdmit", concerns: () => false };

@@ -1,8 +1,8 @@
-import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin } from "../types.js";
+import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 const HOST = "kubernetes.io/hostname";
 const child = (from: JsonObject, name: string): JsonObject => (isObject(from[name] as Json) ? (from[name] as JsonObject) : {});

@@ -5,11 +5,11 @@ import {
   subtractToZero,
   withoutReason,
   withoutZeros,
-} from "../../../../kube/meta/index.js";
-import { scopesMatch, usageOf } from "../../../../kube/quota/index.js";
-import { listOf } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionRequest } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { scopesMatch, usageOf } from "../../../../kube/quota/index.ts";
+import { listOf } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionRequest } from "../types.ts";
 
 /** What may only be used where a quota covers it. */
 export interface LimitedResource {

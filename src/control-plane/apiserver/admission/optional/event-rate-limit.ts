@@ -1,5 +1,5 @@
-import { failure, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
+import { failure, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
 
 export const EVENT_LIMIT_TYPES = ["Server", "Namespace", "User", "SourceAndObject"] as const;
 export interface EventLimit {

@@ -1,7 +1,7 @@
-import { equalJson, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { containersOf, listOf, podSpec } from "../pods.js";
-import type { AdmissionPlugin } from "../types.js";
+import { equalJson, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { containersOf, listOf, podSpec } from "../pods.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 /** example.com/device, but neither cpu nor what Kubernetes itself names. */
 const isExtended = (name: string): boolean => name.includes("/") && !name.includes("kubernetes.io/") && !name.startsWith("requests.");

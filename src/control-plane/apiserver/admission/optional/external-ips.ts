@@ -1,6 +1,6 @@
-import { matchResources } from "../chain.js";
-import { refuse, specOf } from "../requests.js";
-import type { AdmissionPlugin } from "../types.js";
+import { matchResources } from "../chain.ts";
+import { refuse, specOf } from "../requests.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 /** Refuses new external addresses of services: with them, traffic that is meant for others can be taken. */
 export const denyServiceExternalIps: AdmissionPlugin = {

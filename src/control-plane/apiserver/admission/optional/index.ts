@@ -1,17 +1,17 @@
-import type { ResourceTable } from "../../resources/index.js";
-import type { AdmissionSettings } from "../settings.js";
-import type { AdmissionPlugin, AdmissionReader } from "../types.js";
-import { alwaysAdmit, alwaysDeny } from "./always.js";
-import { alwaysPullImages } from "./always-pull-images.js";
-import { limitAntiAffinity } from "./anti-affinity.js";
-import { eventRateLimit } from "./event-rate-limit.js";
-import { tolerateExtendedResources } from "./extended-resources.js";
-import { denyServiceExternalIps } from "./external-ips.js";
-import { type AsksImages, imagePolicy } from "./image-policy.js";
-import { namespaceExists, provideNamespace } from "./namespaces.js";
-import { type AsksRight, ownerPermissions } from "./owner-references.js";
-import { podNodeSelector } from "./pod-node-selector.js";
-import { podTolerations } from "./pod-tolerations.js";
+import type { ResourceTable } from "../../resources/index.ts";
+import type { AdmissionSettings } from "../settings.ts";
+import type { AdmissionPlugin, AdmissionReader } from "../types.ts";
+import { alwaysAdmit, alwaysDeny } from "./always.ts";
+import { alwaysPullImages } from "./always-pull-images.ts";
+import { limitAntiAffinity } from "./anti-affinity.ts";
+import { eventRateLimit } from "./event-rate-limit.ts";
+import { tolerateExtendedResources } from "./extended-resources.ts";
+import { denyServiceExternalIps } from "./external-ips.ts";
+import { type AsksImages, imagePolicy } from "./image-policy.ts";
+import { namespaceExists, provideNamespace } from "./namespaces.ts";
+import { type AsksRight, ownerPermissions } from "./owner-references.ts";
+import { podNodeSelector } from "./pod-node-selector.ts";
+import { podTolerations } from "./pod-tolerations.ts";
 
 export interface OptionalParts {
   readonly reader: AdmissionReader;

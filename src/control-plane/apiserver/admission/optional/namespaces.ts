@@ -1,5 +1,5 @@
-import { notFound } from "../../../../kube/meta/index.js";
-import type { AdmissionPlugin, AdmissionReader, WriteKind } from "../types.js";
+import { notFound } from "../../../../kube/meta/index.ts";
+import type { AdmissionPlugin, AdmissionReader, WriteKind } from "../types.ts";
 
 const NAMESPACES = { group: "", resource: "namespaces" } as const;
 const isElsewhere = ({ row }: WriteKind): boolean => row.namespaced && !(row.group === "" && row.resource === "namespaces");

@@ -1,8 +1,8 @@
-import { equalJson, type Json, type KubeObject, parseApiVersion } from "../../../../kube/meta/index.js";
-import type { Soon } from "../../../../lib/host/index.js";
-import type { ResourceTable, User } from "../../resources/index.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
+import { equalJson, type Json, type KubeObject, parseApiVersion } from "../../../../kube/meta/index.ts";
+import type { Soon } from "../../../../lib/host/index.ts";
+import type { ResourceTable, User } from "../../resources/index.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
 
 type Owner = NonNullable<KubeObject["metadata"]["ownerReferences"]>[number];
 export interface AskedRight {

@@ -1,8 +1,8 @@
-import { type KubeObject, labelValueErrors, qualifiedNameErrors, type StatusError, withoutReason } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import { type KubeObject, labelValueErrors, qualifiedNameErrors, type StatusError, withoutReason } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 export interface NodeSelectorSettings {

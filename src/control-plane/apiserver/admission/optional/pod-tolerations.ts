@@ -7,11 +7,11 @@ import {
   signOf,
   withoutReason,
   ZERO_QUANTITY,
-} from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { containersOf, listOf, podSpec } from "../pods.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
-import { areAllowed, mergeTolerations, type Toleration } from "./tolerations.js";
+} from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { containersOf, listOf, podSpec } from "../pods.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
+import { areAllowed, mergeTolerations, type Toleration } from "./tolerations.ts";
 
 /** Of namespaces without annotations of their own. */
 export interface TolerationSettings {

@@ -1,4 +1,4 @@
-import { equalJson, type JsonObject } from "../../../../kube/meta/index.js";
+import { equalJson, type JsonObject } from "../../../../kube/meta/index.ts";
 
 export type Toleration = JsonObject;
 const text = (toleration: Toleration, field: string): string => String(toleration[field] ?? "");

@@ -1,7 +1,7 @@
-import { compareQuantities, isObject, type JsonObject, type KubeObject, parseQuantity } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isFor, refuse, specOf } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader } from "../types.js";
+import { compareQuantities, isObject, type JsonObject, type KubeObject, parseQuantity } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isFor, refuse, specOf } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader } from "../types.ts";
 
 const storageOf = (claim: KubeObject): string | undefined => {
   const resources = specOf(claim)["resources"];

@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isFor, specOf } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader } from "../types.js";
+import type { KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isFor, specOf } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader } from "../types.ts";
 
 const newest = (a: KubeObject, b: KubeObject): number => {
   const [x, y] = [String(a.metadata.creationTimestamp ?? ""), String(b.metadata.creationTimestamp ?? "")];

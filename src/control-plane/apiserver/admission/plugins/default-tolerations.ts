@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isPods, listOf, podSpec } from "../pods.js";
-import type { AdmissionPlugin } from "../types.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isPods, listOf, podSpec } from "../pods.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 const TAINTS = ["not-ready", "unreachable"] as const;
 export type TolerationSeconds = Readonly<Record<(typeof TAINTS)[number], number>>;

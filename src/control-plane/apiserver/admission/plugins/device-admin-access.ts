@@ -1,5 +1,5 @@
-import { forbiddenField, invalidObject, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import { forbiddenField, invalidObject, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 const LABEL = "resource.kubernetes.io/admin-access";
 const WHY = `admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;

@@ -12,12 +12,12 @@ import {
   type Quantity,
   scaledValue,
   signOf,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { matchResources } from "../chain.js";
-import { isPods, listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { matchResources } from "../chain.ts";
+import { isPods, listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 /** Applies a namespace's LimitRanges: default requests and limits for containers, and the allowed minimum and maximum. */
 export const limitRanger = (reader: AdmissionReader): AdmissionPlugin => ({

@@ -1,7 +1,7 @@
-import { failure, type KubeObject, notFound, type StatusError } from "../../../../kube/meta/index.js";
-import { whenAvailable } from "../../../../lib/host/index.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.js";
+import { failure, type KubeObject, notFound, type StatusError } from "../../../../kube/meta/index.ts";
+import { whenAvailable } from "../../../../lib/host/index.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.ts";
 
 /** Namespaces that cannot be deleted. */
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);

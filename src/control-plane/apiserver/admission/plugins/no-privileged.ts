@@ -1,7 +1,7 @@
-import { forbiddenField, invalidObject, type JsonObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { listOf } from "../pods.js";
-import type { AdmissionPlugin } from "../types.js";
+import { forbiddenField, invalidObject, type JsonObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { listOf } from "../pods.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 const TEMPLATE_SPEC_PATH = "spec.template.spec";
 /** Maps each resource to the path of its pod spec. */

@@ -1,8 +1,8 @@
-import { equalJson, isObject, type Json, type JsonObject, NODE_FEATURES } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader } from "../types.js";
+import { equalJson, isObject, type Json, type JsonObject, NODE_FEATURES } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader } from "../types.ts";
 
 /** Refuses to resize what the pod's node cannot: its kubelet would leave it as it is, and say nothing. */
 export const nodeDeclaredFeatureValidator = (reader: AdmissionReader): AdmissionPlugin => ({

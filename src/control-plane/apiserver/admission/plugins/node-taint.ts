@@ -1,7 +1,7 @@
-import { matchResources } from "../chain.js";
-import { listOf } from "../pods.js";
-import { isFor, specOf } from "../requests.js";
-import type { AdmissionPlugin } from "../types.js";
+import { matchResources } from "../chain.ts";
+import { listOf } from "../pods.ts";
+import { isFor, specOf } from "../requests.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 /** A new node gets the not-ready taint, so that no pods are scheduled to it until it is ready. */
 export const taintNodesByCondition: AdmissionPlugin = {

@@ -8,11 +8,11 @@ import {
   podAmounts,
   type Quantity,
   ZERO_QUANTITY,
-} from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader } from "../types.ts";
 
 const SYSTEM = "kubernetes.io/os";
 

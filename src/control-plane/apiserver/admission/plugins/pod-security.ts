@@ -1,6 +1,6 @@
-import { invalidObject, isObject, type Json, type JsonObject, type KubeObject, sortedJson } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import type { PodParts } from "../pod-security/check.js";
+import { invalidObject, isObject, type Json, type JsonObject, type KubeObject, sortedJson } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import type { PodParts } from "../pod-security/check.ts";
 import {
   ALL_PRIVILEGED,
   type LevelVersion,
@@ -10,10 +10,10 @@ import {
   strictness,
   violations,
   violationText,
-} from "../pod-security/policy.js";
-import { podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+} from "../pod-security/policy.ts";
+import { podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 /** Existing pods that are checked when a namespace becomes stricter. */
 const PODS_CHECKED_MAX = 3_000;

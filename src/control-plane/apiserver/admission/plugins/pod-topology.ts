@@ -1,7 +1,7 @@
-import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isPods, podSpec } from "../pods.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import type { JsonObject, KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isPods, podSpec } from "../pods.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 const TOPOLOGY = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"];
 /** A pod carries the zone and region of the node that it is given. */

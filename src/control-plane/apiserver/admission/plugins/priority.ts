@@ -1,8 +1,8 @@
-import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isPods, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isPods, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 /** Sets a pod's priority from its class, or from the global default. A priority in the pod must be equal. Keeps the system's classes. */
 export function priority(reader: AdmissionReader): AdmissionPlugin {

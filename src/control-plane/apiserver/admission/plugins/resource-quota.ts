@@ -13,7 +13,7 @@ import {
   subtractToZero,
   withoutZeros,
   ZERO_QUANTITY,
-} from "../../../../kube/meta/index.js";
+} from "../../../../kube/meta/index.ts";
 import {
   concerns,
   isNeverCounted,
@@ -22,11 +22,11 @@ import {
   scopesMatch,
   usageOf,
   withExtended,
-} from "../../../../kube/quota/index.js";
-import { checkCovered, type LimitedResource } from "../optional/covered.js";
-import { isPods, listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.js";
+} from "../../../../kube/quota/index.ts";
+import { checkCovered, type LimitedResource } from "../optional/covered.ts";
+import { isPods, listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.ts";
 
 /** Changes a quota's status.used. Calls the function again if the quota was changed in between. */
 export type ChargeQuota = (request: AdmissionRequest, name: string, used: (quota: KubeObject) => JsonObject) => Promise<void>;

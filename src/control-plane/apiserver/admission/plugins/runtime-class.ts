@@ -1,8 +1,8 @@
-import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { isPods, listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { isPods, listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 /** Overhead and scheduling of the runtime that a pod asks for. */
 export const runtimeClass = (reader: AdmissionReader): AdmissionPlugin => ({

@@ -1,9 +1,9 @@
-import { isObject, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { matchResources } from "../chain.js";
-import { mirrorFault, secretFault } from "../pod-secrets.js";
-import { containersOf, isMirrorPod, isPods, listOf, podSpec } from "../pods.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.js";
+import { isObject, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { matchResources } from "../chain.ts";
+import { mirrorFault, secretFault } from "../pod-secrets.ts";
+import { containersOf, isMirrorPod, isPods, listOf, podSpec } from "../pods.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../types.ts";
 
 const DEFAULT_ACCOUNT = "default";
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";

@@ -1,9 +1,9 @@
-import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import type { Soon } from "../../../../lib/host/index.js";
-import { hasPlainSubject, parseRequest, requestedNames } from "../../../../lib/pki/codec/index.js";
-import { matchResources } from "../chain.js";
-import { refuse } from "../requests.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
+import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import type { Soon } from "../../../../lib/host/index.ts";
+import { hasPlainSubject, parseRequest, requestedNames } from "../../../../lib/pki/codec/index.ts";
+import { matchResources } from "../chain.ts";
+import { refuse } from "../requests.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
 
 const GROUP = "certificates.k8s.io";
 const RESOURCE = "certificatesigningrequests";

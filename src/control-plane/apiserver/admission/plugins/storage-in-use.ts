@@ -1,5 +1,5 @@
-import { matchResources } from "../chain.js";
-import type { AdmissionPlugin } from "../types.js";
+import { matchResources } from "../chain.ts";
+import type { AdmissionPlugin } from "../types.ts";
 
 const PROTECTED: Readonly<Record<string, string>> = {
   "/persistentvolumes": "kubernetes.io/pv-protection",

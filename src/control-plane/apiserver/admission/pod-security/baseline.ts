@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
-import { listOf } from "../pods.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
+import { listOf } from "../pods.ts";
 import {
   addedCapabilities,
   allContainers,
@@ -16,7 +16,7 @@ import {
   setters,
   sorted,
   type Violation,
-} from "./check.js";
+} from "./check.ts";
 
 const found = (reason: string, detail: string): Violation | undefined => (detail === "" ? undefined : { reason, detail });
 

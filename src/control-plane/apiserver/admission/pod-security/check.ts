@@ -1,5 +1,5 @@
-import { isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { listOf } from "../pods.js";
+import { isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { listOf } from "../pods.ts";
 
 /** A violation of a level: a short reason, and the place. */
 export interface Violation {

@@ -1,7 +1,7 @@
-import { type FieldError, invalid } from "../../../../kube/meta/index.js";
-import { BASELINE } from "./baseline.js";
-import type { Check, PodParts, Violation } from "./check.js";
-import { RESTRICTED } from "./restricted.js";
+import { type FieldError, invalid } from "../../../../kube/meta/index.ts";
+import { BASELINE } from "./baseline.ts";
+import type { Check, PodParts, Violation } from "./check.ts";
+import { RESTRICTED } from "./restricted.ts";
 
 type Level = "privileged" | "baseline" | "restricted";
 export interface LevelVersion {

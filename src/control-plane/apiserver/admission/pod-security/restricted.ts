@@ -1,5 +1,5 @@
-import { listOf } from "../pods.js";
-import { procMountRestricted, seccompBad, seccompForbidden, seccompType } from "./baseline.js";
+import { listOf } from "../pods.ts";
+import { procMountRestricted, seccompBad, seccompForbidden, seccompType } from "./baseline.ts";
 import {
   addedCapabilities,
   type Check,
@@ -17,7 +17,7 @@ import {
   sorted,
   texts,
   type Violation,
-} from "./check.js";
+} from "./check.ts";
 
 function escalation({ spec }: PodParts): Violation | undefined {
   const names = containersWith(spec, (c) => securityOf(c)?.["allowPrivilegeEscalation"] !== false);

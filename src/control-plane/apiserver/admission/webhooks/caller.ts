@@ -1,15 +1,15 @@
 import { randomUUID } from "node:crypto";
-import { internalError, type StatusError, timeout } from "../../../../kube/meta/index.js";
-import type { Clock } from "../../../../lib/host/index.js";
-import { hollowText } from "../../resources/index.js";
-import { CallError, type NamedCredentials, type Webhooks } from "../../webhooks/index.js";
-import type { AdmissionRequest } from "../types.js";
-import type { Hook, Which } from "./configurations.js";
-import { TOLD_USERS_MAX, WRITE_MS_MAX } from "./limits.js";
-import type { WebhookMetrics } from "./metrics.js";
-import { calling, denial, dryRunRefusal } from "./refusals.js";
-import { type Answer, answerOf, type Objects, reviewOf } from "./review.js";
-import type { Fitting } from "./selection.js";
+import { internalError, type StatusError, timeout } from "../../../../kube/meta/index.ts";
+import type { Clock } from "../../../../lib/host/index.ts";
+import { hollowText } from "../../resources/index.ts";
+import { CallError, type NamedCredentials, type Webhooks } from "../../webhooks/index.ts";
+import type { AdmissionRequest } from "../types.ts";
+import type { Hook, Which } from "./configurations.ts";
+import { TOLD_USERS_MAX, WRITE_MS_MAX } from "./limits.ts";
+import type { WebhookMetrics } from "./metrics.ts";
+import { calling, denial, dryRunRefusal } from "./refusals.ts";
+import { type Answer, answerOf, type Objects, reviewOf } from "./review.ts";
+import type { Fitting } from "./selection.ts";
 
 export type Outcome =
   | { readonly kind: "allowed"; readonly patch: Answer["patch"] }

@@ -1,10 +1,10 @@
-import { ExpressionCompiler } from "../../../../kube/expressions/index.js";
-import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import type { Soon } from "../../../../lib/host/index.js";
-import { type Condition, compileConditions, GROUP, nameOf, objectAt, objectsAt, textAt } from "../../policies/index.js";
-import type { ClientConfig } from "../../webhooks/index.js";
-import type { AdmissionReader } from "../types.js";
-import { TIMEOUT_SECONDS } from "./limits.js";
+import { ExpressionCompiler } from "../../../../kube/expressions/index.ts";
+import type { Json, JsonObject, KubeObject } from "../../../../kube/meta/index.ts";
+import type { Soon } from "../../../../lib/host/index.ts";
+import { type Condition, compileConditions, GROUP, nameOf, objectAt, objectsAt, textAt } from "../../policies/index.ts";
+import type { ClientConfig } from "../../webhooks/index.ts";
+import type { AdmissionReader } from "../types.ts";
+import { TIMEOUT_SECONDS } from "./limits.ts";
 
 export type Which = "mutating" | "validating";
 

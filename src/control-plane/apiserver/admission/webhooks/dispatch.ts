@@ -1,12 +1,12 @@
-import { type Clock, type Soon, TimeSlicer, whenAvailable } from "../../../../lib/host/index.js";
-import type { Authorizer } from "../../chain/index.js";
-import { Decisions, GROUP, inVersion, matchParts, type Seen } from "../../policies/index.js";
-import type { ResourceRow, ResourceTable } from "../../resources/index.js";
-import type { AdmissionReader, AdmissionRequest } from "../types.js";
-import type { CallerParts } from "./caller.js";
-import type { Configurations } from "./configurations.js";
-import type { Objects } from "./review.js";
-import { type Applying, type Fitting, fitting } from "./selection.js";
+import { type Clock, type Soon, TimeSlicer, whenAvailable } from "../../../../lib/host/index.ts";
+import type { Authorizer } from "../../chain/index.ts";
+import { Decisions, GROUP, inVersion, matchParts, type Seen } from "../../policies/index.ts";
+import type { ResourceRow, ResourceTable } from "../../resources/index.ts";
+import type { AdmissionReader, AdmissionRequest } from "../types.ts";
+import type { CallerParts } from "./caller.ts";
+import type { Configurations } from "./configurations.ts";
+import type { Objects } from "./review.ts";
+import { type Applying, type Fitting, fitting } from "./selection.ts";
 
 export interface WebhookPluginParts extends Omit<CallerParts, "metrics"> {
   readonly reader: AdmissionReader;

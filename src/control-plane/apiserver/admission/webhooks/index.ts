@@ -1,11 +1,11 @@
-import type { Family } from "../../../../lib/base/index.js";
-import type { AdmissionPlugin } from "../types.js";
-import type { WebhookPluginParts } from "./dispatch.js";
-import { WebhookMetrics } from "./metrics.js";
-import { mutatingWebhooks } from "./mutating.js";
-import { validatingWebhooks } from "./validating.js";
+import type { Family } from "../../../../lib/base/index.ts";
+import type { AdmissionPlugin } from "../types.ts";
+import type { WebhookPluginParts } from "./dispatch.ts";
+import { WebhookMetrics } from "./metrics.ts";
+import { mutatingWebhooks } from "./mutating.ts";
+import { validatingWebhooks } from "./validating.ts";
 
-export type { WebhookPluginParts } from "./dispatch.js";
+export type { WebhookPluginParts } from "./dispatch.ts";
 
 /** Mutating webhooks come after mutating policies, validating ones after validating policies. */
 export function webhookPlugins(parts: WebhookPluginParts): {

@@ -1,7 +1,7 @@
-import { CounterVec, type Family, HistogramVec } from "../../../../lib/base/index.js";
-import type { Outcome } from "./caller.js";
-import type { Hook, Which } from "./configurations.js";
-import { COUNTED_CODE_MAX, DURATION_BUCKETS_SECONDS, SERIES_MAX } from "./limits.js";
+import { CounterVec, type Family, HistogramVec } from "../../../../lib/base/index.ts";
+import type { Outcome } from "./caller.ts";
+import type { Hook, Which } from "./configurations.ts";
+import { COUNTED_CODE_MAX, DURATION_BUCKETS_SECONDS, SERIES_MAX } from "./limits.ts";
 
 const PREFIX = "apiserver_admission_webhook";
 /** Kubernetes' names for both sorts. */

@@ -1,12 +1,12 @@
-import { encodeJson, equalJson, internalError, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { applyJsonPatch, PatchError } from "../../../../kube/patch/index.js";
-import { applyDefaults, DecodeError, type KindSchema, toNormalForm } from "../../../../kube/schema/index.js";
-import { putBack, Rounds, schemaOf } from "../../policies/index.js";
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
-import { Caller, type CallerParts } from "./caller.js";
-import { Configurations } from "./configurations.js";
-import { dispatched, isSent, objectsFor, type WebhookPluginParts } from "./dispatch.js";
-import { type Applying, applies, type Fitting } from "./selection.js";
+import { encodeJson, equalJson, internalError, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { applyJsonPatch, PatchError } from "../../../../kube/patch/index.ts";
+import { applyDefaults, DecodeError, type KindSchema, toNormalForm } from "../../../../kube/schema/index.ts";
+import { putBack, Rounds, schemaOf } from "../../policies/index.ts";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
+import { Caller, type CallerParts } from "./caller.ts";
+import { Configurations } from "./configurations.ts";
+import { dispatched, isSent, objectsFor, type WebhookPluginParts } from "./dispatch.ts";
+import { type Applying, applies, type Fitting } from "./selection.ts";
 
 /** MutatingWebhookConfigurations: one webhook after the other, each sees what the one before made of the object. */
 export function mutatingWebhooks(parts: WebhookPluginParts & CallerParts): AdmissionPlugin {

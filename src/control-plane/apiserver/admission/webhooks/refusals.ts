@@ -1,4 +1,4 @@
-import { badRequest, isObject, type JsonObject, type Status, StatusError, type StatusReason } from "../../../../kube/meta/index.js";
+import { badRequest, isObject, type JsonObject, type Status, StatusError, type StatusReason } from "../../../../kube/meta/index.ts";
 
 const CODE_MIN = 400;
 /** What HTTP can carry. */

@@ -1,9 +1,9 @@
-import { apiVersionOf, isObject, type Json, type JsonObject, type KubeObject, parseApiVersion } from "../../../../kube/meta/index.js";
-import { decodeStoredJson } from "../../../../kube/schema/index.js";
-import { requestVariable, textAt } from "../../policies/index.js";
-import type { AdmissionRequest } from "../types.js";
-import type { Which } from "./configurations.js";
-import type { Fitting } from "./selection.js";
+import { apiVersionOf, isObject, type Json, type JsonObject, type KubeObject, parseApiVersion } from "../../../../kube/meta/index.ts";
+import { decodeStoredJson } from "../../../../kube/schema/index.ts";
+import { requestVariable, textAt } from "../../policies/index.ts";
+import type { AdmissionRequest } from "../types.ts";
+import type { Which } from "./configurations.ts";
+import type { Fitting } from "./selection.ts";
 
 const GROUP = "admission.k8s.io";
 const KIND = "AdmissionReview";

@@ -1,5 +1,5 @@
-import { internalError } from "../../../../kube/meta/index.js";
-import type { TimeSlicer } from "../../../../lib/host/index.js";
+import { internalError } from "../../../../kube/meta/index.ts";
+import type { TimeSlicer } from "../../../../lib/host/index.ts";
 import {
   conditionsMet,
   type Decisions,
@@ -10,10 +10,10 @@ import {
   ruleFor,
   type Seen,
   subjectOf,
-} from "../../policies/index.js";
-import type { ResourceTable } from "../../resources/index.js";
-import { type AdmissionRequest, refuse } from "../index.js";
-import type { Hook } from "./configurations.js";
+} from "../../policies/index.ts";
+import type { ResourceTable } from "../../resources/index.ts";
+import { type AdmissionRequest, refuse } from "../index.ts";
+import type { Hook } from "./configurations.ts";
 
 /** A webhook whose rules fit a request, and the form in which it wants to see it. */
 export interface Fitting {

@@ -1,8 +1,8 @@
-import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
-import { Caller, type CallerParts } from "./caller.js";
-import { Configurations } from "./configurations.js";
-import { dispatched, isSent, objectsFor, type WebhookPluginParts } from "./dispatch.js";
-import { type Applying, applies, type Fitting } from "./selection.js";
+import type { AdmissionPlugin, AdmissionRequest } from "../types.ts";
+import { Caller, type CallerParts } from "./caller.ts";
+import { Configurations } from "./configurations.ts";
+import { dispatched, isSent, objectsFor, type WebhookPluginParts } from "./dispatch.ts";
+import { type Applying, applies, type Fitting } from "./selection.ts";
 
 /** ValidatingWebhookConfigurations: all at once, and the first refusal in their order is returned. */
 export function validatingWebhooks(parts: WebhookPluginParts & CallerParts): AdmissionPlugin {

@@ -1,9 +1,9 @@
-import { copyJson, equalJson, type FieldError, invalid, type Json, textOf } from "../../../../kube/meta/index.js";
-import { coerceEmbedded, DecodeError, prune, type Structural } from "../../../../kube/schema/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { embeddedErrors } from "../values/embedded.js";
-import { fieldErrors } from "../values/result.js";
-import { validateValue } from "../values/validator.js";
+import { copyJson, equalJson, type FieldError, invalid, type Json, textOf } from "../../../../kube/meta/index.ts";
+import { coerceEmbedded, DecodeError, prune, type Structural } from "../../../../kube/schema/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { embeddedErrors } from "../values/embedded.ts";
+import { fieldErrors } from "../values/result.ts";
+import { validateValue } from "../values/validator.ts";
 
 /** Rules over a default, as if it came with a new object. */
 export type DefaultRules = (node: Structural, path: string, value: Json, isRoot: boolean) => readonly FieldError[];

@@ -9,20 +9,20 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { structuralOf } from "../../../../kube/schema/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dns1035LabelErrors, dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../../validation/index.js";
-import { APPROVAL, approvalOf, isProtected } from "../approval.js";
-import { SELECTABLE_FIELDS_MAX } from "../limits.js";
-import { child, flag, isTrue, objects, specOf, statusOf, text, texts } from "../read.js";
-import { defaultErrors } from "./defaults.js";
-import { type InternalSpec, internalSpec, shownVersions } from "./internal.js";
-import { columnErrors, conversionErrors, deprecationErrors, nameErrors, selectableErrors, subresourceErrors } from "./parts.js";
-import { type Props, setFields, shownJson, shownProps, someSchema } from "./props.js";
-import { defaultRules, ruleContext, SCHEMA_RULES, totalCostErrors } from "./rules.js";
-import { keyErrors, SchemaCheck } from "./schema.js";
-import { structuralErrors, unreadable } from "./structural.js";
+} from "../../../../kube/meta/index.ts";
+import { structuralOf } from "../../../../kube/schema/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dns1035LabelErrors, dnsSubdomainErrors, metaErrors, metaUpdateErrors } from "../../validation/index.ts";
+import { APPROVAL, approvalOf, isProtected } from "../approval.ts";
+import { SELECTABLE_FIELDS_MAX } from "../limits.ts";
+import { child, flag, isTrue, objects, specOf, statusOf, text, texts } from "../read.ts";
+import { defaultErrors } from "./defaults.ts";
+import { type InternalSpec, internalSpec, shownVersions } from "./internal.ts";
+import { columnErrors, conversionErrors, deprecationErrors, nameErrors, selectableErrors, subresourceErrors } from "./parts.ts";
+import { type Props, setFields, shownJson, shownProps, someSchema } from "./props.ts";
+import { defaultRules, ruleContext, SCHEMA_RULES, totalCostErrors } from "./rules.ts";
+import { keyErrors, SchemaCheck } from "./schema.ts";
+import { structuralErrors, unreadable } from "./structural.ts";
 
 type Errors = readonly FieldError[];
 

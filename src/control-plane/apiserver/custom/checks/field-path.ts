@@ -1,4 +1,4 @@
-import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
+import { additionalNode, type Structural } from "../../../../kube/schema/index.ts";
 
 /** A path of fields into a schema: ".spec.color", ".spec['a.b']". */
 type FieldPath =

@@ -1,6 +1,6 @@
-import { encodeJson, equalJson, type JsonObject } from "../../../../kube/meta/index.js";
-import { flag, objects, text } from "../read.js";
-import { shownProps } from "./props.js";
+import { encodeJson, equalJson, type JsonObject } from "../../../../kube/meta/index.ts";
+import { flag, objects, text } from "../read.ts";
+import { shownProps } from "./props.ts";
 
 /** A definition's spec in Kubernetes' internal form: parts that all versions share are stored once, and errors refer to that path. */
 export interface InternalSpec {

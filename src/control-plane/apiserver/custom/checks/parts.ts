@@ -8,13 +8,13 @@ import {
   notSupported,
   required,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import type { Structural } from "../../../../kube/schema/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dns1035LabelErrors, webhookServiceErrors, webhookUrlErrors } from "../../validation/index.js";
-import { SELECTABLE_FIELDS_MAX } from "../limits.js";
-import { child, flag, text, texts } from "../read.js";
-import { fieldPath, stepsText } from "./field-path.js";
+} from "../../../../kube/meta/index.ts";
+import type { Structural } from "../../../../kube/schema/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dns1035LabelErrors, webhookServiceErrors, webhookUrlErrors } from "../../validation/index.ts";
+import { SELECTABLE_FIELDS_MAX } from "../limits.ts";
+import { child, flag, text, texts } from "../read.ts";
+import { fieldPath, stepsText } from "./field-path.ts";
 
 type Errors = readonly FieldError[];
 

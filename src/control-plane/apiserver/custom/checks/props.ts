@@ -1,4 +1,4 @@
-import { encodeJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
+import { encodeJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
 
 /** JSONSchemaProps as it is stored; all within that is a schema too. */
 export type Props = JsonObject;

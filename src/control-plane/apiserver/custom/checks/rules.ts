@@ -1,4 +1,4 @@
-import { RULE_ESTIMATE_MAX, SCHEMA_ESTIMATE_MAX } from "../../../../kube/cel/index.js";
+import { RULE_ESTIMATE_MAX, SCHEMA_ESTIMATE_MAX } from "../../../../kube/cel/index.ts";
 import {
   equalJson,
   type FieldError,
@@ -7,15 +7,15 @@ import {
   invalid,
   type Json,
   type KubeObject,
-} from "../../../../kube/meta/index.js";
-import { structuralOf } from "../../../../kube/schema/index.js";
-import { type CompiledRule, compiledNode } from "../expressions/compile.js";
-import { ruleViolations } from "../expressions/evaluate.js";
-import { child, objects, specOf, text } from "../read.js";
-import type { DefaultRules } from "./defaults.js";
-import { fieldPath } from "./field-path.js";
-import { type Props, propsIn, shownJson, shownRule } from "./props.js";
-import type { RuleWalk, SchemaScope } from "./schema.js";
+} from "../../../../kube/meta/index.ts";
+import { structuralOf } from "../../../../kube/schema/index.ts";
+import { type CompiledRule, compiledNode } from "../expressions/compile.ts";
+import { ruleViolations } from "../expressions/evaluate.ts";
+import { child, objects, specOf, text } from "../read.ts";
+import type { DefaultRules } from "./defaults.ts";
+import { fieldPath } from "./field-path.ts";
+import { type Props, propsIn, shownJson, shownRule } from "./props.ts";
+import type { RuleWalk, SchemaScope } from "./schema.ts";
 
 /** The position of a schema's rules, and their common cost limit. */
 interface RuleContext {

@@ -7,9 +7,9 @@ import {
   type JsonObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, shownJson, shownProps, text } from "./props.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, shownJson, shownProps, text } from "./props.ts";
 
 /** The rules that apply at a position in a schema. */
 export interface SchemaScope {

@@ -1,7 +1,7 @@
-import { equalJson, type FieldError, forbiddenField, invalid, isObject, required, textOf } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { compiledPattern } from "../values/validator.js";
-import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, text } from "./props.js";
+import { equalJson, type FieldError, forbiddenField, invalid, isObject, required, textOf } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { compiledPattern } from "../values/validator.ts";
+import { additionalOf, isSet, itemsOf, type Props, propsIn, schemasOf, text } from "./props.ts";
 
 /** Checks that a schema is structural: each value's type is declared once, outside of anyOf and the like, which may only restrict it. */
 export function structuralErrors(props: Props, path: string): readonly FieldError[] {

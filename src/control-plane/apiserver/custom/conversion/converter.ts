@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { encodeJson, type JsonObject, type KubeObject, StatusError } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import type { AskConverter } from "../../resources/index.js";
-import { withoutRevision } from "../../storage/index.js";
-import { CallError, type ClientConfig, type Webhooks } from "../../webhooks/index.js";
-import { child, specOf, text, texts } from "../read.js";
-import { CONVERSION_MS_MAX, QUESTION_BYTES_MAX } from "./limits.js";
-import { AnswerError, answeredObjects, kindText, type Question, REVIEW_VERSIONS, reviewOf } from "./review.js";
+import { encodeJson, type JsonObject, type KubeObject, StatusError } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import type { AskConverter } from "../../resources/index.ts";
+import { withoutRevision } from "../../storage/index.ts";
+import { CallError, type ClientConfig, type Webhooks } from "../../webhooks/index.ts";
+import { child, specOf, text, texts } from "../read.ts";
+import { CONVERSION_MS_MAX, QUESTION_BYTES_MAX } from "./limits.ts";
+import { AnswerError, answeredObjects, kindText, type Question, REVIEW_VERSIONS, reviewOf } from "./review.ts";
 
 /** What converts the objects of a definition; undefined: in all versions they have the same fields. */
 export type ConverterOf = (crd: KubeObject) => AskConverter | undefined;

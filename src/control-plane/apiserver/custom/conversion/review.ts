@@ -8,9 +8,9 @@ import {
   type KubeObject,
   parseApiVersion,
   textOf,
-} from "../../../../kube/meta/index.js";
-import { annotationErrors, labelErrors } from "../../validation/index.js";
-import { child, text } from "../read.js";
+} from "../../../../kube/meta/index.ts";
+import { annotationErrors, labelErrors } from "../../validation/index.ts";
+import { child, text } from "../read.ts";
 
 /** apiextensions.k8s.io/v1 ConversionReview and its predecessor: the question for other versions of objects, and what an answer may say. */
 export const REVIEW_VERSIONS = ["v1", "v1beta1"] as const;

@@ -10,10 +10,10 @@ import {
   type SchemaJson,
   sizesBelow,
   withName,
-} from "../../../../kube/cel/index.js";
-import type { SchemaRule, Structural } from "../../../../kube/schema/index.js";
-import { fieldPath, stepsText } from "../checks/field-path.js";
-import { schemaJson } from "./schema-json.js";
+} from "../../../../kube/cel/index.ts";
+import type { SchemaRule, Structural } from "../../../../kube/schema/index.ts";
+import { fieldPath, stepsText } from "../checks/field-path.ts";
+import { schemaJson } from "./schema-json.ts";
 
 /** A compiled rule: a program, or the reason why there is none. */
 export interface CompiledRule {

@@ -8,7 +8,7 @@ import {
   OBJECT_COST_MAX,
   Optional,
   type Program,
-} from "../../../../kube/cel/index.js";
+} from "../../../../kube/cel/index.ts";
 import {
   duplicate,
   type FieldError,
@@ -20,12 +20,12 @@ import {
   type Json,
   required,
   textOf,
-} from "../../../../kube/meta/index.js";
-import { additionalNode, type SchemaRule, type Structural } from "../../../../kube/schema/index.js";
-import { MESSAGE_BYTES_MAX } from "../limits.js";
-import { type Correlated, itemsByKey, keyOf } from "../values/correlation.js";
-import { below, shown } from "../values/paths.js";
-import { type CompiledNode, type CompiledRule, compiledNode } from "./compile.js";
+} from "../../../../kube/meta/index.ts";
+import { additionalNode, type SchemaRule, type Structural } from "../../../../kube/schema/index.ts";
+import { MESSAGE_BYTES_MAX } from "../limits.ts";
+import { type Correlated, itemsByKey, keyOf } from "../values/correlation.ts";
+import { below, shown } from "../values/paths.ts";
+import { type CompiledNode, type CompiledRule, compiledNode } from "./compile.ts";
 
 const withRules = new WeakMap<Structural, boolean>();
 /** Whether a node or one inside has rules. */

@@ -1,5 +1,5 @@
-import type { SchemaJson } from "../../../../kube/cel/index.js";
-import type { Structural } from "../../../../kube/schema/index.js";
+import type { SchemaJson } from "../../../../kube/cel/index.ts";
+import type { Structural } from "../../../../kube/schema/index.ts";
 
 const TEXT: SchemaJson = { type: "string" };
 const META: SchemaJson = { type: "object", properties: { name: TEXT, generateName: TEXT } };

@@ -1,5 +1,5 @@
-import { equalJson, isObject, type Json, sortedJson } from "../../../../kube/meta/index.js";
-import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
+import { equalJson, isObject, type Json, sortedJson } from "../../../../kube/meta/index.ts";
+import { additionalNode, type Structural } from "../../../../kube/schema/index.ts";
 
 /** A new value with its old one, as far as the schema allows matching them: unchanged values may stay invalid. */
 export class Correlated {

@@ -7,11 +7,11 @@ import {
   type ObjectMeta,
   parseApiVersion,
   required,
-} from "../../../../kube/meta/index.js";
-import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dns1035LabelErrors, metaErrors, pathSegmentErrors } from "../../validation/index.js";
-import { below } from "./paths.js";
+} from "../../../../kube/meta/index.ts";
+import { additionalNode, type Structural } from "../../../../kube/schema/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dns1035LabelErrors, metaErrors, pathSegmentErrors } from "../../validation/index.ts";
+import { below } from "./paths.ts";
 
 /** Resources within resources have a header and metadata that any resource could have. */
 export function embeddedErrors(value: Json, schema: Structural | undefined, path: string): readonly FieldError[] {

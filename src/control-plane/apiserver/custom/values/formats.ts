@@ -1,5 +1,5 @@
 import { RE2JS } from "re2js";
-import type { Structural } from "../../../../kube/schema/index.js";
+import type { Structural } from "../../../../kube/schema/index.ts";
 
 /** String formats as in Kubernetes' validation library, by name without dashes. */
 type Check = (text: string) => boolean;

@@ -1,7 +1,7 @@
-import { duplicate, type FieldError, invalid, isObject, type Json, type JsonObject, sortedJson } from "../../../../kube/meta/index.js";
-import { additionalNode, type Structural } from "../../../../kube/schema/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { below } from "./paths.js";
+import { duplicate, type FieldError, invalid, isObject, type Json, type JsonObject, sortedJson } from "../../../../kube/meta/index.ts";
+import { additionalNode, type Structural } from "../../../../kube/schema/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { below } from "./paths.ts";
 
 /** Checks the whole object for duplicates: in lists of type "set", and of keys in lists of type "map". */
 export function listErrors(value: Json, schema: Structural, path: string): readonly FieldError[] {

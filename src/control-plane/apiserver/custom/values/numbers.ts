@@ -1,5 +1,5 @@
-import { goNumber } from "./go-number.js";
-import { type Problem, Result } from "./result.js";
+import { goNumber } from "./go-number.ts";
+import { type Problem, Result } from "./result.ts";
 
 /** A number's rules: what its type can hold, multiples, bounds. */
 interface NumberRules {

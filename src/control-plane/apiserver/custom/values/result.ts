@@ -8,8 +8,8 @@ import {
   tooLong,
   tooMany,
   typeInvalid,
-} from "../../../../kube/meta/index.js";
-import { below, shown } from "./paths.js";
+} from "../../../../kube/meta/index.ts";
+import { below, shown } from "./paths.ts";
 
 /**
  * One validation error of a value. `name` is its path, with a trailing dot at the root where Kubernetes has one; "plain" errors have none.

@@ -1,12 +1,12 @@
 import { RE2JS } from "re2js";
-import { encodeJson, equalJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
-import { additionalNode, type Structural, type ValueChecks } from "../../../../kube/schema/index.js";
-import { PATTERNS_CACHED_MAX } from "../limits.js";
-import type { Correlated } from "./correlation.js";
-import { fitsFormat, formatOf, isStringFormat } from "./formats.js";
-import { checkNumber } from "./numbers.js";
-import { below } from "./paths.js";
-import { type Problem, Result } from "./result.js";
+import { encodeJson, equalJson, isObject, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
+import { additionalNode, type Structural, type ValueChecks } from "../../../../kube/schema/index.ts";
+import { PATTERNS_CACHED_MAX } from "../limits.ts";
+import type { Correlated } from "./correlation.ts";
+import { fitsFormat, formatOf, isStringFormat } from "./formats.ts";
+import { checkNumber } from "./numbers.ts";
+import { below } from "./paths.ts";
+import { type Problem, Result } from "./result.ts";
 
 /**
  * Validates a value against a schema, with the same texts, order and counting as Kubernetes' library. `correlated`: errors in values that

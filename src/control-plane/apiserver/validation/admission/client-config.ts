@@ -1,7 +1,7 @@
-import { type FieldError, invalid, type JsonObject, quote, required } from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { child, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, NONE, portNumber } from "../shared/rules.js";
+import { type FieldError, invalid, type JsonObject, quote, required } from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { child, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, NONE, portNumber } from "../shared/rules.ts";
 
 const FORM = "; desired format: https://host[/path]";
 interface WebhookUrl {

@@ -1,7 +1,7 @@
-import { type Expression, ExpressionCompiler, RETURNS } from "../../../../kube/expressions/index.js";
-import { type FieldError, internalFieldError, invalid, type JsonObject } from "../../../../kube/meta/index.js";
-import { child } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
+import { type Expression, ExpressionCompiler, RETURNS } from "../../../../kube/expressions/index.ts";
+import { type FieldError, internalFieldError, invalid, type JsonObject } from "../../../../kube/meta/index.ts";
+import { child } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
 
 /** `shown`: what the text shows as the value. */
 function expressionErrors(path: string, shown: string, expression: Expression): Errors {

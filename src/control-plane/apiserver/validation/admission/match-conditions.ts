@@ -1,9 +1,9 @@
-import { duplicate, type FieldError, type JsonObject, required, tooMany } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { MATCH_CONDITIONS_MAX } from "../limits.js";
-import { objects, text } from "../shared/read.js";
-import { type Errors, qualified } from "../shared/rules.js";
-import { conditionErrors } from "./expressions.js";
+import { duplicate, type FieldError, type JsonObject, required, tooMany } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { MATCH_CONDITIONS_MAX } from "../limits.ts";
+import { objects, text } from "../shared/read.ts";
+import { type Errors, qualified } from "../shared/rules.ts";
+import { conditionErrors } from "./expressions.ts";
 
 /** `params`: the policy has some. */
 export function matchConditionErrors(holder: JsonObject, path: string, params = false): Errors {

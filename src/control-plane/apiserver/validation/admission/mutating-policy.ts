@@ -1,12 +1,12 @@
-import { invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, objects, text } from "../shared/read.js";
-import { type Errors, NONE, oneOf } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { PolicyExpressions } from "./expressions.js";
-import { bindingErrors, conditionsErrors, headErrors, variableErrors } from "./policies.js";
-import { isBlank, mutatingOperations, PLAIN_META, REINVOCATION_POLICIES } from "./rules.js";
+import { invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, objects, text } from "../shared/read.ts";
+import { type Errors, NONE, oneOf } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { PolicyExpressions } from "./expressions.ts";
+import { bindingErrors, conditionsErrors, headErrors, variableErrors } from "./policies.ts";
+import { isBlank, mutatingOperations, PLAIN_META, REINVOCATION_POLICIES } from "./rules.ts";
 
 type Patch = "applyConfiguration" | "jsonPatch";
 const FIELDS: ReadonlyMap<string, readonly [own: Patch, other: Patch]> = new Map<string, readonly [Patch, Patch]>([

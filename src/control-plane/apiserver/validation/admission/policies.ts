@@ -7,17 +7,17 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { dns1035Label, dnsSubdomain } from "../formats/names.js";
-import { selectorErrors } from "../shared/labels.js";
-import { child, field, objects, optionalText, text, texts } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, NONE, ofFormat, oneOf } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { PolicyExpressions } from "./expressions.js";
-import { matchConditionErrors } from "./match-conditions.js";
-import { FAILURE_POLICIES, isBlank, MATCH_POLICIES, ruleErrors } from "./rules.js";
+} from "../../../../kube/meta/index.ts";
+import { dns1035Label, dnsSubdomain } from "../formats/names.ts";
+import { selectorErrors } from "../shared/labels.ts";
+import { child, field, objects, optionalText, text, texts } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, NONE, ofFormat, oneOf } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { PolicyExpressions } from "./expressions.ts";
+import { matchConditionErrors } from "./match-conditions.ts";
+import { FAILURE_POLICIES, isBlank, MATCH_POLICIES, ruleErrors } from "./rules.ts";
 
 /** What policies of both sorts, and their bindings, have in common. */
 const RESERVED = new Set(

@@ -1,6 +1,6 @@
-import { invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.js";
-import { objects, optionalText, text, texts } from "../shared/read.js";
-import { type Errors, NONE, oneOf } from "../shared/rules.js";
+import { invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.ts";
+import { objects, optionalText, text, texts } from "../shared/read.ts";
+import { type Errors, NONE, oneOf } from "../shared/rules.ts";
 
 export const FAILURE_POLICIES = ["Fail", "Ignore"];
 export const MATCH_POLICIES = ["Equivalent", "Exact"];

@@ -1,7 +1,7 @@
-import type { RulesTable } from "../types.js";
-import { MUTATING_BINDING, MUTATING_POLICY } from "./mutating-policy.js";
-import { VALIDATING_BINDING, VALIDATING_POLICY } from "./validating-policy.js";
-import { MUTATING_WEBHOOKS, VALIDATING_WEBHOOKS } from "./webhooks.js";
+import type { RulesTable } from "../types.ts";
+import { MUTATING_BINDING, MUTATING_POLICY } from "./mutating-policy.ts";
+import { VALIDATING_BINDING, VALIDATING_POLICY } from "./validating-policy.ts";
+import { MUTATING_WEBHOOKS, VALIDATING_WEBHOOKS } from "./webhooks.ts";
 
 export const ADMISSION: RulesTable = {
   "admissionregistration.k8s.io/MutatingAdmissionPolicy": MUTATING_POLICY,

@@ -1,10 +1,10 @@
-import { type FieldError, invalid, type JsonObject, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dns1035Label, dnsSubdomain } from "../formats/names.js";
-import { metaErrors, metaUpdateErrors } from "../meta.js";
-import { child, objects, text, whole } from "../shared/read.js";
-import { type Errors, ofFormat, oneOf, portNumber } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, invalid, type JsonObject, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dns1035Label, dnsSubdomain } from "../formats/names.ts";
+import { metaErrors, metaUpdateErrors } from "../meta.ts";
+import { child, objects, text, whole } from "../shared/read.ts";
+import { type Errors, ofFormat, oneOf, portNumber } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const GROUP_PRIORITY_MAX = 20_000;
 const VERSION_PRIORITY_MAX = 1_000;

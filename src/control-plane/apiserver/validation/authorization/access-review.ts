@@ -8,14 +8,14 @@ import {
   type KubeObject,
   type ObjectMeta,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { requirementErrors } from "../shared/labels.js";
-import { child, childAt, objects, text, texts } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { requirementErrors } from "../shared/labels.ts";
+import { child, childAt, objects, text, texts } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 /** The subject of a review: any user, any user within one namespace, or the requesting user. */
 type Scope = "any" | "local" | "self";

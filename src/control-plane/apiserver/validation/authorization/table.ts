@@ -1,5 +1,5 @@
-import type { RulesTable } from "../types.js";
-import { accessReviewRules } from "./access-review.js";
+import type { RulesTable } from "../types.ts";
+import { accessReviewRules } from "./access-review.ts";
 
 export const AUTHORIZATION: RulesTable = {
   "authorization.k8s.io/LocalSubjectAccessReview": accessReviewRules("local"),

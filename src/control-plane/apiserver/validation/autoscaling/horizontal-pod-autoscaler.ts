@@ -1,13 +1,13 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { PERIOD_SECONDS_MAX, STABILIZATION_SECONDS_MAX } from "../limits.js";
-import { nonNegativeQuantity } from "../shared/quantities.js";
-import { child, field, has, objects, optionalText, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { metricSpecErrors } from "./metrics.js";
-import { targetErrors, type VersionRule, versionErrors } from "./target-reference.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { PERIOD_SECONDS_MAX, STABILIZATION_SECONDS_MAX } from "../limits.ts";
+import { nonNegativeQuantity } from "../shared/quantities.ts";
+import { child, field, has, objects, optionalText, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { metricSpecErrors } from "./metrics.ts";
+import { targetErrors, type VersionRule, versionErrors } from "./target-reference.ts";
 
 const SELECT_POLICIES = ["Disabled", "Max", "Min"];
 const POLICY_TYPES = ["Percent", "Pods"];

@@ -1,11 +1,11 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, required, signOf } from "../../../../kube/meta/index.js";
-import { lookupTable } from "../../../../lib/base/index.js";
-import { quantity } from "../shared/quantities.js";
-import { child, field, has, optionalWhole, text } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { containerResourceName } from "../shared/resource-names.js";
-import { type Errors, label, NONE, ofFormat, oneOf } from "../shared/rules.js";
-import { targetErrors, type VersionRule } from "./target-reference.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, required, signOf } from "../../../../kube/meta/index.ts";
+import { lookupTable } from "../../../../lib/base/index.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, field, has, optionalWhole, text } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { containerResourceName } from "../shared/resource-names.ts";
+import { type Errors, label, NONE, ofFormat, oneOf } from "../shared/rules.ts";
+import { targetErrors, type VersionRule } from "./target-reference.ts";
 
 const TARGET_TYPES = ["Utilization", "Value", "AverageValue"];
 

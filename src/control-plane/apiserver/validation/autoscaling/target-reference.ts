@@ -1,7 +1,7 @@
-import { invalid, type JsonObject, parseApiVersion } from "../../../../kube/meta/index.js";
-import { text } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { type Errors, NONE, requiredText } from "../shared/rules.js";
+import { invalid, type JsonObject, parseApiVersion } from "../../../../kube/meta/index.ts";
+import { text } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { type Errors, NONE, requiredText } from "../shared/rules.ts";
 
 /** How much of an apiVersion is asked for: "group" - one of a group, "any" - one that can be read, "none" - nothing. */
 export type VersionRule = "group" | "any" | "none";

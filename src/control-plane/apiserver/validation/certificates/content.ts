@@ -1,5 +1,5 @@
-import { DerError, type PemBlock, pemBlocks, readDer, readFields, SEQUENCE } from "../../../../lib/pki/codec/index.js";
-import { bytesText } from "../formats/base64.js";
+import { DerError, type PemBlock, pemBlocks, readDer, readFields, SEQUENCE } from "../../../../lib/pki/codec/index.ts";
+import { bytesText } from "../formats/base64.ts";
 
 const isSequence = (bytes: Uint8Array, inner: "itself" | "its first"): boolean => {
   try {

@@ -1,9 +1,9 @@
-import { type FieldError, invalid, required, tooLong } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dnsLabel, dnsSubdomain, type Format } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { SIGNER_BYTES_MAX, SIGNER_DOMAIN_BYTES_MAX } from "../limits.js";
-import type { Errors } from "../shared/rules.js";
+import { type FieldError, invalid, required, tooLong } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dnsLabel, dnsSubdomain, type Format } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { SIGNER_BYTES_MAX, SIGNER_DOMAIN_BYTES_MAX } from "../limits.ts";
+import type { Errors } from "../shared/rules.ts";
 
 const FORM = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
 

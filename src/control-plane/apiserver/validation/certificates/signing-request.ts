@@ -6,19 +6,19 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { parseRequest } from "../../../../lib/pki/codec/index.js";
-import { bytesText } from "../formats/base64.js";
-import { CERTIFICATE_SECONDS_MIN } from "../limits.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { field, objects, optionalWhole, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, NONE, oneOf } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { certificateText } from "./content.js";
-import { signerNameErrors } from "./signer-name.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { parseRequest } from "../../../../lib/pki/codec/index.ts";
+import { bytesText } from "../formats/base64.ts";
+import { CERTIFICATE_SECONDS_MIN } from "../limits.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { field, objects, optionalWhole, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, NONE, oneOf } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { certificateText } from "./content.ts";
+import { signerNameErrors } from "./signer-name.ts";
 
 const USAGES = [
   ...["any", "cert sign", "client auth", "code signing", "content commitment", "crl sign", "data encipherment", "decipher only"],

@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
-import { hasFraction } from "../shared/quantities.js";
-import { child, optionalText } from "../shared/read.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
+import { hasFraction } from "../shared/quantities.ts";
+import { child, optionalText } from "../shared/read.ts";
 
 export const fractional = (path: string, value: string | undefined): readonly string[] =>
   value !== undefined && hasFraction(value) ? [`${path}: fractional byte value "${value}" is invalid, must be an integer`] : [];

@@ -6,13 +6,13 @@ import {
   type JsonObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { type SelectorOptions, selectorErrors } from "../shared/labels.js";
-import { positiveQuantity } from "../shared/quantities.js";
-import { child, optionalText, text, texts } from "../shared/read.js";
-import { type Errors, label, NONE, ofFormat, optionally } from "../shared/rules.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { type SelectorOptions, selectorErrors } from "../shared/labels.ts";
+import { positiveQuantity } from "../shared/quantities.ts";
+import { child, optionalText, text, texts } from "../shared/read.ts";
+import { type Errors, label, NONE, ofFormat, optionally } from "../shared/rules.ts";
 
 /** PersistentVolumeClaimSpec: of claims, of ephemeral volumes, of a stateful set's templates. */
 const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];

@@ -7,15 +7,15 @@ import {
   parseJson,
   required,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { lookupTable, pushAll, trimEndOf } from "../../../../lib/base/index.js";
-import { configKey } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { VALUES_BYTES_MAX } from "../limits.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, entries, field, isTrue, text } from "../shared/read.js";
-import { type Errors, forbiddenWhen, immutable, NONE } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { lookupTable, pushAll, trimEndOf } from "../../../../lib/base/index.ts";
+import { configKey } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { VALUES_BYTES_MAX } from "../limits.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, entries, field, isTrue, text } from "../shared/read.ts";
+import { type Errors, forbiddenWhen, immutable, NONE } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const FROZEN = "field is immutable when `immutable` is set";
 

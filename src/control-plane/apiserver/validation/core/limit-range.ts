@@ -10,15 +10,15 @@ import {
   type KubeObject,
   quantityOf,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { qualifiedName } from "../formats/names.js";
-import { metaOf } from "../shared/meta-of.js";
-import { quantity } from "../shared/quantities.js";
-import { child, entries, objects, optionalText, text } from "../shared/read.js";
-import { containerResourceName, isOvercommittable, resourceName } from "../shared/resource-names.js";
-import { type Errors, NONE, ofFormat } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { qualifiedName } from "../formats/names.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, entries, objects, optionalText, text } from "../shared/read.ts";
+import { containerResourceName, isOvercommittable, resourceName } from "../shared/resource-names.ts";
+import { type Errors, NONE, ofFormat } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
 /** Beyond it thousandths do not fit in 64 bits. */

@@ -1,9 +1,9 @@
-import { dnsLabelErrors, invalid, type KubeObject, qualifiedNameErrors } from "../../../../kube/meta/index.js";
-import { standardFinalizerErrors } from "../meta.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, text, texts } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { dnsLabelErrors, invalid, type KubeObject, qualifiedNameErrors } from "../../../../kube/meta/index.ts";
+import { standardFinalizerErrors } from "../meta.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, text, texts } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const finalizerErrors = (name: string, path: string): Errors => [
   ...qualifiedNameErrors(name).map((m) => invalid(path, name, m)),

@@ -1,8 +1,8 @@
-import { invalid, isObject, type Json, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { JsonFaultError, JsonReader } from "../../../../lib/base/index.js";
-import { ANNOTATION_NESTING_MAX } from "../limits.js";
-import { child } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
+import { invalid, isObject, type Json, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { JsonFaultError, JsonReader } from "../../../../lib/base/index.ts";
+import { ANNOTATION_NESTING_MAX } from "../limits.ts";
+import { child } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
 
 /** Annotations of nodes that hold JSON. Kubernetes has fields for their meaning since long, but still checks them. */
 const TAINTS = "scheduler.alpha.kubernetes.io/taints";

@@ -10,22 +10,22 @@ import {
   labelValueErrors,
   required,
   sortedJson,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { isV6, parseCidr } from "../../../../lib/base/ip/index.js";
-import { configKey, dnsSubdomain } from "../formats/names.js";
-import { byteLength, longText } from "../formats/text.js";
-import { FEATURE_BYTES_MAX } from "../limits.js";
-import { TAINT_EFFECTS } from "../pods/scheduling.js";
-import { cidrErrors, cidrWarnings } from "../shared/addresses.js";
-import { internalForm, invalidDump } from "../shared/internal-form.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, childAt, entries, objects, optionalWhole, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { resourceQuantity } from "../shared/resource-names.js";
-import { type Errors, label, NONE, oneOf, qualified, requiredText } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { nodeAnnotationErrors } from "./node-annotations.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { isV6, parseCidr } from "../../../../lib/base/ip/index.ts";
+import { configKey, dnsSubdomain } from "../formats/names.ts";
+import { byteLength, longText } from "../formats/text.ts";
+import { FEATURE_BYTES_MAX } from "../limits.ts";
+import { TAINT_EFFECTS } from "../pods/scheduling.ts";
+import { cidrErrors, cidrWarnings } from "../shared/addresses.ts";
+import { internalForm, invalidDump } from "../shared/internal-form.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, childAt, entries, objects, optionalWhole, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { resourceQuantity } from "../shared/resource-names.ts";
+import { type Errors, label, NONE, oneOf, qualified, requiredText } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { nodeAnnotationErrors } from "./node-annotations.ts";
 
 const specOf = (o: KubeObject): JsonObject => child(o, "spec") ?? {};
 const statusOf = (o: KubeObject): JsonObject => child(o, "status") ?? {};

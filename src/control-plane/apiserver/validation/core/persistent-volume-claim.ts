@@ -8,19 +8,19 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { qualifiedName } from "../formats/names.js";
-import { jsonDiff } from "../shared/diff.js";
-import { selectorErrors } from "../shared/labels.js";
-import { metaOf } from "../shared/meta-of.js";
-import { nonNegativeQuantity, quantity } from "../shared/quantities.js";
-import { child, childAt, entries, field, has, optionalText, text, texts } from "../shared/read.js";
-import { basicQuantity, isNativeResource } from "../shared/resource-names.js";
-import { type Errors, immutable, NONE, ofFormat } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { claimSpecWarnings } from "./claim-warnings.js";
-import { type ClaimOptions, claimSpecErrors } from "./claims.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { qualifiedName } from "../formats/names.ts";
+import { jsonDiff } from "../shared/diff.ts";
+import { selectorErrors } from "../shared/labels.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { nonNegativeQuantity, quantity } from "../shared/quantities.ts";
+import { child, childAt, entries, field, has, optionalText, text, texts } from "../shared/read.ts";
+import { basicQuantity, isNativeResource } from "../shared/resource-names.ts";
+import { type Errors, immutable, NONE, ofFormat } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { claimSpecWarnings } from "./claim-warnings.ts";
+import { type ClaimOptions, claimSpecErrors } from "./claims.ts";
 
 const CLASS = "volume.beta.kubernetes.io/storage-class";
 const specOf = (o: KubeObject): JsonObject => child(o, "spec") ?? {};

@@ -9,22 +9,22 @@ import {
   labelValueErrors,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { lookupTable, pushAll } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { nodeSelectorErrors } from "../pods/scheduling.js";
-import { jsonDiff } from "../shared/diff.js";
-import { internalForm } from "../shared/internal-form.js";
-import { metaOf } from "../shared/meta-of.js";
-import { nodeTermWarnings } from "../shared/node-labels.js";
-import { isRoot } from "../shared/paths.js";
-import { positiveQuantity } from "../shared/quantities.js";
-import { child, childAt, entries, field, has, objects, optionalText, text, texts } from "../shared/read.js";
-import { basicQuantity } from "../shared/resource-names.js";
-import { type Errors, immutable, NONE, ofFormat, oneOf, optionally } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { accessModeErrors, VOLUME_MODES } from "./claims.js";
-import * as sources from "./volume-sources.js";
+} from "../../../../kube/meta/index.ts";
+import { lookupTable, pushAll } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { nodeSelectorErrors } from "../pods/scheduling.ts";
+import { jsonDiff } from "../shared/diff.ts";
+import { internalForm } from "../shared/internal-form.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { nodeTermWarnings } from "../shared/node-labels.ts";
+import { isRoot } from "../shared/paths.ts";
+import { positiveQuantity } from "../shared/quantities.ts";
+import { child, childAt, entries, field, has, objects, optionalText, text, texts } from "../shared/read.ts";
+import { basicQuantity } from "../shared/resource-names.ts";
+import { type Errors, immutable, NONE, ofFormat, oneOf, optionally } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { accessModeErrors, VOLUME_MODES } from "./claims.ts";
+import * as sources from "./volume-sources.ts";
 
 const specOf = (o: KubeObject): JsonObject => child(o, "spec") ?? {};
 const rowsFor = (name: string, holder: string, affinity: boolean): readonly sources.SourceRow[] => [

@@ -6,14 +6,14 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { quantity } from "../shared/quantities.js";
-import { child, entries, field, objects, optionalText, text, texts } from "../shared/read.js";
-import { isStandardQuotaResource, quotaResourceName, resourceQuantity } from "../shared/resource-names.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, entries, field, objects, optionalText, text, texts } from "../shared/read.ts";
+import { isStandardQuotaResource, quotaResourceName, resourceQuantity } from "../shared/resource-names.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const SCOPES = [
   "Terminating",

@@ -1,10 +1,10 @@
-import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { isV6, parseIp } from "../../../../lib/base/ip/index.js";
-import { ipErrors } from "../shared/addresses.js";
-import { field, optionalText, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, NONE } from "../shared/rules.js";
+import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { isV6, parseIp } from "../../../../lib/base/ip/index.ts";
+import { ipErrors } from "../shared/addresses.ts";
+import { field, optionalText, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
 
 const IPS = "spec.clusterIPs";
 const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];

@@ -6,18 +6,18 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { parseIp } from "../../../../lib/base/ip/index.js";
-import { dnsLabel } from "../formats/names.js";
-import { AFFINITY_SECONDS_MAX } from "../limits.js";
-import { cidrErrors, cidrWarnings, ipErrors, ipWarnings } from "../shared/addresses.js";
-import { endpointIpErrors } from "../shared/endpoint-ip.js";
-import { labelErrors } from "../shared/labels.js";
-import { child, field, has, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.js";
-import { type Errors, forbiddenWhen, NONE, ofFormat, oneOf, portNumber, portNumberOrName, qualified, subdomain } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { clusterIpErrors, ipChangeErrors, isExternalName, isHeadless } from "./service-ips.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { parseIp } from "../../../../lib/base/ip/index.ts";
+import { dnsLabel } from "../formats/names.ts";
+import { AFFINITY_SECONDS_MAX } from "../limits.ts";
+import { cidrErrors, cidrWarnings, ipErrors, ipWarnings } from "../shared/addresses.ts";
+import { endpointIpErrors } from "../shared/endpoint-ip.ts";
+import { labelErrors } from "../shared/labels.ts";
+import { child, field, has, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.ts";
+import { type Errors, forbiddenWhen, NONE, ofFormat, oneOf, portNumber, portNumberOrName, qualified, subdomain } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { clusterIpErrors, ipChangeErrors, isExternalName, isHeadless } from "./service-ips.ts";
 
 const HINTS = "service.kubernetes.io/topology-aware-hints";
 const MODE = "service.kubernetes.io/topology-mode";

@@ -1,12 +1,12 @@
-import type { RulesTable } from "../types.js";
-import { CONFIG_MAP, SECRET, SERVICE_ACCOUNT } from "./config.js";
-import { LIMIT_RANGE } from "./limit-range.js";
-import { NAMESPACE } from "./namespace.js";
-import { NODE } from "./node.js";
-import { PERSISTENT_VOLUME } from "./persistent-volume.js";
-import { CLAIM } from "./persistent-volume-claim.js";
-import { QUOTA } from "./quota.js";
-import { SERVICE } from "./service.js";
+import type { RulesTable } from "../types.ts";
+import { CONFIG_MAP, SECRET, SERVICE_ACCOUNT } from "./config.ts";
+import { LIMIT_RANGE } from "./limit-range.ts";
+import { NAMESPACE } from "./namespace.ts";
+import { NODE } from "./node.ts";
+import { PERSISTENT_VOLUME } from "./persistent-volume.ts";
+import { CLAIM } from "./persistent-volume-claim.ts";
+import { QUOTA } from "./quota.ts";
+import { SERVICE } from "./service.ts";
 
 export const CORE: RulesTable = {
   "/ConfigMap": CONFIG_MAP,

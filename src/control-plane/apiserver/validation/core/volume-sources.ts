@@ -1,12 +1,12 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { FILE_MODE_MAX } from "../limits.js";
-import { csiDriverName } from "../shared/csi.js";
-import { descending, noBacksteps, nonReserved } from "../shared/paths.js";
-import { child, entries, has, isTrue, list, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.js";
-import { type Errors, inRange, label, NONE, ofFormat, requiredText } from "../shared/rules.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, notSupported, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { FILE_MODE_MAX } from "../limits.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { descending, noBacksteps, nonReserved } from "../shared/paths.ts";
+import { child, entries, has, isTrue, list, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.ts";
+import { type Errors, inRange, label, NONE, ofFormat, requiredText } from "../shared/rules.ts";
 
 /** Sources that pods and persistent volumes share, or have in two almost equal forms. */
 export type SourceRules = (source: JsonObject, path: string) => Errors;

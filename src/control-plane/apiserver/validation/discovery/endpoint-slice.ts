@@ -7,19 +7,19 @@ import {
   labelValueErrors,
   required,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { isV6, parseIp } from "../../../../lib/base/ip/index.js";
-import { dnsLabel, dnsSubdomain, type Format } from "../formats/names.js";
-import { ADDRESSES_MAX, ENDPOINT_PORTS_MAX, ENDPOINTS_MAX, HINTS_MAX } from "../limits.js";
-import { canonicalIpErrors, ipErrors, ipWarnings } from "../shared/addresses.js";
-import { fullDomain } from "../shared/domains.js";
-import { endpointIpErrors } from "../shared/endpoint-ip.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, field, list, objects, optionalText, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, immutable, NONE, ofFormat, oneOf, optionally } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { appProtocolErrors, PROTOCOLS } from "./endpoints.js";
+} from "../../../../kube/meta/index.ts";
+import { isV6, parseIp } from "../../../../lib/base/ip/index.ts";
+import { dnsLabel, dnsSubdomain, type Format } from "../formats/names.ts";
+import { ADDRESSES_MAX, ENDPOINT_PORTS_MAX, ENDPOINTS_MAX, HINTS_MAX } from "../limits.ts";
+import { canonicalIpErrors, ipErrors, ipWarnings } from "../shared/addresses.ts";
+import { fullDomain } from "../shared/domains.ts";
+import { endpointIpErrors } from "../shared/endpoint-ip.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, field, list, objects, optionalText, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, immutable, NONE, ofFormat, oneOf, optionally } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { appProtocolErrors, PROTOCOLS } from "./endpoints.ts";
 
 const TYPES = ["FQDN", "IPv4", "IPv6"];
 const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";

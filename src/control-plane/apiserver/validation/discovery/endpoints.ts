@@ -1,11 +1,11 @@
-import { equalJson, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { dnsLabel, dnsSubdomain } from "../formats/names.js";
-import { ipErrors, ipWarnings } from "../shared/addresses.js";
-import { endpointIpErrors } from "../shared/endpoint-ip.js";
-import { metaOf } from "../shared/meta-of.js";
-import { field, list, objects, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, NONE, ofFormat, oneOf, optionally, portNumber, qualified } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { equalJson, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { dnsLabel, dnsSubdomain } from "../formats/names.ts";
+import { ipErrors, ipWarnings } from "../shared/addresses.ts";
+import { endpointIpErrors } from "../shared/endpoint-ip.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { field, list, objects, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, NONE, ofFormat, oneOf, optionally, portNumber, qualified } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 export const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";

@@ -1,12 +1,12 @@
-import { equalJson, invalid, isObject, type Json, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.js";
-import { lookupTable } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { ACTION_BYTES_MAX, NOTE_BYTES_MAX } from "../limits.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, field, has, text, whole } from "../shared/read.js";
-import { type Errors, IMMUTABLE, NONE, ofFormat, qualified } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { equalJson, invalid, isObject, type Json, type KubeObject, pathSegmentErrors, required } from "../../../../kube/meta/index.ts";
+import { lookupTable } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { ACTION_BYTES_MAX, NOTE_BYTES_MAX } from "../limits.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, field, has, text, whole } from "../shared/read.ts";
+import { type Errors, IMMUTABLE, NONE, ofFormat, qualified } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 /** One store, two kinds: the older one checks little, the newer one all that its authors wished the older had. */
 type Controller = "reportingComponent" | "reportingController";

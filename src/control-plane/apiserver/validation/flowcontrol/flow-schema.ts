@@ -8,17 +8,17 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { lookupTable } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { internalForm, invalidDump } from "../shared/internal-form.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, isTrue, objects, text, texts, whole } from "../shared/read.js";
-import { type Errors, label, NONE, ofFormat, oneOf, requiredText, subdomain } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { EXEMPT, MANDATORY_SCHEMAS, PRECEDENCE_MAX } from "./mandatory.js";
-import { statusErrors } from "./parts.js";
+} from "../../../../kube/meta/index.ts";
+import { lookupTable } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { internalForm, invalidDump } from "../shared/internal-form.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, isTrue, objects, text, texts, whole } from "../shared/read.ts";
+import { type Errors, label, NONE, ofFormat, oneOf, requiredText, subdomain } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { EXEMPT, MANDATORY_SCHEMAS, PRECEDENCE_MAX } from "./mandatory.ts";
+import { statusErrors } from "./parts.ts";
 
 const METHODS = ["ByNamespace", "ByUser"];
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];

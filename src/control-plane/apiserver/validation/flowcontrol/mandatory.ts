@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
 
 /** Objects that every cluster has, in exactly this form: without them no request would be let through for certain. */
 const everything = (...groups: readonly string[]): JsonObject => ({

@@ -1,8 +1,8 @@
-import { duplicate, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { objects, text } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import type { Errors } from "../shared/rules.js";
-import { statusOf } from "../shared/sections.js";
+import { duplicate, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { objects, text } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import type { Errors } from "../shared/rules.ts";
+import { statusOf } from "../shared/sections.ts";
 
 export function statusErrors(o: KubeObject): Errors {
   const types = objects(statusOf(o), "conditions").map((c) => text(c, "type"));

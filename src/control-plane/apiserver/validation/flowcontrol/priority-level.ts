@@ -1,14 +1,14 @@
-import { equalJson, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { HASH_BITS_MAX, QUEUES_MAX } from "../limits.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, forbiddenWhen, inRange, NONE, oneOf } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { EXEMPT, MANDATORY_LEVELS } from "./mandatory.js";
-import { statusErrors } from "./parts.js";
+import { equalJson, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { HASH_BITS_MAX, QUEUES_MAX } from "../limits.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, forbiddenWhen, inRange, NONE, oneOf } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { EXEMPT, MANDATORY_LEVELS } from "./mandatory.ts";
+import { statusErrors } from "./parts.ts";
 
 const TYPES = ["Exempt", "Limited"];
 const RESPONSES = ["Queue", "Reject"];

@@ -1,6 +1,6 @@
-import type { RulesTable } from "../types.js";
-import { FLOW_SCHEMA } from "./flow-schema.js";
-import { PRIORITY_LEVEL } from "./priority-level.js";
+import type { RulesTable } from "../types.ts";
+import { FLOW_SCHEMA } from "./flow-schema.ts";
+import { PRIORITY_LEVEL } from "./priority-level.ts";
 
 export const FLOWCONTROL: RulesTable = {
   "flowcontrol.apiserver.k8s.io/FlowSchema": FLOW_SCHEMA,

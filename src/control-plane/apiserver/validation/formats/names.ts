@@ -1,5 +1,5 @@
-import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../../../kube/meta/index.js";
-import { byteLength, longText, patternText } from "./text.js";
+import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../../../kube/meta/index.ts";
+import { byteLength, longText, patternText } from "./text.ts";
 
 /** Formats of texts that are no object's name (those are in kube/meta): each gives what is wrong, nothing when it fits. */
 export type Format = (value: string) => readonly string[];

@@ -1,13 +1,13 @@
-import { forbiddenField, type JsonObject, type KubeObject, required, tooLong } from "../../../../kube/meta/index.js";
-import { byteLength } from "../formats/text.js";
-import { CONTROLLER_BYTES_MAX } from "../limits.js";
-import { domainPath } from "../shared/domains.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, optionalText, text } from "../shared/read.js";
-import { typedReference } from "../shared/references.js";
-import { type Errors, immutable, label, NONE, oneOf } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { forbiddenField, type JsonObject, type KubeObject, required, tooLong } from "../../../../kube/meta/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { CONTROLLER_BYTES_MAX } from "../limits.ts";
+import { domainPath } from "../shared/domains.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, optionalText, text } from "../shared/read.ts";
+import { typedReference } from "../shared/references.ts";
+import { type Errors, immutable, label, NONE, oneOf } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const SCOPES = ["Cluster", "Namespace"];
 

@@ -1,14 +1,14 @@
-import { dnsSubdomainErrors, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { parseIp } from "../../../../lib/base/ip/index.js";
-import { dnsLabel, dnsSubdomain, type Format, portName, wildcardSubdomain } from "../formats/names.js";
-import { ipErrors, ipWarnings } from "../shared/addresses.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, field, has, objects, optionalText, text, texts, whole } from "../shared/read.js";
-import { typedReference } from "../shared/references.js";
-import { type Errors, NONE, ofFormat, oneOf, optionally, portNumber, requiredText } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { dnsSubdomainErrors, type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { parseIp } from "../../../../lib/base/ip/index.ts";
+import { dnsLabel, dnsSubdomain, type Format, portName, wildcardSubdomain } from "../formats/names.ts";
+import { ipErrors, ipWarnings } from "../shared/addresses.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, field, has, objects, optionalText, text, texts, whole } from "../shared/read.ts";
+import { typedReference } from "../shared/references.ts";
+import { type Errors, NONE, ofFormat, oneOf, optionally, portNumber, requiredText } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];

@@ -1,11 +1,11 @@
-import { equalJson, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { canonicalIpErrors } from "../shared/addresses.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, text } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { type Errors, IMMUTABLE, NONE, optionally, requiredText, subdomain } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { equalJson, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { canonicalIpErrors } from "../shared/addresses.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, text } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { type Errors, IMMUTABLE, NONE, optionally, requiredText, subdomain } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 /** The name is the address, in the one form that it has. */
 const nameErrors = (name: string): readonly string[] => canonicalIpErrors("", name).map((e) => e.detail);

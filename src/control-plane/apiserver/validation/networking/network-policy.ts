@@ -1,13 +1,13 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { type Cidr, contains, masked, parseCidr } from "../../../../lib/base/ip/index.js";
-import { portName } from "../formats/names.js";
-import { cidrErrors, cidrWarnings } from "../shared/addresses.js";
-import { type SelectorOptions, selectorErrors } from "../shared/labels.js";
-import { child, field, list, objects, optionalText, optionalWhole, text, texts } from "../shared/read.js";
-import { type Errors, ofFormat, oneOf, portNumber } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { type Cidr, contains, masked, parseCidr } from "../../../../lib/base/ip/index.ts";
+import { portName } from "../formats/names.ts";
+import { cidrErrors, cidrWarnings } from "../shared/addresses.ts";
+import { type SelectorOptions, selectorErrors } from "../shared/labels.ts";
+import { child, field, list, objects, optionalText, optionalWhole, text, texts } from "../shared/read.ts";
+import { type Errors, ofFormat, oneOf, portNumber } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
 const TYPES = ["Ingress", "Egress"];

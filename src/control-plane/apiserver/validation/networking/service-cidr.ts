@@ -1,10 +1,10 @@
-import { invalid, type Json, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { isV6, parseCidr } from "../../../../lib/base/ip/index.js";
-import { canonicalCidrErrors } from "../shared/addresses.js";
-import { field, texts } from "../shared/read.js";
-import { type Errors, IMMUTABLE, NONE } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { invalid, type Json, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { isV6, parseCidr } from "../../../../lib/base/ip/index.ts";
+import { canonicalCidrErrors } from "../shared/addresses.ts";
+import { field, texts } from "../shared/read.ts";
+import { type Errors, IMMUTABLE, NONE } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const PATH = "spec.cidrs";
 const cidrsOf = (o: KubeObject): readonly string[] => texts(specOf(o), "cidrs");

@@ -1,9 +1,9 @@
-import type { RulesTable } from "../types.js";
-import { INGRESS } from "./ingress.js";
-import { INGRESS_CLASS } from "./ingress-class.js";
-import { IP_ADDRESS } from "./ip-address.js";
-import { NETWORK_POLICY } from "./network-policy.js";
-import { SERVICE_CIDR } from "./service-cidr.js";
+import type { RulesTable } from "../types.ts";
+import { INGRESS } from "./ingress.ts";
+import { INGRESS_CLASS } from "./ingress-class.ts";
+import { IP_ADDRESS } from "./ip-address.ts";
+import { NETWORK_POLICY } from "./network-policy.ts";
+import { SERVICE_CIDR } from "./service-cidr.ts";
 
 export const NETWORKING: RulesTable = {
   "networking.k8s.io/IPAddress": IP_ADDRESS,

@@ -1,10 +1,10 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { descending } from "../shared/paths.js";
-import { child, childAt, optionalText, text } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import type { PodOptions } from "./options.js";
-import { allContainers } from "./visit.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { descending } from "../shared/paths.ts";
+import { child, childAt, optionalText, text } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import type { PodOptions } from "./options.ts";
+import { allContainers } from "./visit.ts";
 
 /** Annotations that mean something to pods, and their agreement with the fields that came after them. */
 export const MIRROR = "kubernetes.io/config.mirror";

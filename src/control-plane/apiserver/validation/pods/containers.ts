@@ -7,18 +7,18 @@ import {
   missing,
   required,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { portName } from "../formats/names.js";
-import { EXIT_CODES_MAX, RULES_MAX } from "../limits.js";
-import { child, has, list, objects, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, label, NONE, oneOf, portNumber } from "../shared/rules.js";
-import { envErrors, envFromErrors } from "./env.js";
-import { deviceErrors, mountErrors } from "./mounts.js";
-import type { PodFacts } from "./options.js";
-import { notRunningErrors, runningErrors } from "./probes.js";
-import { containerResources, resizePolicies } from "./resources.js";
-import { containerSecurity } from "./security.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { portName } from "../formats/names.ts";
+import { EXIT_CODES_MAX, RULES_MAX } from "../limits.ts";
+import { child, has, list, objects, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, label, NONE, oneOf, portNumber } from "../shared/rules.ts";
+import { envErrors, envFromErrors } from "./env.ts";
+import { deviceErrors, mountErrors } from "./mounts.ts";
+import type { PodFacts } from "./options.ts";
+import { notRunningErrors, runningErrors } from "./probes.ts";
+import { containerResources, resizePolicies } from "./resources.ts";
+import { containerSecurity } from "./security.ts";
 
 /** What holds for containers of all three lists. */
 function commonErrors(container: JsonObject, path: string, facts: PodFacts): Errors {

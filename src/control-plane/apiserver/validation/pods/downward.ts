@@ -6,10 +6,10 @@ import {
   notSupported,
   required,
   signOf,
-} from "../../../../kube/meta/index.js";
-import { quantity } from "../shared/quantities.js";
-import { has, text } from "../shared/read.js";
-import { type Errors, NONE, qualified } from "../shared/rules.js";
+} from "../../../../kube/meta/index.ts";
+import { quantity } from "../shared/quantities.ts";
+import { has, text } from "../shared/read.ts";
+import { type Errors, NONE, qualified } from "../shared/rules.ts";
 
 /** References to fields of the pod itself: in variables and in volumes. */
 export const ENV_FIELDS = [

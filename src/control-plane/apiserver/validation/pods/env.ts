@@ -1,9 +1,9 @@
-import { dnsSubdomainErrors, type FieldError, invalid, type JsonObject, required } from "../../../../kube/meta/index.js";
-import { configKey, dnsSubdomain, envName } from "../formats/names.js";
-import { noBacksteps } from "../shared/paths.js";
-import { child, text } from "../shared/read.js";
-import { type Errors, label, NONE, ofFormat, optionally, requiredText } from "../shared/rules.js";
-import { ENV_FIELDS, fieldRefErrors, resourceRefErrors } from "./downward.js";
+import { dnsSubdomainErrors, type FieldError, invalid, type JsonObject, required } from "../../../../kube/meta/index.ts";
+import { configKey, dnsSubdomain, envName } from "../formats/names.ts";
+import { noBacksteps } from "../shared/paths.ts";
+import { child, text } from "../shared/read.ts";
+import { type Errors, label, NONE, ofFormat, optionally, requiredText } from "../shared/rules.ts";
+import { ENV_FIELDS, fieldRefErrors, resourceRefErrors } from "./downward.ts";
 
 export const envErrors = (vars: readonly JsonObject[], path: string): Errors =>
   vars.flatMap((v, i) => [

@@ -1,6 +1,6 @@
-import { equalJson, type FieldError, invalid, type Json, type JsonObject } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { child, childAt, field, list, objects, text, texts } from "../shared/read.js";
+import { equalJson, type FieldError, invalid, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { child, childAt, field, list, objects, text, texts } from "../shared/read.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const TERMS = `spec.affinity.nodeAffinity.${REQUIRED}.nodeSelectorTerms`;

@@ -1,8 +1,8 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, missing, notSupported, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { descending, noBacksteps } from "../shared/paths.js";
-import { childAt, has, isTrue, objects, optionalText, text } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, missing, notSupported, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { descending, noBacksteps } from "../shared/paths.ts";
+import { childAt, has, isTrue, objects, optionalText, text } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
 
 type Volumes = ReadonlyMap<string, JsonObject>;
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, type KubeObject } from "../../../../kube/meta/index.js";
+import { isObject, type Json, type KubeObject } from "../../../../kube/meta/index.ts";
 
 /**
  * Skips the validation of a shared, frozen spec that was found valid before: thousands of pods may share one. Errors can also depend on

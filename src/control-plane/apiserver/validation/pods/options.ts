@@ -1,4 +1,4 @@
-import type { JsonObject, ObjectMeta } from "../../../../kube/meta/index.js";
+import type { JsonObject, ObjectMeta } from "../../../../kube/meta/index.ts";
 
 /** What an update tolerates because the stored object already has it, and what holds for pods alone. */
 export interface PodOptions {

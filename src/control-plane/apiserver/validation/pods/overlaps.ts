@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
-import { pushAll, trimEndOf } from "../../../../lib/base/index.js";
-import { child, has, objects, text } from "../shared/read.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
+import { pushAll, trimEndOf } from "../../../../lib/base/index.ts";
+import { child, has, objects, text } from "../shared/read.ts";
 
 /** An answer has room for some 4,000 characters of warnings. */
 const OVERLAPS_MAX = 200;

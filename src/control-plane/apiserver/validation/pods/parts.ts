@@ -7,15 +7,15 @@ import {
   type Json,
   type JsonObject,
   type KubeObject,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { jsonDiff } from "../shared/diff.js";
-import { quantity } from "../shared/quantities.js";
-import { child, entries, field, has, list, objects, text } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { annotationUpdateErrors, MIRROR } from "./annotations.js";
-import { annotationsOf, optionsFor, specOf, wholePodErrors } from "./pod.js";
-import { qosClass } from "./qos.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { jsonDiff } from "../shared/diff.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, entries, field, has, list, objects, text } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { annotationUpdateErrors, MIRROR } from "./annotations.ts";
+import { annotationsOf, optionsFor, specOf, wholePodErrors } from "./pod.ts";
+import { qosClass } from "./qos.ts";
 
 /** ephemeralcontainers: they come, and never change or go. */
 export function ephemeralErrors(pod: KubeObject, old: KubeObject): Errors {

@@ -8,20 +8,20 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { INT32_MAX } from "../limits.js";
-import { metaErrors } from "../meta.js";
-import { jsonDiff } from "../shared/diff.js";
-import { child, field, list, objects, optionalWhole, text } from "../shared/read.js";
-import { type Errors, inRange, NONE } from "../shared/rules.js";
-import { annotationUpdateErrors, appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.js";
-import { imagePadding } from "./containers.js";
-import { withoutGatedChanges } from "./gated.js";
-import type { PodOptions } from "./options.js";
-import { tolerationErrors } from "./scheduling.js";
-import { podSpecErrors } from "./spec.js";
-import { toleratedOf } from "./tolerated.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { INT32_MAX } from "../limits.ts";
+import { metaErrors } from "../meta.ts";
+import { jsonDiff } from "../shared/diff.ts";
+import { child, field, list, objects, optionalWhole, text } from "../shared/read.ts";
+import { type Errors, inRange, NONE } from "../shared/rules.ts";
+import { annotationUpdateErrors, appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.ts";
+import { imagePadding } from "./containers.ts";
+import { withoutGatedChanges } from "./gated.ts";
+import type { PodOptions } from "./options.ts";
+import { tolerationErrors } from "./scheduling.ts";
+import { podSpecErrors } from "./spec.ts";
+import { toleratedOf } from "./tolerated.ts";
 
 type Annotations = { readonly [key: string]: string };
 export const specOf = (pod: KubeObject): JsonObject => child(pod, "spec") ?? {};

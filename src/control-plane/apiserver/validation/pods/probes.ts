@@ -1,8 +1,8 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject, required } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { httpHeader } from "../formats/names.js";
-import { child, field, has, list, objects, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, NONE, nonNegative, ofFormat, oneOf, portNumber, portNumberOrName } from "../shared/rules.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject, required } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { httpHeader } from "../formats/names.ts";
+import { child, field, has, list, objects, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative, ofFormat, oneOf, portNumber, portNumberOrName } from "../shared/rules.ts";
 
 type Seconds = number | bigint | undefined;
 type Rules = (handler: JsonObject, path: string, grace: Seconds) => Errors;

@@ -6,8 +6,8 @@ import {
   type JsonObject,
   type Quantity,
   signOf,
-} from "../../../../kube/meta/index.js";
-import { child, childAt, objects } from "../shared/read.js";
+} from "../../../../kube/meta/index.ts";
+import { child, childAt, objects } from "../shared/read.ts";
 
 type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 const COUNTED = ["cpu", "memory"] as const;

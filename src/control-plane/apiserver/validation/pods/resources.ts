@@ -10,11 +10,11 @@ import {
   missing,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { quantity } from "../shared/quantities.js";
-import { child, childAt, entries, has, objects, text } from "../shared/read.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, childAt, entries, has, objects, text } from "../shared/read.ts";
 import {
   containerResourceName,
   hugePageMultiple,
@@ -22,9 +22,9 @@ import {
   isOvercommittable,
   resourceName,
   resourceQuantity,
-} from "../shared/resource-names.js";
-import { type Errors, label, NONE, oneOf, subdomain } from "../shared/rules.js";
-import type { PodFacts } from "./options.js";
+} from "../shared/resource-names.ts";
+import { type Errors, label, NONE, oneOf, subdomain } from "../shared/rules.ts";
+import type { PodFacts } from "./options.ts";
 
 type NameRules = (path: string, name: string) => Errors;
 const POD_LEVEL = ["cpu", "memory"];

@@ -7,13 +7,13 @@ import {
   labelValueErrors,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { listKey, pushAll } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { selectorErrors } from "../shared/labels.js";
-import { child, has, objects, optionalText, optionalWhole, text, textEntries, texts, whole } from "../shared/read.js";
-import { type Errors, label, NONE, ofFormat, oneOf, qualified } from "../shared/rules.js";
-import type { PodOptions } from "./options.js";
+} from "../../../../kube/meta/index.ts";
+import { listKey, pushAll } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { selectorErrors } from "../shared/labels.ts";
+import { child, has, objects, optionalText, optionalWhole, text, textEntries, texts, whole } from "../shared/read.ts";
+import { type Errors, label, NONE, ofFormat, oneOf, qualified } from "../shared/rules.ts";
+import type { PodOptions } from "./options.ts";
 
 // ---------------------------------------------------------------- nodes
 

@@ -1,12 +1,12 @@
-import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required, tooLong } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { byteLength } from "../formats/text.js";
-import { APPARMOR_BYTES_MAX, INT32_MAX, SYSCTL_BYTES_MAX } from "../limits.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { descending } from "../shared/paths.js";
-import { child, isTrue, list, objects, optionalText, optionalWhole, text, texts } from "../shared/read.js";
-import { type Errors, inRange, NONE, oneOf } from "../shared/rules.js";
-import { windowsOptions } from "./windows.js";
+import { duplicate, type FieldError, invalid, type JsonObject, notSupported, required, tooLong } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { APPARMOR_BYTES_MAX, INT32_MAX, SYSCTL_BYTES_MAX } from "../limits.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { descending } from "../shared/paths.ts";
+import { child, isTrue, list, objects, optionalText, optionalWhole, text, texts } from "../shared/read.ts";
+import { type Errors, inRange, NONE, oneOf } from "../shared/rules.ts";
+import { windowsOptions } from "./windows.ts";
 
 const ids = (context: JsonObject, path: string, ...fields: readonly string[]): Errors =>
   fields.flatMap((f) => {

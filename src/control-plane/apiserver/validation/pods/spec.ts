@@ -7,23 +7,23 @@ import {
   missing,
   required,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { subdomainWithUnderscore } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { HOSTNAME_BYTES_MAX, INT32_MAX, NAMESERVERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES_MAX } from "../limits.js";
-import { ipErrors } from "../shared/addresses.js";
-import { labelErrors } from "../shared/labels.js";
-import { child, childAt, has, isTrue, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.js";
-import { type Errors, inRange, label, NONE, ofFormat, oneOf, qualified, subdomain } from "../shared/rules.js";
-import { containerErrors, ephemeralContainerErrors, initContainerErrors } from "./containers.js";
-import { isPod, type PodFacts, type PodOptions } from "./options.js";
-import { containerResources, podClaimErrors, podResources } from "./resources.js";
-import { affinityErrors, spreadErrors, tolerationErrors } from "./scheduling.js";
-import { podSecurity } from "./security.js";
-import { allContainers } from "./visit.js";
-import { volumeErrors } from "./volumes.js";
-import { hostProcessErrors, operatingSystem } from "./windows.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { subdomainWithUnderscore } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { HOSTNAME_BYTES_MAX, INT32_MAX, NAMESERVERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES_MAX } from "../limits.ts";
+import { ipErrors } from "../shared/addresses.ts";
+import { labelErrors } from "../shared/labels.ts";
+import { child, childAt, has, isTrue, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.ts";
+import { type Errors, inRange, label, NONE, ofFormat, oneOf, qualified, subdomain } from "../shared/rules.ts";
+import { containerErrors, ephemeralContainerErrors, initContainerErrors } from "./containers.ts";
+import { isPod, type PodFacts, type PodOptions } from "./options.ts";
+import { containerResources, podClaimErrors, podResources } from "./resources.ts";
+import { affinityErrors, spreadErrors, tolerationErrors } from "./scheduling.ts";
+import { podSecurity } from "./security.ts";
+import { allContainers } from "./visit.ts";
+import { volumeErrors } from "./volumes.ts";
+import { hostProcessErrors, operatingSystem } from "./windows.ts";
 
 const MIRROR = "kubernetes.io/config.mirror";
 

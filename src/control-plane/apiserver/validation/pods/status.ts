@@ -8,16 +8,16 @@ import {
   type KubeObject,
   required,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { isV6, parseIp } from "../../../../lib/base/ip/index.js";
-import { byteLength } from "../formats/text.js";
-import { HEALTH_BYTES_MAX, INT32_MAX } from "../limits.js";
-import { ipErrors } from "../shared/addresses.js";
-import { child, childAt, entries, has, list, objects, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, immutable, inRange, label, NONE, oneOf, qualified, subdomain } from "../shared/rules.js";
-import { annotationUpdateErrors } from "./annotations.js";
-import { annotationsOf, optionsFor, specOf } from "./pod.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { isV6, parseIp } from "../../../../lib/base/ip/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { HEALTH_BYTES_MAX, INT32_MAX } from "../limits.ts";
+import { ipErrors } from "../shared/addresses.ts";
+import { child, childAt, entries, has, list, objects, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, immutable, inRange, label, NONE, oneOf, qualified, subdomain } from "../shared/rules.ts";
+import { annotationUpdateErrors } from "./annotations.ts";
+import { annotationsOf, optionsFor, specOf } from "./pod.ts";
 
 const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
 const WHOLE = "must be a non-negative integer";

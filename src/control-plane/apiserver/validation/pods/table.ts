@@ -1,12 +1,12 @@
-import { ipWarnings } from "../shared/addresses.js";
-import { child, objects, text } from "../shared/read.js";
-import type { RulesTable } from "../types.js";
-import { oncePerSpec } from "./once.js";
-import { ephemeralErrors, resizeErrors } from "./parts.js";
-import { createErrors, updateErrors } from "./pod.js";
-import { statusErrors } from "./status.js";
-import { templateErrors, templateTolerance } from "./template.js";
-import { podWarnings, templateWarnings } from "./warnings.js";
+import { ipWarnings } from "../shared/addresses.ts";
+import { child, objects, text } from "../shared/read.ts";
+import type { RulesTable } from "../types.ts";
+import { oncePerSpec } from "./once.ts";
+import { ephemeralErrors, resizeErrors } from "./parts.ts";
+import { createErrors, updateErrors } from "./pod.ts";
+import { statusErrors } from "./status.ts";
+import { templateErrors, templateTolerance } from "./template.ts";
+import { podWarnings, templateWarnings } from "./warnings.ts";
 
 export const PODS: RulesTable = {
   "/Pod": {

@@ -1,11 +1,11 @@
-import { forbiddenField, type JsonObject } from "../../../../kube/meta/index.js";
-import { annotationErrors, labelErrors } from "../shared/labels.js";
-import { child, childAt, list } from "../shared/read.js";
-import type { Errors } from "../shared/rules.js";
-import { appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.js";
-import type { PodOptions } from "./options.js";
-import { podSpecErrors } from "./spec.js";
-import { toleratedOf } from "./tolerated.js";
+import { forbiddenField, type JsonObject } from "../../../../kube/meta/index.ts";
+import { annotationErrors, labelErrors } from "../shared/labels.ts";
+import { child, childAt, list } from "../shared/read.ts";
+import type { Errors } from "../shared/rules.ts";
+import { appArmorAgreement, podAnnotationErrors, seccompAgreement } from "./annotations.ts";
+import type { PodOptions } from "./options.ts";
+import { podSpecErrors } from "./spec.ts";
+import { toleratedOf } from "./tolerated.ts";
 
 type Annotations = { readonly [key: string]: string };
 export const templateLabels = (template: JsonObject | undefined): JsonObject | undefined => childAt(template, "metadata", "labels");

@@ -1,12 +1,12 @@
-import { type JsonObject, labelValueErrors, type ObjectMeta } from "../../../../kube/meta/index.js";
-import { selectorErrors, selectorHasBadValue } from "../shared/labels.js";
-import { nonReserved } from "../shared/paths.js";
-import { child, childAt, entries, objects, text, texts } from "../shared/read.js";
-import { hugePageMultiple } from "../shared/resource-names.js";
-import { deletionCost, isDeletionCost } from "./annotations.js";
-import type { PodOptions } from "./options.js";
-import { podSecurity } from "./security.js";
-import { allContainers } from "./visit.js";
+import { type JsonObject, labelValueErrors, type ObjectMeta } from "../../../../kube/meta/index.ts";
+import { selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
+import { nonReserved } from "../shared/paths.ts";
+import { child, childAt, entries, objects, text, texts } from "../shared/read.ts";
+import { hugePageMultiple } from "../shared/resource-names.ts";
+import { deletionCost, isDeletionCost } from "./annotations.ts";
+import type { PodOptions } from "./options.ts";
+import { podSecurity } from "./security.ts";
+import { allContainers } from "./visit.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";

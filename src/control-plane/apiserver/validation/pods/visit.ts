@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../../kube/meta/index.js";
-import { objects } from "../shared/read.js";
+import type { JsonObject } from "../../../../kube/meta/index.ts";
+import { objects } from "../shared/read.ts";
 
 const CONTAINER_LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 /** Every container with its path, in Kubernetes' order. */

@@ -7,19 +7,19 @@ import {
   parseQuantity,
   required,
   signOf,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { claimSpecErrors } from "../core/claims.js";
-import type { SourceRow } from "../core/volume-sources.js";
-import * as sources from "../core/volume-sources.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { TOKEN_SECONDS_MAX, TOKEN_SECONDS_MIN } from "../limits.js";
-import { nonReserved } from "../shared/paths.js";
-import { child, childAt, has, objects, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, label, NONE, oneOf } from "../shared/rules.js";
-import { templateMetaErrors } from "../shared/template-meta.js";
-import { fieldRefErrors, resourceRefErrors, VOLUME_FIELDS } from "./downward.js";
-import { isPod, type PodOptions } from "./options.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { claimSpecErrors } from "../core/claims.ts";
+import type { SourceRow } from "../core/volume-sources.ts";
+import * as sources from "../core/volume-sources.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { TOKEN_SECONDS_MAX, TOKEN_SECONDS_MIN } from "../limits.ts";
+import { nonReserved } from "../shared/paths.ts";
+import { child, childAt, has, objects, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, label, NONE, oneOf } from "../shared/rules.ts";
+import { templateMetaErrors } from "../shared/template-meta.ts";
+import { fieldRefErrors, resourceRefErrors, VOLUME_FIELDS } from "./downward.ts";
+import { isPod, type PodOptions } from "./options.ts";
 
 const { needs } = sources;
 

@@ -1,14 +1,14 @@
-import { equalJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { claimSpecWarnings, fractional } from "../core/claim-warnings.js";
-import { dnsLabel } from "../formats/names.js";
-import { ipWarnings } from "../shared/addresses.js";
-import { deprecatedNodeLabel, nodeSelectorWarnings, nodeTermWarnings } from "../shared/node-labels.js";
-import { child, childAt, has, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.js";
-import { appArmorField, appArmorKey, SECCOMP_POD_KEY, seccompKey } from "./annotations.js";
-import { oncePerSpec } from "./once.js";
-import { overlapWarnings } from "./overlaps.js";
-import { allContainers } from "./visit.js";
+import { equalJson, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { claimSpecWarnings, fractional } from "../core/claim-warnings.ts";
+import { dnsLabel } from "../formats/names.ts";
+import { ipWarnings } from "../shared/addresses.ts";
+import { deprecatedNodeLabel, nodeSelectorWarnings, nodeTermWarnings } from "../shared/node-labels.ts";
+import { child, childAt, has, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.ts";
+import { appArmorField, appArmorKey, SECCOMP_POD_KEY, seccompKey } from "./annotations.ts";
+import { oncePerSpec } from "./once.ts";
+import { overlapWarnings } from "./overlaps.ts";
+import { allContainers } from "./visit.ts";
 
 type Warnings = readonly string[];
 type Annotations = { readonly [key: string]: string };

@@ -1,11 +1,11 @@
-import { type FieldError, forbiddenField, invalid, type JsonObject } from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { GMSA_KIB_MAX, WINDOWS_DOMAIN_BYTES_MAX, WINDOWS_USER_BYTES_MAX } from "../limits.js";
-import { invalidPointer } from "../shared/internal-form.js";
-import { child, childAt, has, isTrue, list, optionalText, text } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { allContainers } from "./visit.js";
+import { type FieldError, forbiddenField, invalid, type JsonObject } from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { GMSA_KIB_MAX, WINDOWS_DOMAIN_BYTES_MAX, WINDOWS_USER_BYTES_MAX } from "../limits.ts";
+import { invalidPointer } from "../shared/internal-form.ts";
+import { child, childAt, has, isTrue, list, optionalText, text } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { allContainers } from "./visit.ts";
 
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const DNS = /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;

@@ -1,11 +1,11 @@
-import { type FieldError, invalid, type JsonObject, type KubeObject, renderValue } from "../../../../kube/meta/index.js";
-import { conditionErrors } from "../shared/conditions.js";
-import { selectorValue } from "../shared/internal-form.js";
-import { selectorErrors } from "../shared/labels.js";
-import { child, field, has, objects, optionalText, optionalWhole } from "../shared/read.js";
-import { type Errors, intOrPercent, NONE, nonNegative, notOverHundred, oneOf } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, invalid, type JsonObject, type KubeObject, renderValue } from "../../../../kube/meta/index.ts";
+import { conditionErrors } from "../shared/conditions.ts";
+import { selectorValue } from "../shared/internal-form.ts";
+import { selectorErrors } from "../shared/labels.ts";
+import { child, field, has, objects, optionalText, optionalWhole } from "../shared/read.ts";
+import { type Errors, intOrPercent, NONE, nonNegative, notOverHundred, oneOf } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const EVICTION_POLICIES = ["AlwaysAllow", "IfHealthyBudget"];
 const AMOUNTS = ["minAvailable", "maxUnavailable"];

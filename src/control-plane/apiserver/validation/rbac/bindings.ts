@@ -6,13 +6,13 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, objects, text } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { type Errors, NONE, oneOf, optionally, requiredText } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, objects, text } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { type Errors, NONE, oneOf, optionally, requiredText } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 

@@ -1,10 +1,10 @@
-import { type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { type SelectorOptions, selectorErrors, selectorHasBadValue } from "../shared/labels.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, has, list, objects, texts } from "../shared/read.js";
-import { pathSegment } from "../shared/references.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, invalid, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { type SelectorOptions, selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, has, list, objects, texts } from "../shared/read.ts";
+import { pathSegment } from "../shared/references.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const SELECTORS = "aggregationRule.clusterRoleSelectors";
 

@@ -1,6 +1,6 @@
-import type { RulesTable } from "../types.js";
-import { CLUSTER_ROLE_BINDING, ROLE_BINDING } from "./bindings.js";
-import { CLUSTER_ROLE, ROLE } from "./roles.js";
+import type { RulesTable } from "../types.ts";
+import { CLUSTER_ROLE_BINDING, ROLE_BINDING } from "./bindings.ts";
+import { CLUSTER_ROLE, ROLE } from "./roles.ts";
 
 export const RBAC: RulesTable = {
   "rbac.authorization.k8s.io/ClusterRole": CLUSTER_ROLE,

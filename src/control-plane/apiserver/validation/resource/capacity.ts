@@ -9,13 +9,13 @@ import {
   type Json,
   type JsonObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { REQUEST_OPTIONS_MAX } from "../limits.js";
-import { quantity } from "../shared/quantities.js";
-import { child, field, has, list } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { listErrors } from "./parts.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { REQUEST_OPTIONS_MAX } from "../limits.ts";
+import { quantity } from "../shared/quantities.ts";
+import { child, field, has, list } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { listErrors } from "./parts.ts";
 
 /** What shares of a device's capacity may be asked for. */
 const shown = (q: Json | undefined): string => String(q ?? "0");

@@ -1,4 +1,4 @@
-import { selectorProblem } from "../../../../kube/expressions/index.js";
+import { selectorProblem } from "../../../../kube/expressions/index.ts";
 import {
   forbiddenField,
   internalFieldError,
@@ -7,13 +7,13 @@ import {
   notSupported,
   required,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { CONFIGS_MAX, CONSTRAINTS_MAX, DEVICE_REQUESTS_MAX, EXPRESSION_BYTES_MAX, FIRST_AVAILABLE_MAX, SELECTORS_MAX } from "../limits.js";
-import { child, has, objects, optionalText, text, texts, whole } from "../shared/read.js";
-import { type Errors, label, NONE, requiredText } from "../shared/rules.js";
-import { configurationErrors, fullDeviceName, listErrors, nameOf, tolerationErrors } from "./parts.js";
+} from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { CONFIGS_MAX, CONSTRAINTS_MAX, DEVICE_REQUESTS_MAX, EXPRESSION_BYTES_MAX, FIRST_AVAILABLE_MAX, SELECTORS_MAX } from "../limits.ts";
+import { child, has, objects, optionalText, text, texts, whole } from "../shared/read.ts";
+import { type Errors, label, NONE, requiredText } from "../shared/rules.ts";
+import { configurationErrors, fullDeviceName, listErrors, nameOf, tolerationErrors } from "./parts.ts";
 
 // ---------------------------------------------------------------- names of requests
 

@@ -8,8 +8,8 @@ import {
   required,
   tooLong,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { byteLength } from "../formats/text.js";
+} from "../../../../kube/meta/index.ts";
+import { byteLength } from "../formats/text.ts";
 import {
   ALLOCATIONS_MAX,
   CONFIGS_MAX,
@@ -19,17 +19,17 @@ import {
   HARDWARE_ADDRESS_BYTES_MAX,
   INTERFACE_NAME_BYTES_MAX,
   RESERVATIONS_MAX,
-} from "../limits.js";
-import { nodeSelectorErrors } from "../pods/scheduling.js";
-import { interfaceAddressErrors } from "../shared/addresses.js";
-import { conditionErrors } from "../shared/conditions.js";
-import { csiDriverName } from "../shared/csi.js";
-import { internalForm } from "../shared/internal-form.js";
-import { child, field, has, objects, optionalText, text, texts } from "../shared/read.js";
-import { type Errors, IMMUTABLE, label, NONE, oneOf } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import { type RequestNames, referencesErrors, requestNamesOf, requestReference } from "./claim-spec.js";
-import { bindingErrors, configurationErrors, listErrors, objectOf, poolName } from "./parts.js";
+} from "../limits.ts";
+import { nodeSelectorErrors } from "../pods/scheduling.ts";
+import { interfaceAddressErrors } from "../shared/addresses.ts";
+import { conditionErrors } from "../shared/conditions.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { internalForm } from "../shared/internal-form.ts";
+import { child, field, has, objects, optionalText, text, texts } from "../shared/read.ts";
+import { type Errors, IMMUTABLE, label, NONE, oneOf } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import { type RequestNames, referencesErrors, requestNamesOf, requestReference } from "./claim-spec.ts";
+import { bindingErrors, configurationErrors, listErrors, objectOf, poolName } from "./parts.ts";
 
 const UUID = /^[0-9a-fA-F]{8}-([0-9a-fA-F]{4}-){3}[0-9a-fA-F]{12}$/;
 const UUID_BYTES = 36;

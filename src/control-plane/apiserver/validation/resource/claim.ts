@@ -1,13 +1,13 @@
-import { equalJson, invalid, type Json, type KubeObject } from "../../../../kube/meta/index.js";
-import { internalForm } from "../shared/internal-form.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, field } from "../shared/read.js";
-import { type Errors, IMMUTABLE, NONE } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import { templateMetaErrors } from "../shared/template-meta.js";
-import type { KindRules } from "../types.js";
-import { claimSpecErrors } from "./claim-spec.js";
-import { claimStatusErrors } from "./claim-status.js";
+import { equalJson, invalid, type Json, type KubeObject } from "../../../../kube/meta/index.ts";
+import { internalForm } from "../shared/internal-form.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, field } from "../shared/read.ts";
+import { type Errors, IMMUTABLE, NONE } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import { templateMetaErrors } from "../shared/template-meta.ts";
+import type { KindRules } from "../types.ts";
+import { claimSpecErrors } from "./claim-spec.ts";
+import { claimStatusErrors } from "./claim-status.ts";
 
 const specChanged = (o: KubeObject, old: KubeObject): Errors =>
   equalJson(specOf(o), specOf(old)) ? NONE : [invalid("spec", internalForm((field(o, "spec") ?? {}) as Json), IMMUTABLE)];

@@ -1,13 +1,13 @@
-import { dnsSubdomainErrors, equalJson, invalid, type Json, type KubeObject } from "../../../../kube/meta/index.js";
-import { CONFIGS_MAX } from "../limits.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { field, objects, optionalText } from "../shared/read.js";
-import { isExtendedResource } from "../shared/resource-names.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { selectorsErrors } from "./claim-spec.js";
-import { configurationErrors, listErrors } from "./parts.js";
+import { dnsSubdomainErrors, equalJson, invalid, type Json, type KubeObject } from "../../../../kube/meta/index.ts";
+import { CONFIGS_MAX } from "../limits.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { field, objects, optionalText } from "../shared/read.ts";
+import { isExtendedResource } from "../shared/resource-names.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { selectorsErrors } from "./claim-spec.ts";
+import { configurationErrors, listErrors } from "./parts.ts";
 
 /** This kind's names are measured in bytes, and the text says so. */
 const nameErrors = (name: string): readonly string[] =>

@@ -10,15 +10,15 @@ import {
   required,
   tooLong,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { cIdentifier, dnsSubdomain, qualifiedName } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { BINDING_CONDITIONS_MAX, IDENTIFIER_BYTES_MAX, OPAQUE_BYTES_MAX, POOL_BYTES_MAX } from "../limits.js";
-import { csiDriverName } from "../shared/csi.js";
-import { child, field, has, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, NONE, ofFormat, oneOf, optionally, qualified } from "../shared/rules.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { cIdentifier, dnsSubdomain, qualifiedName } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { BINDING_CONDITIONS_MAX, IDENTIFIER_BYTES_MAX, OPAQUE_BYTES_MAX, POOL_BYTES_MAX } from "../limits.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { child, field, has, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, NONE, ofFormat, oneOf, optionally, qualified } from "../shared/rules.ts";
 
 /** What several kinds of this group have. */
 

@@ -9,10 +9,10 @@ import {
   required,
   tooLong,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
 import {
   ATTRIBUTE_BYTES_MAX,
   CONSUMED_SETS_MAX,
@@ -24,16 +24,16 @@ import {
   DEVICES_WITH_EXTRAS_MAX,
   DRIVER_BYTES_MAX,
   IDENTIFIER_BYTES_MAX,
-} from "../limits.js";
-import { nodeSelectorErrors } from "../pods/scheduling.js";
-import { csiDriverName } from "../shared/csi.js";
-import { internalForm } from "../shared/internal-form.js";
-import { child, entries, field, has, isTrue, list, objects, optionalText, text, whole } from "../shared/read.js";
-import { type Errors, immutable, label, NONE, ofFormat } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
-import { capacityErrors } from "./capacity.js";
-import { bindingErrors, deviceName, listErrors, nameOf, poolName, taintErrors, trueOrAbsent } from "./parts.js";
+} from "../limits.ts";
+import { nodeSelectorErrors } from "../pods/scheduling.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { internalForm } from "../shared/internal-form.ts";
+import { child, entries, field, has, isTrue, list, objects, optionalText, text, whole } from "../shared/read.ts";
+import { type Errors, immutable, label, NONE, ofFormat } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
+import { capacityErrors } from "./capacity.ts";
+import { bindingErrors, deviceName, listErrors, nameOf, poolName, taintErrors, trueOrAbsent } from "./parts.ts";
 
 /** A domain, a slash and an identifier; longer keys are shown without their middle. */
 const KEY_BYTES_MAX = DRIVER_BYTES_MAX + 1 + IDENTIFIER_BYTES_MAX;

@@ -1,7 +1,7 @@
-import type { RulesTable } from "../types.js";
-import { RESOURCE_CLAIM, RESOURCE_CLAIM_TEMPLATE } from "./claim.js";
-import { DEVICE_CLASS } from "./device-class.js";
-import { RESOURCE_SLICE } from "./resource-slice.js";
+import type { RulesTable } from "../types.ts";
+import { RESOURCE_CLAIM, RESOURCE_CLAIM_TEMPLATE } from "./claim.ts";
+import { DEVICE_CLASS } from "./device-class.ts";
+import { RESOURCE_SLICE } from "./resource-slice.ts";
 
 export const RESOURCE: RulesTable = {
   "resource.k8s.io/DeviceClass": DEVICE_CLASS,

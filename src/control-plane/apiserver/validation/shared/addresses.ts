@@ -1,6 +1,6 @@
-import { invalid } from "../../../../kube/meta/index.js";
-import { formatCidr, formatIp, isMapped, isV6, masked, parseCidr, parseIp, unmappedBytes } from "../../../../lib/base/ip/index.js";
-import type { Errors } from "./rules.js";
+import { invalid } from "../../../../kube/meta/index.ts";
+import { formatCidr, formatIp, isMapped, isV6, masked, parseCidr, parseIp, unmappedBytes } from "../../../../lib/base/ip/index.ts";
+import type { Errors } from "./rules.ts";
 
 const IP_TEXT = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 const CIDR_TEXT = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";

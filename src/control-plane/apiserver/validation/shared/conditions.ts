@@ -1,8 +1,8 @@
-import { duplicate, type FieldError, invalid, type JsonObject, required, tooLong } from "../../../../kube/meta/index.js";
-import { byteLength, patternText } from "../formats/text.js";
-import { MESSAGE_BYTES_MAX, REASON_BYTES_MAX } from "../limits.js";
-import { has, text, whole } from "./read.js";
-import { type Errors, oneOf, qualified } from "./rules.js";
+import { duplicate, type FieldError, invalid, type JsonObject, required, tooLong } from "../../../../kube/meta/index.ts";
+import { byteLength, patternText } from "../formats/text.ts";
+import { MESSAGE_BYTES_MAX, REASON_BYTES_MAX } from "../limits.ts";
+import { has, text, whole } from "./read.ts";
+import { type Errors, oneOf, qualified } from "./rules.ts";
 
 const REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
 const IS_REASON = new RegExp(`^${REASON}$`);

@@ -1,8 +1,8 @@
-import { invalid, required, tooLong } from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { DRIVER_BYTES_MAX } from "../limits.js";
-import type { Errors } from "./rules.js";
+import { invalid, required, tooLong } from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { DRIVER_BYTES_MAX } from "../limits.ts";
+import type { Errors } from "./rules.ts";
 
 /** Upper case is fine. */
 export function csiDriverName(path: string, name: string): Errors {

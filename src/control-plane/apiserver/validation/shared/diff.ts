@@ -1,5 +1,5 @@
-import { encodeJson, isObject, type Json } from "../../../../kube/meta/index.js";
-import { DIFF_LINES_MAX } from "../limits.js";
+import { encodeJson, isObject, type Json } from "../../../../kube/meta/index.ts";
+import { DIFF_LINES_MAX } from "../limits.ts";
 
 const CONTEXT_LINES = 3;
 

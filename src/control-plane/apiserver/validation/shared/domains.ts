@@ -1,7 +1,7 @@
-import { invalid, required } from "../../../../kube/meta/index.js";
-import { dnsLabel, dnsSubdomain } from "../formats/names.js";
-import { patternText } from "../formats/text.js";
-import { type Errors, ofFormat } from "./rules.js";
+import { invalid, required } from "../../../../kube/meta/index.ts";
+import { dnsLabel, dnsSubdomain } from "../formats/names.ts";
+import { patternText } from "../formats/text.ts";
+import { type Errors, ofFormat } from "./rules.ts";
 
 const HTTP_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const IS_HTTP_PATH = new RegExp(`^${HTTP_PATH}$`);

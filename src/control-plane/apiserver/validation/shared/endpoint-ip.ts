@@ -1,6 +1,6 @@
-import { type FieldError, invalid } from "../../../../kube/meta/index.js";
-import { contains, type Ip, parseCidr, parseIp, unmappedBytes } from "../../../../lib/base/ip/index.js";
-import type { Errors } from "./rules.js";
+import { type FieldError, invalid } from "../../../../kube/meta/index.ts";
+import { contains, type Ip, parseCidr, parseIp, unmappedBytes } from "../../../../lib/base/ip/index.ts";
+import type { Errors } from "./rules.ts";
 
 const within = (ip: Ip, ...blocks: readonly string[]): boolean => {
   const plain: Ip = { bytes: unmappedBytes(ip), sloppy: false };

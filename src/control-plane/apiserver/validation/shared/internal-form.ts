@@ -1,5 +1,5 @@
-import { encodeJson, type FieldError, invalid, isObject, type Json, type JsonObject, renderValue } from "../../../../kube/meta/index.js";
-import { entries, field, objects, texts } from "./read.js";
+import { encodeJson, type FieldError, invalid, isObject, type Json, type JsonObject, renderValue } from "../../../../kube/meta/index.ts";
+import { entries, field, objects, texts } from "./read.ts";
 
 /** Error texts print objects of Kubernetes' internal version, whose fields have upper-case names. */
 const upper = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);

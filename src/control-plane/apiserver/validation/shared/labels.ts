@@ -7,12 +7,12 @@ import {
   qualifiedNameErrors,
   required,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { byteLength } from "../formats/text.js";
-import { ANNOTATION_BYTES_MAX } from "../limits.js";
-import { objects, text, textEntries, texts } from "./read.js";
-import { type Errors, NONE, qualified } from "./rules.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { ANNOTATION_BYTES_MAX } from "../limits.ts";
+import { objects, text, textEntries, texts } from "./read.ts";
+import { type Errors, NONE, qualified } from "./rules.ts";
 
 /** Errors of keys and values are both reported at the map, without the key. */
 export function labelErrors(labels: object | undefined, path: string): Errors {

@@ -1,6 +1,6 @@
-import { dnsSubdomainErrors, type KubeObject } from "../../../../kube/meta/index.js";
-import { type MetaRules, metaErrors, metaUpdateErrors } from "../meta.js";
-import type { Errors } from "./rules.js";
+import { dnsSubdomainErrors, type KubeObject } from "../../../../kube/meta/index.ts";
+import { type MetaRules, metaErrors, metaUpdateErrors } from "../meta.ts";
+import type { Errors } from "./rules.ts";
 
 /** Metadata as at creation, where an update checks it again. */
 export const metaOf = (o: KubeObject, rules: Partial<MetaRules> = {}): Errors =>

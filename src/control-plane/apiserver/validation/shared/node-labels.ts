@@ -1,5 +1,5 @@
-import { type JsonObject, labelValueErrors } from "../../../../kube/meta/index.js";
-import { child, objects, text, textEntries, texts } from "./read.js";
+import { type JsonObject, labelValueErrors } from "../../../../kube/meta/index.ts";
+import { child, objects, text, textEntries, texts } from "./read.ts";
 
 const DEPRECATED: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],

@@ -1,5 +1,5 @@
-import { type FieldError, invalid } from "../../../../kube/meta/index.js";
-import type { Errors } from "./rules.js";
+import { type FieldError, invalid } from "../../../../kube/meta/index.ts";
+import type { Errors } from "./rules.ts";
 
 /** Paths of files. */
 export const noBacksteps = (path: string, value: string): Errors =>

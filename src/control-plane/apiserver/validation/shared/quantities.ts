@@ -1,5 +1,5 @@
-import { asMilli, invalid, parseQuantity, type Quantity, signOf } from "../../../../kube/meta/index.js";
-import { type Errors, NON_NEGATIVE } from "./rules.js";
+import { asMilli, invalid, parseQuantity, type Quantity, signOf } from "../../../../kube/meta/index.ts";
+import { type Errors, NON_NEGATIVE } from "./rules.ts";
 
 const POSITIVE = "must be greater than zero";
 /** Quantities in an object's normal form are canonical texts. */

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.js";
+import { isObject, type Json, type JsonObject } from "../../../../kube/meta/index.ts";
 
 /** Reads of objects in their normal form, where a zero field may be absent. */
 type Holder = object | undefined;

@@ -1,7 +1,7 @@
-import { type JsonObject, pathSegmentErrors } from "../../../../kube/meta/index.js";
-import type { Format } from "../formats/names.js";
-import { optionalText, text } from "./read.js";
-import { type Errors, NONE, requiredText, subdomain } from "./rules.js";
+import { type JsonObject, pathSegmentErrors } from "../../../../kube/meta/index.ts";
+import type { Format } from "../formats/names.ts";
+import { optionalText, text } from "./read.ts";
+import { type Errors, NONE, requiredText, subdomain } from "./rules.ts";
 
 export const pathSegment: Format = (value) => pathSegmentErrors(value, false);
 

@@ -1,7 +1,7 @@
-import { asMilli, asWhole, invalid, parseQuantity, QuantityError } from "../../../../kube/meta/index.js";
-import { qualifiedName } from "../formats/names.js";
-import { hasFraction, nonNegativeQuantity, quantity } from "./quantities.js";
-import { type Errors, NONE, ofFormat } from "./rules.js";
+import { asMilli, asWhole, invalid, parseQuantity, QuantityError } from "../../../../kube/meta/index.ts";
+import { qualifiedName } from "../formats/names.ts";
+import { hasFraction, nonNegativeQuantity, quantity } from "./quantities.ts";
+import { type Errors, NONE, ofFormat } from "./rules.ts";
 
 /** Names of resources: what a container, a pod, a quota and a limit range may name. */
 const COMPUTE = ["cpu", "memory", "ephemeral-storage"];

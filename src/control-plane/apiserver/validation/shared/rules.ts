@@ -1,6 +1,6 @@
-import { equalJson, type FieldError, forbiddenField, invalid, type Json, notSupported, required } from "../../../../kube/meta/index.js";
-import { dnsLabel, dnsSubdomain, type Format, percent, portName, qualifiedName } from "../formats/names.js";
-import { rangeText } from "../formats/text.js";
+import { equalJson, type FieldError, forbiddenField, invalid, type Json, notSupported, required } from "../../../../kube/meta/index.ts";
+import { dnsLabel, dnsSubdomain, type Format, percent, portName, qualifiedName } from "../formats/names.ts";
+import { rangeText } from "../formats/text.ts";
 
 /** Rules that many fields share. Each gives the errors of one field at `path`; none: it is fine. */
 export type Errors = readonly FieldError[];

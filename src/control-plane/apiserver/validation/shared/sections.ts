@@ -1,5 +1,5 @@
-import type { JsonObject, KubeObject } from "../../../../kube/meta/index.js";
-import { child } from "./read.js";
+import type { JsonObject, KubeObject } from "../../../../kube/meta/index.ts";
+import { child } from "./read.ts";
 
 /** An absent one is empty. */
 export const specOf = (o: KubeObject): JsonObject => child(o, "spec") ?? {};

@@ -1,7 +1,7 @@
-import { forbiddenField, type JsonObject } from "../../../../kube/meta/index.js";
-import { annotationErrors, labelErrors } from "./labels.js";
-import { child, has } from "./read.js";
-import type { Errors } from "./rules.js";
+import { forbiddenField, type JsonObject } from "../../../../kube/meta/index.ts";
+import { annotationErrors, labelErrors } from "./labels.ts";
+import { child, has } from "./read.ts";
+import type { Errors } from "./rules.ts";
 
 /** Metadata of what objects will be made from: labels and annotations alone. */
 export function templateMetaErrors(meta: JsonObject | undefined, path: string): Errors {

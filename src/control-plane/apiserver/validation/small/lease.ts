@@ -1,11 +1,11 @@
-import { type FieldError, forbiddenField, invalid, type KubeObject, notSupported } from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { metaUpdateErrors } from "../meta.js";
-import { metaOf } from "../shared/meta-of.js";
-import { optionalText, optionalWhole, text } from "../shared/read.js";
-import { type Errors, NONE, nonNegative, qualified } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, forbiddenField, invalid, type KubeObject, notSupported } from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { metaUpdateErrors } from "../meta.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { optionalText, optionalWhole, text } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative, qualified } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const STRATEGIES = ["OldestEmulationVersion"];
 /** Kubernetes' path repeats the field's name. */

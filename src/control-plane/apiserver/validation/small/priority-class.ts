@@ -1,8 +1,8 @@
-import { type FieldError, forbiddenField, type KubeObject } from "../../../../kube/meta/index.js";
-import { USER_PRIORITY_MAX } from "../limits.js";
-import { field, isTrue, optionalText, whole } from "../shared/read.js";
-import { type Errors, forbiddenWhen, immutable, oneOf } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { type FieldError, forbiddenField, type KubeObject } from "../../../../kube/meta/index.ts";
+import { USER_PRIORITY_MAX } from "../limits.ts";
+import { field, isTrue, optionalText, whole } from "../shared/read.ts";
+import { type Errors, forbiddenWhen, immutable, oneOf } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const SYSTEM = "system-";
 /** The classes that every cluster has; neither is the default. */

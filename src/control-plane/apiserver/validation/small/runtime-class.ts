@@ -1,14 +1,14 @@
-import { duplicate, encodeJson, type FieldError, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { dnsLabel } from "../formats/names.js";
-import { metaUpdateErrors } from "../meta.js";
-import { containerResources } from "../pods/resources.js";
-import { tolerationErrors } from "../pods/scheduling.js";
-import { labelErrors } from "../shared/labels.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, field, objects, optionalWhole, text } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, immutable, NONE, requiredText } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { duplicate, encodeJson, type FieldError, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { dnsLabel } from "../formats/names.ts";
+import { metaUpdateErrors } from "../meta.ts";
+import { containerResources } from "../pods/resources.ts";
+import { tolerationErrors } from "../pods/scheduling.ts";
+import { labelErrors } from "../shared/labels.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, field, objects, optionalWhole, text } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, immutable, NONE, requiredText } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 /** What makes two tolerations the same. */
 const KEY = ["key", "operator", "value", "effect"];

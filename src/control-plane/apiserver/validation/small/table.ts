@@ -1,7 +1,7 @@
-import type { RulesTable } from "../types.js";
-import { LEASE } from "./lease.js";
-import { PRIORITY_CLASS } from "./priority-class.js";
-import { RUNTIME_CLASS } from "./runtime-class.js";
+import type { RulesTable } from "../types.ts";
+import { LEASE } from "./lease.ts";
+import { PRIORITY_CLASS } from "./priority-class.ts";
+import { RUNTIME_CLASS } from "./runtime-class.ts";
 
 /** Groups of one small kind each. */
 export const SMALL: RulesTable = {

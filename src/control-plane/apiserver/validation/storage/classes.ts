@@ -10,15 +10,15 @@ import {
   required,
   sortedJson,
   tooLong,
-} from "../../../../kube/meta/index.js";
-import { byteLength } from "../formats/text.js";
-import { PARAMETERS_BYTES_MAX, PARAMETERS_MAX } from "../limits.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { deprecatedNodeLabel } from "../shared/node-labels.js";
-import { field, objects, optionalText, text, textEntries, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, immutable, NONE, oneOf, qualified } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { PARAMETERS_BYTES_MAX, PARAMETERS_MAX } from "../limits.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { deprecatedNodeLabel } from "../shared/node-labels.ts";
+import { field, objects, optionalText, text, textEntries, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, immutable, NONE, oneOf, qualified } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const RECLAIM = ["Delete", "Retain"];
 const BINDING = ["Immediate", "WaitForFirstConsumer"];

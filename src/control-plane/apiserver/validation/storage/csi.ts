@@ -7,21 +7,21 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength } from "../formats/text.js";
-import { NODE_ID_BYTES_MAX, REFRESH_SECONDS_MIN, TOKEN_SECONDS_MAX, TOKEN_SECONDS_MIN } from "../limits.js";
-import { csiDriverName } from "../shared/csi.js";
-import { internalForm, selectorValue } from "../shared/internal-form.js";
-import { selectorErrors, selectorHasBadValue } from "../shared/labels.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { nodeLabelSelectorWarnings } from "../shared/node-labels.js";
-import { nonNegativeQuantity } from "../shared/quantities.js";
-import { child, field, has, isTrue, objects, optionalText, optionalWhole, text, texts } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, IMMUTABLE, immutable, NONE, nonNegative, ofFormat, qualified } from "../shared/rules.js";
-import { specOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength } from "../formats/text.ts";
+import { NODE_ID_BYTES_MAX, REFRESH_SECONDS_MIN, TOKEN_SECONDS_MAX, TOKEN_SECONDS_MIN } from "../limits.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { internalForm, selectorValue } from "../shared/internal-form.ts";
+import { selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { nodeLabelSelectorWarnings } from "../shared/node-labels.ts";
+import { nonNegativeQuantity } from "../shared/quantities.ts";
+import { child, field, has, isTrue, objects, optionalText, optionalWhole, text, texts } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, IMMUTABLE, immutable, NONE, nonNegative, ofFormat, qualified } from "../shared/rules.ts";
+import { specOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 // ---------------------------------------------------------------- drivers
 

@@ -1,7 +1,7 @@
-import type { RulesTable } from "../types.js";
-import { STORAGE_CLASS, VOLUME_ATTRIBUTES_CLASS } from "./classes.js";
-import { CSI_DRIVER, CSI_NODE, CSI_STORAGE_CAPACITY } from "./csi.js";
-import { VOLUME_ATTACHMENT } from "./volume-attachment.js";
+import type { RulesTable } from "../types.ts";
+import { STORAGE_CLASS, VOLUME_ATTRIBUTES_CLASS } from "./classes.ts";
+import { CSI_DRIVER, CSI_NODE, CSI_STORAGE_CAPACITY } from "./csi.ts";
+import { VOLUME_ATTACHMENT } from "./volume-attachment.ts";
 
 export const STORAGE: RulesTable = {
   "storage.k8s.io/CSIDriver": CSI_DRIVER,

@@ -1,15 +1,15 @@
-import { equalJson, forbiddenField, invalid, type JsonObject, type KubeObject, required, tooLong } from "../../../../kube/meta/index.js";
-import { inlineVolumeErrors } from "../core/persistent-volume.js";
-import { dnsSubdomain } from "../formats/names.js";
-import { byteLength, rangeText } from "../formats/text.js";
-import { ATTACHMENT_BYTES_MAX, ATTACHMENT_MESSAGE_BYTES_MAX, INT32_MAX } from "../limits.js";
-import { csiDriverName } from "../shared/csi.js";
-import { internalForm } from "../shared/internal-form.js";
-import { metaOf } from "../shared/meta-of.js";
-import { child, field, optionalText, optionalWhole, text, textEntries } from "../shared/read.js";
-import { type Errors, IMMUTABLE, NONE, ofFormat } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
-import type { KindRules } from "../types.js";
+import { equalJson, forbiddenField, invalid, type JsonObject, type KubeObject, required, tooLong } from "../../../../kube/meta/index.ts";
+import { inlineVolumeErrors } from "../core/persistent-volume.ts";
+import { dnsSubdomain } from "../formats/names.ts";
+import { byteLength, rangeText } from "../formats/text.ts";
+import { ATTACHMENT_BYTES_MAX, ATTACHMENT_MESSAGE_BYTES_MAX, INT32_MAX } from "../limits.ts";
+import { csiDriverName } from "../shared/csi.ts";
+import { internalForm } from "../shared/internal-form.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { child, field, optionalText, optionalWhole, text, textEntries } from "../shared/read.ts";
+import { type Errors, IMMUTABLE, NONE, ofFormat } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
+import type { KindRules } from "../types.ts";
 
 const SOURCE = "spec.source";
 const EXACTLY_ONE = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";

@@ -1,8 +1,8 @@
-import { equalJson, invalid, isObject, type Json, type KubeObject, required } from "../../../../kube/meta/index.js";
-import { metaOf } from "../shared/meta-of.js";
-import { field, whole } from "../shared/read.js";
-import { type Errors, NONE, nonNegative } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { equalJson, invalid, isObject, type Json, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import { metaOf } from "../shared/meta-of.ts";
+import { field, whole } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 
 const dataErrors = (data: Json | undefined): Errors => {
   if (data === undefined || data === null) return [required("data", "data is mandatory")];

@@ -1,16 +1,16 @@
-import { type FieldError, invalid, type JsonObject, type KubeObject, notSupported, required } from "../../../../kube/meta/index.js";
-import { byteLength } from "../formats/text.js";
-import { CRON_NAME_BYTES_MAX } from "../limits.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateTolerance } from "../pods/template.js";
-import { invalidPointer, invalidSelector } from "../shared/internal-form.js";
-import { child, childAt, isTrue, optionalText, optionalWhole, text } from "../shared/read.js";
-import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { validateCronSchedule } from "./cron.js";
-import { jobSpecErrors, jobSpecWarnings } from "./job.js";
-import { nameWarnings, specOf } from "./parts.js";
-import { isTimeZone } from "./time-zone.js";
+import { type FieldError, invalid, type JsonObject, type KubeObject, notSupported, required } from "../../../../kube/meta/index.ts";
+import { byteLength } from "../formats/text.ts";
+import { CRON_NAME_BYTES_MAX } from "../limits.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateTolerance } from "../pods/template.ts";
+import { invalidPointer, invalidSelector } from "../shared/internal-form.ts";
+import { child, childAt, isTrue, optionalText, optionalWhole, text } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative, oneOf } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { validateCronSchedule } from "./cron.ts";
+import { jobSpecErrors, jobSpecWarnings } from "./job.ts";
+import { nameWarnings, specOf } from "./parts.ts";
+import { isTimeZone } from "./time-zone.ts";
 
 const jobSpecOf = (spec: JsonObject): JsonObject => childAt(spec, "jobTemplate", "spec") ?? {};
 

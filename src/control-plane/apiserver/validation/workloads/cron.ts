@@ -1,5 +1,5 @@
-import { parseCron } from "../../../../kube/meta/index.js";
-import { isTimeZone } from "./time-zone.js";
+import { parseCron } from "../../../../kube/meta/index.ts";
+import { isTimeZone } from "./time-zone.ts";
 
 /** Validates a CronJob's `spec.schedule`. Returns the parse error, or undefined if it is valid. */
 export function validateCronSchedule(schedule: string): string | undefined {

@@ -1,13 +1,13 @@
-import { equalJson, type FieldError, invalid, type Json, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.js";
-import { templateWarnings } from "../pods/warnings.js";
-import { invalidSelector } from "../shared/internal-form.js";
-import { isEmptySelector, selectorErrors, selectorHasBadValue } from "../shared/labels.js";
-import { child, field, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { dumpError, strategyDump } from "./deployment.js";
+import { equalJson, type FieldError, invalid, type Json, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateWarnings } from "../pods/warnings.ts";
+import { invalidSelector } from "../shared/internal-form.ts";
+import { isEmptySelector, selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
+import { child, field, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { dumpError, strategyDump } from "./deployment.ts";
 import {
   alwaysErrors,
   collisions,
@@ -19,7 +19,7 @@ import {
   specOf,
   statusOf,
   templateOf,
-} from "./parts.js";
+} from "./parts.ts";
 
 /** Kept in an annotation; at least 1. */
 const GENERATION = "deprecated.daemonset.template.generation";

@@ -8,12 +8,12 @@ import {
   type KubeObject,
   notSupported,
   required,
-} from "../../../../kube/meta/index.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateTolerance } from "../pods/template.js";
-import { child, field, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateTolerance } from "../pods/template.ts";
+import { child, field, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, intOrPercent, intOrPercentNumber, NONE, nonNegative, notOverHundred } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 import {
   boundedBy,
   collisions,
@@ -25,7 +25,7 @@ import {
   statusOf,
   templateOf,
   workloadWarnings,
-} from "./parts.js";
+} from "./parts.ts";
 
 /** As Kubernetes prints its Go type: the error for an unknown type shows the whole strategy. */
 export function strategyDump(strategy: JsonObject, ...fields: readonly string[]): Json {

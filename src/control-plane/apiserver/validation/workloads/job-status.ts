@@ -8,12 +8,12 @@ import {
   type KubeObject,
   parseTime,
   required,
-} from "../../../../kube/meta/index.js";
-import { invalidDump } from "../shared/internal-form.js";
-import { child, field, has, isTrue, list, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { countIndexes, firstOverlap } from "./indexes.js";
-import { counters, specOf, statusOf } from "./parts.js";
+} from "../../../../kube/meta/index.ts";
+import { invalidDump } from "../shared/internal-form.ts";
+import { child, field, has, isTrue, list, objects, optionalText, optionalWhole, text, texts, whole } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { countIndexes, firstOverlap } from "./indexes.ts";
+import { counters, specOf, statusOf } from "./parts.ts";
 
 /** Rules that a status must keep are checked when what they speak of changes: older controllers wrote others. */
 interface Change {

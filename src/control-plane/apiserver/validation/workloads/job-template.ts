@@ -1,7 +1,7 @@
-import { equalJson, invalid, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
-import { child, has, isTrue, objects, text, whole } from "../shared/read.js";
-import { type Errors, NONE } from "../shared/rules.js";
-import { specOf, statusOf, templateOf } from "./parts.js";
+import { equalJson, invalid, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.ts";
+import { child, has, isTrue, objects, text, whole } from "../shared/read.ts";
+import { type Errors, NONE } from "../shared/rules.ts";
+import { specOf, statusOf, templateOf } from "./parts.ts";
 
 /** The template is immutable, except that the scheduling directives and resources of a suspended job may change. */
 export function templateChanges(o: KubeObject, old: KubeObject): Errors {

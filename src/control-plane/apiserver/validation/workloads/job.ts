@@ -12,9 +12,9 @@ import {
   required,
   tooLong,
   tooMany,
-} from "../../../../kube/meta/index.js";
-import { pushAll } from "../../../../lib/base/index.js";
-import { byteLength } from "../formats/text.js";
+} from "../../../../kube/meta/index.ts";
+import { pushAll } from "../../../../lib/base/index.ts";
+import { byteLength } from "../formats/text.ts";
 import {
   EXIT_CODES_MAX,
   INDEXED_PODS_MAX,
@@ -23,22 +23,22 @@ import {
   MANY_COMPLETIONS,
   MANY_PODS_MAX,
   RULES_MAX,
-} from "../limits.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.js";
-import { templateWarnings } from "../pods/warnings.js";
-import { domainPath } from "../shared/domains.js";
-import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.js";
-import { selectorErrors, selectorHasBadValue } from "../shared/labels.js";
-import { metaChangesOf, metaOf } from "../shared/meta-of.js";
-import { child, field, has, isTrue, list, objects, optionalText, optionalWhole, text, whole } from "../shared/read.js";
-import { isRepeat } from "../shared/repeats.js";
-import { type Errors, immutable, NONE, nonNegative, oneOf, qualified } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
-import { countIndexes } from "./indexes.js";
-import { jobStatusErrors } from "./job-status.js";
-import { templateChanges } from "./job-template.js";
-import { isConvertible, mismatchError, nameWarnings, selectorImmutable, selects, specOf, templateOf } from "./parts.js";
+} from "../limits.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateWarnings } from "../pods/warnings.ts";
+import { domainPath } from "../shared/domains.ts";
+import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.ts";
+import { selectorErrors, selectorHasBadValue } from "../shared/labels.ts";
+import { metaChangesOf, metaOf } from "../shared/meta-of.ts";
+import { child, field, has, isTrue, list, objects, optionalText, optionalWhole, text, whole } from "../shared/read.ts";
+import { isRepeat } from "../shared/repeats.ts";
+import { type Errors, immutable, NONE, nonNegative, oneOf, qualified } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
+import { countIndexes } from "./indexes.ts";
+import { jobStatusErrors } from "./job-status.ts";
+import { templateChanges } from "./job-template.ts";
+import { isConvertible, mismatchError, nameWarnings, selectorImmutable, selects, specOf, templateOf } from "./parts.ts";
 
 const isIndexed = (spec: JsonObject): boolean => text(spec, "completionMode") === "Indexed";
 

@@ -12,15 +12,15 @@ import {
   notSupported,
   qualifiedNameErrors,
   required,
-} from "../../../../kube/meta/index.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateErrors, templateLabels } from "../pods/template.js";
-import { templateWarnings } from "../pods/warnings.js";
-import { invalidSelector } from "../shared/internal-form.js";
-import { isEmptySelector, selectorErrors } from "../shared/labels.js";
-import { child, field, has, objects, optionalWhole, text, textEntries, texts, whole } from "../shared/read.js";
-import { type Errors, NONE, nonNegative } from "../shared/rules.js";
-import { specOf, statusOf } from "../shared/sections.js";
+} from "../../../../kube/meta/index.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateErrors, templateLabels } from "../pods/template.ts";
+import { templateWarnings } from "../pods/warnings.ts";
+import { invalidSelector } from "../shared/internal-form.ts";
+import { isEmptySelector, selectorErrors } from "../shared/labels.ts";
+import { child, field, has, objects, optionalWhole, text, textEntries, texts, whole } from "../shared/read.ts";
+import { type Errors, NONE, nonNegative } from "../shared/rules.ts";
+import { specOf, statusOf } from "../shared/sections.ts";
 
 export { specOf, statusOf };
 

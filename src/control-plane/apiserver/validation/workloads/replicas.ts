@@ -1,10 +1,10 @@
-import { dnsSubdomainErrors, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateErrors, templateLabels, templateTolerance } from "../pods/template.js";
-import { templateWarnings } from "../pods/warnings.js";
-import { child, entries, optionalWhole, whole } from "../shared/read.js";
-import { type Errors, nonNegative } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+import { dnsSubdomainErrors, type JsonObject, type KubeObject, required } from "../../../../kube/meta/index.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateErrors, templateLabels, templateTolerance } from "../pods/template.ts";
+import { templateWarnings } from "../pods/warnings.ts";
+import { child, entries, optionalWhole, whole } from "../shared/read.ts";
+import { type Errors, nonNegative } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 import {
   alwaysErrors,
   boundedBy,
@@ -19,7 +19,7 @@ import {
   statusOf,
   templateOf,
   workloadWarnings,
-} from "./parts.js";
+} from "./parts.ts";
 
 // ---------------------------------------------------------------- replication controllers
 

@@ -8,18 +8,18 @@ import {
   type JsonObject,
   type KubeObject,
   required,
-} from "../../../../kube/meta/index.js";
-import { claimSpecWarnings } from "../core/claim-warnings.js";
-import { claimSpecErrors } from "../core/claims.js";
-import type { PodOptions } from "../pods/options.js";
-import { templateErrors, templateLabels, templateMetaErrors, templateTolerance } from "../pods/template.js";
-import { templateWarnings } from "../pods/warnings.js";
-import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.js";
-import { isEmptySelector } from "../shared/labels.js";
-import { metaChangesOf } from "../shared/meta-of.js";
-import { child, field, objects, optionalWhole, text, whole } from "../shared/read.js";
-import { type Errors, intOrPercent, intOrPercentNumber, label, NONE, nonNegative, notOverHundred, oneOf } from "../shared/rules.js";
-import type { KindRules } from "../types.js";
+} from "../../../../kube/meta/index.ts";
+import { claimSpecWarnings } from "../core/claim-warnings.ts";
+import { claimSpecErrors } from "../core/claims.ts";
+import type { PodOptions } from "../pods/options.ts";
+import { templateErrors, templateLabels, templateMetaErrors, templateTolerance } from "../pods/template.ts";
+import { templateWarnings } from "../pods/warnings.ts";
+import { internalForm, invalidDump, invalidSelector } from "../shared/internal-form.ts";
+import { isEmptySelector } from "../shared/labels.ts";
+import { metaChangesOf } from "../shared/meta-of.ts";
+import { child, field, objects, optionalWhole, text, whole } from "../shared/read.ts";
+import { type Errors, intOrPercent, intOrPercentNumber, label, NONE, nonNegative, notOverHundred, oneOf } from "../shared/rules.ts";
+import type { KindRules } from "../types.ts";
 import {
   alwaysErrors,
   boundedBy,
@@ -32,7 +32,7 @@ import {
   specOf,
   statusOf,
   templateOf,
-} from "./parts.js";
+} from "./parts.ts";
 
 interface SetOptions {
   readonly update: boolean;

@@ -1,11 +1,11 @@
-import type { RulesTable } from "../types.js";
-import { CONTROLLER_REVISION } from "./controller-revision.js";
-import { CRON_JOB } from "./cron-job.js";
-import { DAEMON_SET } from "./daemon-set.js";
-import { DEPLOYMENT } from "./deployment.js";
-import { JOB } from "./job.js";
-import { REPLICA_SET, REPLICATION_CONTROLLER } from "./replicas.js";
-import { STATEFUL_SET } from "./stateful-set.js";
+import type { RulesTable } from "../types.ts";
+import { CONTROLLER_REVISION } from "./controller-revision.ts";
+import { CRON_JOB } from "./cron-job.ts";
+import { DAEMON_SET } from "./daemon-set.ts";
+import { DEPLOYMENT } from "./deployment.ts";
+import { JOB } from "./job.ts";
+import { REPLICA_SET, REPLICATION_CONTROLLER } from "./replicas.ts";
+import { STATEFUL_SET } from "./stateful-set.ts";
 
 export const WORKLOADS: RulesTable = {
   "/ReplicationController": REPLICATION_CONTROLLER,

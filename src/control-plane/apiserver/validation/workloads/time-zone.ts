@@ -1,4 +1,4 @@
-import { ZONE_NAMES } from "./zone-names.js";
+import { ZONE_NAMES } from "./zone-names.ts";
 
 /**
  * Whether the name is in the IANA database, and the CronJob controller can compute its times. `Intl` alone cannot tell: it ignores case,

@@ -1,8 +1,8 @@
-import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../../kube/api/index.js";
-import type { KubeObject } from "../../../../kube/meta/index.js";
-import type { Cluster } from "../cluster.js";
-import type { PodInfo } from "../pod-info.js";
-import type { Labels } from "../shapes.js";
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../../kube/api/index.ts";
+import type { KubeObject } from "../../../../kube/meta/index.ts";
+import type { Cluster } from "../cluster.ts";
+import type { PodInfo } from "../pod-info.ts";
+import type { Labels } from "../shapes.ts";
 
 export type Claim = KubeObject & PersistentVolumeClaim;
 export type Volume = KubeObject & PersistentVolume;

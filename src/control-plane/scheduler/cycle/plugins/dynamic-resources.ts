@@ -1,6 +1,6 @@
-import type { PodInfo } from "../pod-info.js";
-import { normalize } from "../scores.js";
-import type { CyclePlugin, DeviceSearch, Rejection } from "../types.js";
+import type { PodInfo } from "../pod-info.ts";
+import { normalize } from "../scores.ts";
+import type { CyclePlugin, DeviceSearch, Rejection } from "../types.ts";
 
 const NAME = "DynamicResources";
 const rejected = (reason: string): Rejection => ({ plugin: NAME, canPreempt: false, reasons: [reason] });

@@ -1,8 +1,8 @@
-import type { Amounts } from "../amounts.js";
-import type { NodeInfo } from "../node-info.js";
-import { CPU, FREE_CPU, FREE_MEMORY, FREE_PODS, FREE_STORAGE, MEMORY, type NodeTable, ROW, STORAGE } from "../node-table.js";
-import type { PodInfo } from "../pod-info.js";
-import type { FilterStage, Rejection } from "../types.js";
+import type { Amounts } from "../amounts.ts";
+import type { NodeInfo } from "../node-info.ts";
+import { CPU, FREE_CPU, FREE_MEMORY, FREE_PODS, FREE_STORAGE, MEMORY, type NodeTable, ROW, STORAGE } from "../node-table.ts";
+import type { PodInfo } from "../pod-info.ts";
+import type { FilterStage, Rejection } from "../types.ts";
 
 export const FIT = "NodeResourcesFit";
 

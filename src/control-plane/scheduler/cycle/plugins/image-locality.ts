@@ -1,6 +1,6 @@
-import { IMAGE_MAX_BYTES_PER_CONTAINER, IMAGE_MIN_BYTES, MAX_NODE_SCORE } from "../limits.js";
-import type { NodeInfo } from "../node-info.js";
-import type { CyclePlugin } from "../types.js";
+import { IMAGE_MAX_BYTES_PER_CONTAINER, IMAGE_MIN_BYTES, MAX_NODE_SCORE } from "../limits.ts";
+import type { NodeInfo } from "../node-info.ts";
+import type { CyclePlugin } from "../types.ts";
 
 /** Prefers nodes that have the pod's images. Images on only a few nodes count less, or those nodes would get all pods. */
 export const imageLocality: CyclePlugin = {

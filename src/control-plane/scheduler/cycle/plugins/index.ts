@@ -1,21 +1,21 @@
-import type { WeightedPlugin } from "../types.js";
-import { dynamicResources } from "./dynamic-resources.js";
-import { imageLocality } from "./image-locality.js";
-import { interPodAffinity } from "./inter-pod-affinity.js";
-import { nodeDeclaredFeatures } from "./node-features.js";
-import { nodeAffinity, nodeName, nodePorts, nodeUnschedulable, taintToleration } from "./nodes.js";
-import { balancedAllocation, nodeResourcesFit } from "./resources.js";
-import { podTopologySpread } from "./topology-spread.js";
-import { volumeBinding } from "./volume-binding.js";
-import { nodeVolumeLimits, volumeRestrictions, volumeZone } from "./volumes.js";
+import type { WeightedPlugin } from "../types.ts";
+import { dynamicResources } from "./dynamic-resources.ts";
+import { imageLocality } from "./image-locality.ts";
+import { interPodAffinity } from "./inter-pod-affinity.ts";
+import { nodeDeclaredFeatures } from "./node-features.ts";
+import { nodeAffinity, nodeName, nodePorts, nodeUnschedulable, taintToleration } from "./nodes.ts";
+import { balancedAllocation, nodeResourcesFit } from "./resources.ts";
+import { podTopologySpread } from "./topology-spread.ts";
+import { volumeBinding } from "./volume-binding.ts";
+import { nodeVolumeLimits, volumeRestrictions, volumeZone } from "./volumes.ts";
 
-export { claimsOf } from "./claims.js";
-export { fits } from "./fit.js";
-export { interPodAffinity } from "./inter-pod-affinity.js";
-export { nodeAffinity } from "./nodes.js";
-export { balancedAllocation, DEFAULT_STRATEGY, nodeResourcesFit, type ResourceWeight, type ScoringStrategy } from "./resources.js";
-export { podTopologySpread } from "./topology-spread.js";
-export { conflicts, placesOf } from "./volumes.js";
+export { claimsOf } from "./claims.ts";
+export { fits } from "./fit.ts";
+export { interPodAffinity } from "./inter-pod-affinity.ts";
+export { nodeAffinity } from "./nodes.ts";
+export { balancedAllocation, DEFAULT_STRATEGY, nodeResourcesFit, type ResourceWeight, type ScoringStrategy } from "./resources.ts";
+export { podTopologySpread } from "./topology-spread.ts";
+export { conflicts, placesOf } from "./volumes.ts";
 
 /** In the order in which filters run: the first one that rejects a node is reported. The weights are kube-scheduler's. */
 export const DEFAULT_PLUGINS: readonly WeightedPlugin[] = [

@@ -1,12 +1,12 @@
-import type { Cluster } from "../cluster.js";
-import { HARD_POD_AFFINITY_WEIGHT, MAX_NODE_SCORE } from "../limits.js";
-import type { NodeInfo } from "../node-info.js";
-import { type AffinityTerm, type CountedPod, type PodInfo, termSelects } from "../pod-info.js";
-import type { Labels } from "../shapes.js";
-import { countingPods, type Selection, type Tally } from "../tally.js";
-import type { CountedTerm } from "../term-index.js";
-import { NOWHERE, type Topology } from "../topology.js";
-import type { CyclePlugin, FilterStage, Rejection } from "../types.js";
+import type { Cluster } from "../cluster.ts";
+import { HARD_POD_AFFINITY_WEIGHT, MAX_NODE_SCORE } from "../limits.ts";
+import type { NodeInfo } from "../node-info.ts";
+import { type AffinityTerm, type CountedPod, type PodInfo, termSelects } from "../pod-info.ts";
+import type { Labels } from "../shapes.ts";
+import { countingPods, type Selection, type Tally } from "../tally.ts";
+import type { CountedTerm } from "../term-index.ts";
+import { NOWHERE, type Topology } from "../topology.ts";
+import type { CyclePlugin, FilterStage, Rejection } from "../types.ts";
 
 const NAME = "InterPodAffinity";
 const NOT_BESIDE: Rejection = { plugin: NAME, canPreempt: false, reasons: ["node(s) didn't match pod affinity rules"] };

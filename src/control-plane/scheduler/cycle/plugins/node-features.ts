@@ -1,6 +1,6 @@
-import type { Node } from "../../../../kube/api/index.js";
-import { NODE_FEATURES } from "../../../../kube/meta/index.js";
-import type { CyclePlugin, Rejection } from "../types.js";
+import type { Node } from "../../../../kube/api/index.ts";
+import { NODE_FEATURES } from "../../../../kube/meta/index.ts";
+import type { CyclePlugin, Rejection } from "../types.ts";
 
 const LACKS: Rejection = {
   plugin: "NodeDeclaredFeatures",

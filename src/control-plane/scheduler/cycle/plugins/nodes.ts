@@ -1,11 +1,11 @@
-import type { NodeAffinity, NodeSelectorTerm, Taint } from "../../../../kube/api/index.js";
-import { encodeJson } from "../../../../kube/meta/index.js";
-import type { NodeInfo } from "../node-info.js";
-import { requiredNodes, type Selectable, termMatches } from "../node-selector.js";
-import { AVOIDED, CORDONED, TAINTED } from "../node-table.js";
-import { normalize } from "../scores.js";
-import { isTolerated, untolerated } from "../tolerations.js";
-import type { CyclePlugin, Rejection } from "../types.js";
+import type { NodeAffinity, NodeSelectorTerm, Taint } from "../../../../kube/api/index.ts";
+import { encodeJson } from "../../../../kube/meta/index.ts";
+import type { NodeInfo } from "../node-info.ts";
+import { requiredNodes, type Selectable, termMatches } from "../node-selector.ts";
+import { AVOIDED, CORDONED, TAINTED } from "../node-table.ts";
+import { normalize } from "../scores.ts";
+import { isTolerated, untolerated } from "../tolerations.ts";
+import type { CyclePlugin, Rejection } from "../types.ts";
 
 /** A property of the node that no preemption can change. */
 const never = (plugin: string, reason: string): Rejection => ({ plugin, canPreempt: false, reasons: [reason] });

@@ -1,6 +1,6 @@
-import { encodeJson } from "../../../../kube/meta/index.js";
-import { MAX_NODE_SCORE } from "../limits.js";
-import type { NodeInfo } from "../node-info.js";
+import { encodeJson } from "../../../../kube/meta/index.ts";
+import { MAX_NODE_SCORE } from "../limits.ts";
+import type { NodeInfo } from "../node-info.ts";
 import {
   COUNTED_CPU,
   COUNTED_MEMORY,
@@ -14,10 +14,10 @@ import {
   USED_CPU,
   USED_MEMORY,
   USED_STORAGE,
-} from "../node-table.js";
-import type { PodInfo } from "../pod-info.js";
-import type { CyclePlugin, Devices } from "../types.js";
-import { FIT, fitStage } from "./fit.js";
+} from "../node-table.ts";
+import type { PodInfo } from "../pod-info.ts";
+import type { CyclePlugin, Devices } from "../types.ts";
+import { FIT, fitStage } from "./fit.ts";
 
 export interface ResourceWeight {
   readonly name: string;

@@ -1,12 +1,12 @@
-import { encodeJson, type LabelSelector, matchesLabels } from "../../../../kube/meta/index.js";
-import type { Cluster } from "../cluster.js";
-import { MAX_NODE_SCORE } from "../limits.js";
-import type { NodeInfo } from "../node-info.js";
-import type { CountedPod, PodInfo, SpreadConstraint } from "../pod-info.js";
-import { countingPods, type Tally } from "../tally.js";
-import { untolerated } from "../tolerations.js";
-import { EMPTY_VALUE, NOWHERE } from "../topology.js";
-import type { CyclePlugin, FilterStage, Rejection } from "../types.js";
+import { encodeJson, type LabelSelector, matchesLabels } from "../../../../kube/meta/index.ts";
+import type { Cluster } from "../cluster.ts";
+import { MAX_NODE_SCORE } from "../limits.ts";
+import type { NodeInfo } from "../node-info.ts";
+import type { CountedPod, PodInfo, SpreadConstraint } from "../pod-info.ts";
+import { countingPods, type Tally } from "../tally.ts";
+import { untolerated } from "../tolerations.ts";
+import { EMPTY_VALUE, NOWHERE } from "../topology.ts";
+import type { CyclePlugin, FilterStage, Rejection } from "../types.ts";
 
 const NAME = "PodTopologySpread";
 const HOSTNAME = "kubernetes.io/hostname";

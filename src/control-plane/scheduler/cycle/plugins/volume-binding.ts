@@ -1,14 +1,14 @@
-import type { CSIDriver, CSIStorageCapacity, NodeSelectorTerm, PersistentVolume, StorageClass } from "../../../../kube/api/index.js";
-import { MIGRATED_PLUGINS, reachableFrom } from "../../../../kube/csi/translation/index.js";
-import { type KubeObject, matchesLabels } from "../../../../kube/meta/index.js";
-import { candidatesFor, classOf, isBound, SELECTED_NODE } from "../../../../kube/volumes/index.js";
-import { wholeOf } from "../amounts.js";
-import type { Cluster } from "../cluster.js";
-import type { NodeInfo } from "../node-info.js";
-import { termsMatch } from "../node-selector.js";
-import { type PodInfo, selectorOf } from "../pod-info.js";
-import type { BeforeBinding, CyclePlugin, FilterStage, Rejection } from "../types.js";
-import { asClaim, asClass, asVolume, type Claim, claimsOf, isAllowed, type Volume } from "./claims.js";
+import type { CSIDriver, CSIStorageCapacity, NodeSelectorTerm, PersistentVolume, StorageClass } from "../../../../kube/api/index.ts";
+import { MIGRATED_PLUGINS, reachableFrom } from "../../../../kube/csi/translation/index.ts";
+import { type KubeObject, matchesLabels } from "../../../../kube/meta/index.ts";
+import { candidatesFor, classOf, isBound, SELECTED_NODE } from "../../../../kube/volumes/index.ts";
+import { wholeOf } from "../amounts.ts";
+import type { Cluster } from "../cluster.ts";
+import type { NodeInfo } from "../node-info.ts";
+import { termsMatch } from "../node-selector.ts";
+import { type PodInfo, selectorOf } from "../pod-info.ts";
+import type { BeforeBinding, CyclePlugin, FilterStage, Rejection } from "../types.ts";
+import { asClaim, asClass, asVolume, type Claim, claimsOf, isAllowed, type Volume } from "./claims.ts";
 
 const NAME = "VolumeBinding";
 /** The provisioner of a class whose volumes are created manually. */

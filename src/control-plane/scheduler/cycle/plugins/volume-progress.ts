@@ -1,8 +1,8 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../../kube/api/index.js";
-import { isBound, SELECTED_NODE } from "../../../../kube/volumes/index.js";
-import type { NodeInfo } from "../node-info.js";
-import type { BeforeBinding } from "../types.js";
-import { isNear } from "./volume-binding.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../../kube/api/index.ts";
+import { isBound, SELECTED_NODE } from "../../../../kube/volumes/index.ts";
+import type { NodeInfo } from "../node-info.ts";
+import type { BeforeBinding } from "../types.ts";
+import { isNear } from "./volume-binding.ts";
 
 /** What the API shows, without what this scheduler only assumes. */
 export interface ShownVolumes {

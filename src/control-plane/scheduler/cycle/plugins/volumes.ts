@@ -1,14 +1,14 @@
-import type { CSINode, CSIPersistentVolumeSource, VolumeAttachment } from "../../../../kube/api/index.js";
-import { limitedDriverOf, limitedInPod, limitedVolume } from "../../../../kube/csi/translation/index.js";
-import type { KubeObject } from "../../../../kube/meta/index.js";
-import { classOf } from "../../../../kube/volumes/index.js";
-import { listKey } from "../../../../lib/base/index.js";
-import type { Cluster } from "../cluster.js";
-import type { NodeInfo } from "../node-info.js";
-import type { PodInfo } from "../pod-info.js";
-import type { VolumeShape } from "../shapes.js";
-import type { CyclePlugin, FilterStage, Rejection } from "../types.js";
-import { asClass, asVolume, type Claim, claimObjects } from "./claims.js";
+import type { CSINode, CSIPersistentVolumeSource, VolumeAttachment } from "../../../../kube/api/index.ts";
+import { limitedDriverOf, limitedInPod, limitedVolume } from "../../../../kube/csi/translation/index.ts";
+import type { KubeObject } from "../../../../kube/meta/index.ts";
+import { classOf } from "../../../../kube/volumes/index.ts";
+import { listKey } from "../../../../lib/base/index.ts";
+import type { Cluster } from "../cluster.ts";
+import type { NodeInfo } from "../node-info.ts";
+import type { PodInfo } from "../pod-info.ts";
+import type { VolumeShape } from "../shapes.ts";
+import type { CyclePlugin, FilterStage, Rejection } from "../types.ts";
+import { asClass, asVolume, type Claim, claimObjects } from "./claims.ts";
 
 const reject = (plugin: string, canPreempt: boolean, reason: string): Rejection => ({ plugin, canPreempt, reasons: [reason] });
 

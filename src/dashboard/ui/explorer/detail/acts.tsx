@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchApi } from "../../api.js";
-import { pathOf } from "../../parts/kinds.js";
-import { showNotice } from "../../parts/notices.jsx";
-import { useJson } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { type Right, useRights } from "../../parts/rights.js";
-import { singleClick } from "../../parts/single-click.js";
-import { type Deed, deedsOf, patch } from "./deeds.js";
-import type { TabProps } from "./pane.jsx";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { fetchApi } from "../../api.ts";
+import { pathOf } from "../../parts/kinds.ts";
+import { showNotice } from "../../parts/notices.tsx";
+import { useJson } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { type Right, useRights } from "../../parts/rights.ts";
+import { singleClick } from "../../parts/single-click.ts";
+import { type Deed, deedsOf, patch } from "./deeds.ts";
+import type { TabProps } from "./pane.tsx";
 
 /** What can be done to an object besides editing it. What the user may not do is not offered. */
 

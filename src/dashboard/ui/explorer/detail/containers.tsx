@@ -1,6 +1,6 @@
-import { pluralize } from "../../parts/text.js";
-import type { ContainerStatus, Pod } from "../object.js";
-import { toneOf } from "../tone.js";
+import { pluralize } from "../../parts/text.ts";
+import type { ContainerStatus, Pod } from "../object.ts";
+import { toneOf } from "../tone.ts";
 
 /** What each container runs, and how it does. */
 export function Containers({ pod: { spec, status } }: { readonly pod: Pod }) {

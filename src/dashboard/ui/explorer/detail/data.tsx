@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import type { KubeObject } from "../object.js";
-import type { TabProps } from "./pane.jsx";
+import type { KubeObject } from "../object.ts";
+import type { TabProps } from "./pane.tsx";
 
 const VALUE_CHARS_MAX = 20_000;
 

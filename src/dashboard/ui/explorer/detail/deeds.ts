@@ -1,10 +1,10 @@
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchApi } from "../../api.js";
-import { type Kind, pathOf } from "../../parts/kinds.js";
-import { showNotice } from "../../parts/notices.jsx";
-import type { Right } from "../../parts/rights.js";
-import type { KubeObject } from "../object.js";
-import { drain } from "./drain.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { fetchApi } from "../../api.ts";
+import { type Kind, pathOf } from "../../parts/kinds.ts";
+import { showNotice } from "../../parts/notices.tsx";
+import type { Right } from "../../parts/rights.ts";
+import type { KubeObject } from "../object.ts";
+import { drain } from "./drain.ts";
 
 /** Something that can be done with one press. */
 export interface Deed {

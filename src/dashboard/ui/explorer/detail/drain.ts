@@ -1,8 +1,8 @@
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchApi, fetchJson, Refused } from "../../api.js";
-import { sleep } from "../../parts/sleep.js";
-import { pluralize } from "../../parts/text.js";
-import type { KubeObject } from "../object.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { fetchApi, fetchJson, Refused } from "../../api.ts";
+import { sleep } from "../../parts/sleep.ts";
+import { pluralize } from "../../parts/text.ts";
+import type { KubeObject } from "../object.ts";
 
 const AGAIN_MS = 5_000;
 /** A disruption budget may hold a pod back for longer: the press of a button ends, and says so. */

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { go, query, setQuery } from "../../route.js";
-import { linkToList } from "../address.js";
+import { go, query, setQuery } from "../../route.ts";
+import { linkToList } from "../address.ts";
 
 interface FrameProps {
   readonly title: string;

@@ -1,21 +1,21 @@
 import { useEffect, useMemo } from "preact/hooks";
-import { Command } from "../../parts/copy.jsx";
-import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.jsx";
-import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.js";
-import { readValue } from "../../parts/read.js";
-import { formatAge } from "../../parts/text.js";
-import { linkTo } from "../../route.js";
-import { commandFor } from "../../shell/about.js";
-import { linkToObject, linkToSelected } from "../address.js";
-import { LiveTable, NO_TABLE } from "../list/rows.js";
-import type { KubeObject, Pod } from "../object.js";
-import { toneOf } from "../tone.js";
-import { Containers } from "./containers.jsx";
-import { Data } from "./data.jsx";
-import { Owned } from "./owned.jsx";
-import type { TabProps } from "./pane.jsx";
-import { Related } from "./related.jsx";
-import { Usage } from "./usage.jsx";
+import { Command } from "../../parts/copy.tsx";
+import { HOLLOW_LABEL, HollowNotice } from "../../parts/hollow.tsx";
+import { groupOf, type Kind, kindNamed, kinds, pathOf } from "../../parts/kinds.ts";
+import { readValue } from "../../parts/read.ts";
+import { formatAge } from "../../parts/text.ts";
+import { linkTo } from "../../route.ts";
+import { commandFor } from "../../shell/about.ts";
+import { linkToObject, linkToSelected } from "../address.ts";
+import { LiveTable, NO_TABLE } from "../list/rows.ts";
+import type { KubeObject, Pod } from "../object.ts";
+import { toneOf } from "../tone.ts";
+import { Containers } from "./containers.tsx";
+import { Data } from "./data.tsx";
+import { Owned } from "./owned.tsx";
+import type { TabProps } from "./pane.tsx";
+import { Related } from "./related.tsx";
+import { Usage } from "./usage.tsx";
 
 /** The whole object once more, values of secrets too. */
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";

@@ -1,14 +1,14 @@
-import { fetchJson } from "../../api.js";
-import { readEachKind } from "../../parts/each-kind.js";
-import { type Kind, kinds, pathOf } from "../../parts/kinds.js";
-import { type Listed, withQuery } from "../../parts/live.js";
-import { known, readValue, useRead } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { linkToObject } from "../address.js";
-import { isCustom } from "../menu.js";
-import { type Metadata, podsOf, type Selection } from "../object.js";
-import type { TabProps } from "./pane.jsx";
-import { Related } from "./related.jsx";
+import { fetchJson } from "../../api.ts";
+import { readEachKind } from "../../parts/each-kind.ts";
+import { type Kind, kinds, pathOf } from "../../parts/kinds.ts";
+import { type Listed, withQuery } from "../../parts/live.ts";
+import { known, readValue, useRead } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { linkToObject } from "../address.ts";
+import { isCustom } from "../menu.ts";
+import { type Metadata, podsOf, type Selection } from "../object.ts";
+import type { TabProps } from "./pane.tsx";
+import { Related } from "./related.tsx";
 
 /** What an object owns or stands for: live tables where a selector says it, else a look through the kinds of its namespace. */
 export function Owned({ kind, object }: TabProps) {

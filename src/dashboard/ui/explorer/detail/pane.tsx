@@ -1,14 +1,14 @@
 import type { ComponentType } from "preact";
-import type { Kind } from "../../parts/kinds.js";
-import { Lazy } from "../../parts/lazy.jsx";
-import { Reading } from "../../parts/reading.jsx";
-import { useRights } from "../../parts/rights.js";
-import { linkTo } from "../../route.js";
-import { linkToObject, type ObjectPlace, type Tab, tabShown } from "../address.js";
-import { type KubeObject, podsOf, useObject } from "../object.js";
-import { Acts } from "./acts.jsx";
-import { Frame } from "./frame.jsx";
-import { Overview } from "./overview.jsx";
+import type { Kind } from "../../parts/kinds.ts";
+import { Lazy } from "../../parts/lazy.tsx";
+import { Reading } from "../../parts/reading.tsx";
+import { useRights } from "../../parts/rights.ts";
+import { linkTo } from "../../route.ts";
+import { linkToObject, type ObjectPlace, type Tab, tabShown } from "../address.ts";
+import { type KubeObject, podsOf, useObject } from "../object.ts";
+import { Acts } from "./acts.tsx";
+import { Frame } from "./frame.tsx";
+import { Overview } from "./overview.tsx";
 
 export interface TabProps {
   readonly kind: Kind;
@@ -21,9 +21,9 @@ interface TabRow {
 }
 const ROWS: readonly TabRow[] = [
   { tab: "overview", title: "Overview", load: async () => Overview },
-  { tab: "yaml", title: "YAML", load: async () => (await import("../edit/tab.jsx")).YamlTab },
-  { tab: "logs", title: "Logs", load: async () => (await import("../logs/tab.jsx")).LogsTab },
-  { tab: "terminal", title: "Terminal", load: async () => (await import("../terminal/tab.jsx")).TerminalTab },
+  { tab: "yaml", title: "YAML", load: async () => (await import("../edit/tab.tsx")).YamlTab },
+  { tab: "logs", title: "Logs", load: async () => (await import("../logs/tab.tsx")).LogsTab },
+  { tab: "terminal", title: "Terminal", load: async () => (await import("../terminal/tab.tsx")).TerminalTab },
 ];
 
 /** One object, beside the list or over it. */
@@ -45,7 +45,7 @@ export function NewPane({ kind }: { readonly kind: Kind }) {
     </Frame>
   );
 }
-const loadNew = async (): Promise<ComponentType<{ readonly kind: Kind }>> => (await import("../edit/new.jsx")).New;
+const loadNew = async (): Promise<ComponentType<{ readonly kind: Kind }>> => (await import("../edit/new.tsx")).New;
 
 function Open({ kind, place, object, isGone }: TabProps & { readonly place: ObjectPlace; readonly isGone: boolean }) {
   const { namespace } = object.metadata;

@@ -1,16 +1,16 @@
 import { useEffect, useMemo } from "preact/hooks";
-import { encodeJson, parseJson } from "../../../../lib/base/json/index.js";
-import { type Kind, pathOf } from "../../parts/kinds.js";
-import { readValue } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { formatNumber } from "../../parts/text.js";
-import { linkToObject, linkToSelected } from "../address.js";
-import { Cell } from "../list/ages.jsx";
-import { sorted } from "../list/choose.js";
-import { LiveTable, NO_TABLE } from "../list/rows.js";
-import { titleOf } from "../menu.js";
-import type { Selection } from "../object.js";
-import { toneOf } from "../tone.js";
+import { encodeJson, parseJson } from "../../../../lib/base/json/index.ts";
+import { type Kind, pathOf } from "../../parts/kinds.ts";
+import { readValue } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { formatNumber } from "../../parts/text.ts";
+import { linkToObject, linkToSelected } from "../address.ts";
+import { Cell } from "../list/ages.tsx";
+import { sorted } from "../list/choose.ts";
+import { LiveTable, NO_TABLE } from "../list/rows.ts";
+import { titleOf } from "../menu.ts";
+import type { Selection } from "../object.ts";
+import { toneOf } from "../tone.ts";
 
 const SHOWN_ROWS = 12;
 

@@ -1,8 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
-import { fetchJson } from "../../api.js";
-import { kinds, pathOf } from "../../parts/kinds.js";
-import { megabytes } from "../../parts/text.js";
-import type { TabProps } from "./pane.jsx";
+import { fetchJson } from "../../api.ts";
+import { kinds, pathOf } from "../../parts/kinds.ts";
+import { megabytes } from "../../parts/text.ts";
+import type { TabProps } from "./pane.tsx";
 
 const AGAIN_MS = 15_000;
 

@@ -1,8 +1,8 @@
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchApi, Refused } from "../../api.js";
-import { type DiffLine, diff } from "./diff.js";
-import { merge } from "./merge.js";
-import { type Fields, isFields, lineOf, readYaml, writeYaml } from "./yaml.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { fetchApi, Refused } from "../../api.ts";
+import { type DiffLine, diff } from "./diff.ts";
+import { merge } from "./merge.ts";
+import { type Fields, isFields, lineOf, readYaml, writeYaml } from "./yaml.ts";
 
 /** A change of an object, from the text to what the API says of it. */
 

@@ -1,8 +1,8 @@
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { fetchJson } from "../../api.js";
-import { groupOf, type Kind, kindNamed, pathOf } from "../../parts/kinds.js";
-import { type Problem, problemsIn } from "./change.js";
-import { type Fields, isFields, readYaml } from "./yaml.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { fetchJson } from "../../api.ts";
+import { groupOf, type Kind, kindNamed, pathOf } from "../../parts/kinds.ts";
+import { type Problem, problemsIn } from "./change.ts";
+import { type Fields, isFields, readYaml } from "./yaml.ts";
 
 /** Creates the objects that a text describes, one after the other, as `kubectl create` does. */
 

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { scaledPx } from "../../parts/text-scale.js";
-import { useWindow } from "../../parts/windowed.js";
-import { tokensIn } from "./tokens.js";
+import { scaledPx } from "../../parts/text-scale.ts";
+import { useWindow } from "../../parts/windowed.ts";
+import { tokensIn } from "./tokens.ts";
 
 const LINE_PX = 20;
 export const lineHeightPx = (): number => scaledPx(LINE_PX);

@@ -1,4 +1,4 @@
-import type { Explain } from "./schema.js";
+import type { Explain } from "./schema.ts";
 
 interface HelperProps {
   readonly path: readonly string[];

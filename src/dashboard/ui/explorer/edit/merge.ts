@@ -1,5 +1,5 @@
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { type Fields, isFields, type Value } from "./yaml.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { type Fields, isFields, type Value } from "./yaml.ts";
 
 /** Puts a person's changes on top of those that others made meanwhile. */
 export interface Merged {

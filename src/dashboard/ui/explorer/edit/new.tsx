@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
-import { createDraftStore } from "../../parts/drafts.js";
-import type { Kind } from "../../parts/kinds.js";
-import { showNotice } from "../../parts/notices.jsx";
-import { singleClick } from "../../parts/single-click.js";
-import { go } from "../../route.js";
-import { filters, linkToList } from "../address.js";
-import type { Problem } from "./change.js";
-import { create } from "./create.js";
-import { Writing } from "./writing.jsx";
+import { createDraftStore } from "../../parts/drafts.ts";
+import type { Kind } from "../../parts/kinds.ts";
+import { showNotice } from "../../parts/notices.tsx";
+import { singleClick } from "../../parts/single-click.ts";
+import { go } from "../../route.ts";
+import { filters, linkToList } from "../address.ts";
+import type { Problem } from "./change.ts";
+import { create } from "./create.ts";
+import { Writing } from "./writing.tsx";
 import "./edit.css";
 
 /** The unsaved text for each kind, with the objects in it that have been created. */

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
-import type { Proposal } from "./change.js";
+import type { Proposal } from "./change.ts";
 
 interface ReviewProps {
   readonly proposal: Proposal;

@@ -1,5 +1,5 @@
-import { fetchJson } from "../../api.js";
-import type { Kind } from "../../parts/kinds.js";
+import { fetchJson } from "../../api.ts";
+import type { Kind } from "../../parts/kinds.ts";
 
 /** What the server's OpenAPI says of fields. */
 interface Schema {

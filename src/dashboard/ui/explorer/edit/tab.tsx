@@ -1,16 +1,16 @@
 import { useEffect, useState } from "preact/hooks";
-import { Refused } from "../../api.js";
-import { createDraftStore } from "../../parts/drafts.js";
-import { pathOf } from "../../parts/kinds.js";
-import { showNotice } from "../../parts/notices.jsx";
-import { LOADING } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { useRights } from "../../parts/rights.js";
-import type { TabProps } from "../detail/pane.jsx";
-import { type Problem, type Proposal, problemsIn, propose, readObject, save } from "./change.js";
-import { Review } from "./review.jsx";
-import { Writing } from "./writing.jsx";
-import { type Fields, readYaml, writeYaml } from "./yaml.js";
+import { Refused } from "../../api.ts";
+import { createDraftStore } from "../../parts/drafts.ts";
+import { pathOf } from "../../parts/kinds.ts";
+import { showNotice } from "../../parts/notices.tsx";
+import { LOADING } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { useRights } from "../../parts/rights.ts";
+import type { TabProps } from "../detail/pane.tsx";
+import { type Problem, type Proposal, problemsIn, propose, readObject, save } from "./change.ts";
+import { Review } from "./review.tsx";
+import { Writing } from "./writing.tsx";
+import { type Fields, readYaml, writeYaml } from "./yaml.ts";
 import "./edit.css";
 
 type Step =

@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
-import { formatAge } from "../../parts/text.js";
-import type { Column, Row } from "./rows.js";
+import { formatAge } from "../../parts/text.ts";
+import type { Column, Row } from "./rows.ts";
 
 /** Times that the server prints as ages, once. Here they go on. */
 

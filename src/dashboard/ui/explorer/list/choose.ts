@@ -1,5 +1,5 @@
-import { secondsIn, startOf } from "./ages.jsx";
-import type { Column, Row } from "./rows.js";
+import { secondsIn, startOf } from "./ages.tsx";
+import type { Column, Row } from "./rows.ts";
 
 /** Which rows of a table are shown, in which order. */
 

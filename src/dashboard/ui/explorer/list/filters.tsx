@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Kind } from "../../parts/kinds.js";
-import { followList, type Listed } from "../../parts/live.js";
-import { go, query, setQuery } from "../../route.js";
-import { filters, linkToKind } from "../address.js";
-import { type Section, titleOf } from "../menu.js";
+import type { Kind } from "../../parts/kinds.ts";
+import { followList, type Listed } from "../../parts/live.ts";
+import { go, query, setQuery } from "../../route.ts";
+import { filters, linkToKind } from "../address.ts";
+import { type Section, titleOf } from "../menu.ts";
 
 /** Which kind, which namespace, which labels, which text. */
 export function Filters({ kind, menu }: { readonly kind: Kind; readonly menu: readonly Section[] }) {

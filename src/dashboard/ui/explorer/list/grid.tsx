@@ -1,13 +1,13 @@
 import { Component } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { scaledPx, textScale } from "../../parts/text-scale.js";
-import { useWidth, useWindow } from "../../parts/windowed.js";
-import { query, setQuery } from "../../route.js";
-import { linkToObject, objectShown } from "../address.js";
-import { toneOf } from "../tone.js";
-import { Age, startOf } from "./ages.jsx";
-import { type Sort, sortIn } from "./choose.js";
-import type { Column, Row } from "./rows.js";
+import { scaledPx, textScale } from "../../parts/text-scale.ts";
+import { useWidth, useWindow } from "../../parts/windowed.ts";
+import { query, setQuery } from "../../route.ts";
+import { linkToObject, objectShown } from "../address.ts";
+import { toneOf } from "../tone.ts";
+import { Age, startOf } from "./ages.tsx";
+import { type Sort, sortIn } from "./choose.ts";
+import type { Column, Row } from "./rows.ts";
 
 // These lengths, and the widths of columns, hold for the usual size of text.
 const ROW_PX = 32;

@@ -1,17 +1,17 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
-import { HollowClusterNotice } from "../../parts/hollow.jsx";
-import { type Kind, pathOf } from "../../parts/kinds.js";
-import { mapRead, readValue } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { useRights } from "../../parts/rights.js";
-import { formatNumber } from "../../parts/text.js";
-import { query, setQuery } from "../../route.js";
-import { filters, linkToNew } from "../address.js";
-import { titleOf } from "../menu.js";
-import { filtered, sorted, sortIn } from "./choose.js";
-import { Grid } from "./grid.jsx";
-import { LiveTable, NO_TABLE } from "./rows.js";
+import { HollowClusterNotice } from "../../parts/hollow.tsx";
+import { type Kind, pathOf } from "../../parts/kinds.ts";
+import { mapRead, readValue } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { useRights } from "../../parts/rights.ts";
+import { formatNumber } from "../../parts/text.ts";
+import { query, setQuery } from "../../route.ts";
+import { filters, linkToNew } from "../address.ts";
+import { titleOf } from "../menu.ts";
+import { filtered, sorted, sortIn } from "./choose.ts";
+import { Grid } from "./grid.tsx";
+import { LiveTable, NO_TABLE } from "./rows.ts";
 
 /** All objects of a kind that the filters let through. */
 export function List({ kind, children }: { readonly kind: Kind; readonly children: ComponentChildren }) {

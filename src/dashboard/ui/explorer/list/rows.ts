@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { encodeJson } from "../../../../lib/base/json/index.js";
-import { type Change, followList, type Listed, type LiveOptions } from "../../parts/live.js";
-import { failedRead, known, LOADING, type Read } from "../../parts/read.js";
+import { encodeJson } from "../../../../lib/base/json/index.ts";
+import { type Change, followList, type Listed, type LiveOptions } from "../../parts/live.ts";
+import { failedRead, known, LOADING, type Read } from "../../parts/read.ts";
 
 /** Tables as the server prints them for kubectl, live. */
 

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { feed } from "../../feed.js";
-import { Lines, withQuery } from "../../parts/live.js";
-import type { ContainerStatus, Pod } from "../object.js";
+import { feed } from "../../feed.ts";
+import { Lines, withQuery } from "../../parts/live.ts";
+import type { ContainerStatus, Pod } from "../object.ts";
 
 /** Logs of many containers in one, by time. */
 

@@ -1,12 +1,12 @@
 import { Component } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { look, runsIn } from "../../parts/ansi.js";
-import { readValue } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { formatNumber, pluralize } from "../../parts/text.js";
-import type { TabProps } from "../detail/pane.jsx";
-import { usePods } from "../pods.js";
-import { type Line, Logs, STREAMS_MAX } from "./lines.js";
+import { look, runsIn } from "../../parts/ansi.ts";
+import { readValue } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { formatNumber, pluralize } from "../../parts/text.ts";
+import type { TabProps } from "../detail/pane.tsx";
+import { usePods } from "../pods.ts";
+import { type Line, Logs, STREAMS_MAX } from "./lines.ts";
 import "../../parts/ansi.css";
 import "./logs.css";
 

@@ -1,6 +1,6 @@
-import { encodeJson, parseJson } from "../../../../lib/base/json/index.js";
-import { withQuery } from "../../parts/live.js";
-import { secret } from "../../session.js";
+import { encodeJson, parseJson } from "../../../../lib/base/json/index.ts";
+import { withQuery } from "../../parts/live.ts";
+import { secret } from "../../session.ts";
 
 /** A command in a container, over Kubernetes' own protocol: the first byte of each message says what it is. */
 const PROTOCOL = "v5.channel.k8s.io";

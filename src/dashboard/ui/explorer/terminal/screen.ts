@@ -1,7 +1,7 @@
 import { FitAddon } from "@xterm/addon-fit";
 import { type ITheme, Terminal } from "@xterm/xterm";
 import "@xterm/xterm/css/xterm.css";
-import { scaledPx } from "../../parts/text-scale.js";
+import { scaledPx } from "../../parts/text-scale.ts";
 
 const SCROLLBACK_ROWS = 2_000;
 /** Limits the output that waits to be drawn. A WebSocket cannot be paused, so a flood beyond this is dropped. */

@@ -1,6 +1,6 @@
 import { type Signal, signal } from "@preact/signals";
-import { type Container, type Exec, exec } from "./exec.js";
-import { Screen } from "./screen.js";
+import { type Container, type Exec, exec } from "./exec.ts";
+import { Screen } from "./screen.ts";
 
 /** A command that runs in a container, with its screen. It goes on while other parts of the dashboard are shown. */
 export class Session {

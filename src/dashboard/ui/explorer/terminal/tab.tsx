@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { Command } from "../../parts/copy.jsx";
-import { readValue } from "../../parts/read.js";
-import { Reading } from "../../parts/reading.jsx";
-import { commandFor } from "../../shell/about.js";
-import type { TabProps } from "../detail/pane.jsx";
-import { usePods } from "../pods.js";
-import { closeSession, openSession, sessions } from "./session.js";
-import { Terminal } from "./terminal.jsx";
+import { Command } from "../../parts/copy.tsx";
+import { readValue } from "../../parts/read.ts";
+import { Reading } from "../../parts/reading.tsx";
+import { commandFor } from "../../shell/about.ts";
+import type { TabProps } from "../detail/pane.tsx";
+import { usePods } from "../pods.ts";
+import { closeSession, openSession, sessions } from "./session.ts";
+import { Terminal } from "./terminal.tsx";
 import "../../parts/ansi.css";
 import "./terminal.css";
 

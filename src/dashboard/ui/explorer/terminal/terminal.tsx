@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
-import { Command } from "../../parts/copy.jsx";
-import type { Session } from "./session.js";
+import { Command } from "../../parts/copy.tsx";
+import type { Session } from "./session.ts";
 
 /** Shows the terminal of a session with a container, and its status message. The status is empty while the session is connected. */
 export function Terminal({ session, isShell }: { readonly session: Session; readonly isShell: boolean }) {

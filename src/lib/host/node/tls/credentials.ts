@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
-import { type Bytes, tlsTrustOptions } from "../../../base/index.js";
-import { readBundle } from "../../../pki/index.js";
-import { type Log, opensslCiphers, type TlsFiles, type TlsSettings } from "../../index.js";
+import { type Bytes, tlsTrustOptions } from "../../../base/index.ts";
+import { readBundle } from "../../../pki/index.ts";
+import { type Log, opensslCiphers, type TlsFiles, type TlsSettings } from "../../index.ts";
 
 /** Certificates as last read from the disk. */
 export interface Loaded {

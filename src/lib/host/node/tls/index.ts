@@ -1,2 +1,2 @@
-export { BrokenCertificate, type CredentialOptions, Credentials } from "./credentials.js";
-export { connectSecurely, type SecureAcceptor, type Secured, type SecureOptions, secureAcceptor } from "./secure.js";
+export { BrokenCertificate, type CredentialOptions, Credentials } from "./credentials.ts";
+export { connectSecurely, type SecureAcceptor, type Secured, type SecureOptions, secureAcceptor } from "./secure.ts";

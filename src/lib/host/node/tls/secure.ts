@@ -1,13 +1,13 @@
 import { constants } from "node:crypto";
 import { isIP, type Socket } from "node:net";
 import { connect, createSecureContext, createServer, type SecureContext, type TLSSocket } from "node:tls";
-import { trustWholeBundle } from "../../../base/index.js";
-import { addressOf, type Endpoint, type Log } from "../../index.js";
-import { lookup } from "../../lookup/index.js";
-import { clientTrustOptions } from "../../trust/index.js";
-import type { Credentials, Loaded } from "./credentials.js";
-import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.js";
-import { certificateOf, commonNameOf, refuseCertificate, refuseStranger } from "./verify.js";
+import { trustWholeBundle } from "../../../base/index.ts";
+import { addressOf, type Endpoint, type Log } from "../../index.ts";
+import { lookup } from "../../lookup/index.ts";
+import { clientTrustOptions } from "../../trust/index.ts";
+import type { Credentials, Loaded } from "./credentials.ts";
+import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.ts";
+import { certificateOf, commonNameOf, refuseCertificate, refuseStranger } from "./verify.ts";
 
 /**
  * RFC 9113 9.2.1 forbids renegotiation, and TLS 1.2 clients could use it to burn our CPU. Session tickets are off: a client that resumes a

@@ -2,11 +2,11 @@ import { X509Certificate } from "node:crypto";
 import { reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
-import { PeerChains, presentedChain } from "../../../pki/index.js";
-import type { TlsFiles } from "../../index.js";
-import { lookupAll } from "../../lookup/index.js";
-import type { Loaded } from "./credentials.js";
-import { NAME_LOOKUP_TIMEOUT_MS } from "./limits.js";
+import { PeerChains, presentedChain } from "../../../pki/index.ts";
+import type { TlsFiles } from "../../index.ts";
+import { lookupAll } from "../../lookup/index.ts";
+import type { Loaded } from "./credentials.ts";
+import { NAME_LOOKUP_TIMEOUT_MS } from "./limits.ts";
 
 /** Checks of a certificate beyond its signatures. Each returns the reason for a refusal, or undefined. */
 

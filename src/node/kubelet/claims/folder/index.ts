@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { encodeJson, parseJson } from "../../../../lib/base/index.js";
+import { encodeJson, parseJson } from "../../../../lib/base/index.ts";
 
 /** A volume of the class `standard`, which is a folder of this machine, or a file for a block device. */
 export interface KeptVolume {

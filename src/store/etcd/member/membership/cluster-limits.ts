@@ -1,8 +1,8 @@
-import type { ClusterLimits } from "../../../mvcc/types.js";
-import type { MemberConfig } from "../options.js";
-import type { DecidePort } from "../ports.js";
-import { REPLICATED_LIMITS_VERSION } from "../versions.js";
-import { listOtherMembers, type OtherMember, type VersionDeps } from "./peer-versions.js";
+import type { ClusterLimits } from "../../../mvcc/types.ts";
+import type { MemberConfig } from "../options.ts";
+import type { DecidePort } from "../ports.ts";
+import { REPLICATED_LIMITS_VERSION } from "../versions.ts";
+import { listOtherMembers, type OtherMember, type VersionDeps } from "./peer-versions.ts";
 
 // All members must use the same storage quota and minimum lease TTL, because applying an entry must not depend on local settings. Members
 // exchange their settings when they connect, and the leader replicates the strictest through the Raft log.

@@ -1,9 +1,9 @@
-import { EtcdError, type Member } from "../../api/index.js";
-import type { ProposePort, ReadPort } from "../ports.js";
-import { type ComparePort, compareAllData } from "../upkeep/corruption.js";
-import { SUPPORTED_CLUSTER_VERSION } from "../versions.js";
-import { computeClusterLimits } from "./cluster-limits.js";
-import { listOtherMembers, runsCurrentVersion, type VersionDeps } from "./peer-versions.js";
+import { EtcdError, type Member } from "../../api/index.ts";
+import type { ProposePort, ReadPort } from "../ports.ts";
+import { type ComparePort, compareAllData } from "../upkeep/corruption.ts";
+import { SUPPORTED_CLUSTER_VERSION } from "../versions.ts";
+import { computeClusterLimits } from "./cluster-limits.ts";
+import { listOtherMembers, runsCurrentVersion, type VersionDeps } from "./peer-versions.ts";
 
 // Finishes a rolling upgrade by raising the cluster version. That is an integer, replicated through the Raft log, which determines the
 // Trimast releases that may take part in the cluster.

@@ -1,14 +1,14 @@
-import { type MemberId, memberId, utf8 } from "../../../../lib/base/index.js";
-import type { Raft } from "../../../raft/types.js";
-import { type CallContext, type EtcdCode, EtcdError, type Member } from "../../api/index.js";
-import type { Peers } from "../../peer/index.js";
-import { LEARNER_READY_RATIO } from "../limits.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
-import { DEMOTION_VERSION } from "../versions.js";
-import { UpgradeRefused } from "./cluster-version.js";
-import { checkPeerUrls, membershipCommand } from "./membership.js";
+import { type MemberId, memberId, utf8 } from "../../../../lib/base/index.ts";
+import type { Raft } from "../../../raft/types.ts";
+import { type CallContext, type EtcdCode, EtcdError, type Member } from "../../api/index.ts";
+import type { Peers } from "../../peer/index.ts";
+import { LEARNER_READY_RATIO } from "../limits.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
+import { DEMOTION_VERSION } from "../versions.ts";
+import { UpgradeRefused } from "./cluster-version.ts";
+import { checkPeerUrls, membershipCommand } from "./membership.ts";
 
 /** Changes of membership, with etcd's strict checks: never a change after which the started members are no majority. */
 export type MemberChange =

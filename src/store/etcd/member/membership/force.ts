@@ -1,15 +1,15 @@
-import { utf8 } from "../../../../lib/base/index.js";
-import type { Disk } from "../../../../lib/host/index.js";
-import { listQuarantined, removeDisposableFile } from "../../../disposal/index.js";
-import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
-import type { Wal } from "../../../wal/types.js";
-import { applyEntriesOffline, type State } from "../applier.js";
-import type { MemberDeps } from "../options.js";
-import type { HardStateFile } from "../start/hard-state-file.js";
-import type { ResumePlan } from "../start/startup-plan.js";
-import type { StateStore } from "../state-store.js";
-import { appendIncarnation, type Lineage, writeLineage } from "./lineage.js";
-import { beginIncarnation, type IncarnationSource } from "./new-incarnation.js";
+import { utf8 } from "../../../../lib/base/index.ts";
+import type { Disk } from "../../../../lib/host/index.ts";
+import { listQuarantined, removeDisposableFile } from "../../../disposal/index.ts";
+import type { Entry, HardState, LogPosition } from "../../../raft/types.ts";
+import type { Wal } from "../../../wal/types.ts";
+import { applyEntriesOffline, type State } from "../applier.ts";
+import type { MemberDeps } from "../options.ts";
+import type { HardStateFile } from "../start/hard-state-file.ts";
+import type { ResumePlan } from "../start/startup-plan.ts";
+import type { StateStore } from "../state-store.ts";
+import { appendIncarnation, type Lineage, writeLineage } from "./lineage.ts";
+import { beginIncarnation, type IncarnationSource } from "./new-incarnation.ts";
 
 // Implements --force-new-cluster, which turns one surviving member into a single-member cluster.
 //

@@ -1,10 +1,10 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import type { Lineage as HandshakeLineage, LineageInit } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { IncarnationChecker } from "../../peer/index.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
-import { compareLineages, type Lineage, writeLineage } from "./lineage.js";
+import type { MemberId } from "../../../../lib/base/index.ts";
+import type { Lineage as HandshakeLineage, LineageInit } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { IncarnationChecker } from "../../peer/index.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, LeadershipPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
+import { compareLineages, type Lineage, writeLineage } from "./lineage.ts";
 
 // --force-new-cluster creates a new cluster from one member, the survivor, and removes all other members. This module prevents the removed
 // members from communicating with the new cluster. The cluster ID cannot be used for that, because the flag does not change it.

@@ -1,7 +1,7 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import type { Disk, Host } from "../../../../lib/host/index.js";
-import { type Incarnation, StoredLineage } from "../../../../lib/wire/gen/trimast-promise.js";
-import { readChecksummedFile, writeChecksummedFile } from "../start/checksummed-file.js";
+import type { MemberId } from "../../../../lib/base/index.ts";
+import type { Disk, Host } from "../../../../lib/host/index.ts";
+import { type Incarnation, StoredLineage } from "../../../../lib/wire/gen/trimast-promise.ts";
+import { readChecksummedFile, writeChecksummedFile } from "../start/checksummed-file.ts";
 
 // Stores the history of --force-new-cluster. Each use keeps the cluster ID but begins a new generation ("incarnation")
 // of the cluster, with a random ID. The lineage is the list of incarnations. Members compare lineages in their

@@ -1,15 +1,15 @@
-import { type Bytes, type ClusterId, clusterId, type MemberId, memberId } from "../../../../lib/base/index.js";
+import { type Bytes, type ClusterId, clusterId, type MemberId, memberId } from "../../../../lib/base/index.ts";
 import {
   MembershipCommandKind as Kind,
   type MemberRecord,
   MemberState,
   MembershipCommand,
   type PublishCommand,
-} from "../../../../lib/wire/gen/trimast-command.js";
-import type { ClusterLimits } from "../../../mvcc/types.js";
-import type { Entry, Membership, MembershipChange } from "../../../raft/types.js";
-import { type EtcdCode, EtcdError, type Member } from "../../api/index.js";
-import { decodeBody, decodeEnvelope } from "../commands.js";
+} from "../../../../lib/wire/gen/trimast-command.ts";
+import type { ClusterLimits } from "../../../mvcc/types.ts";
+import type { Entry, Membership, MembershipChange } from "../../../raft/types.ts";
+import { type EtcdCode, EtcdError, type Member } from "../../api/index.ts";
+import { decodeBody, decodeEnvelope } from "../commands.ts";
 
 /** The members of the cluster, as the log says: replicated state, stored with every checkpoint. */
 export class ClusterMembers {

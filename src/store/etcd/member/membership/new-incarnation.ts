@@ -1,8 +1,8 @@
-import type { Backend } from "../../../backend/types.js";
-import type { Entry, HardState, LogPosition } from "../../../raft/types.js";
-import type { Member } from "../../api/index.js";
-import { applyEntriesOffline, type State } from "../applier.js";
-import { checkpointMeta } from "../snapshots/checkpoints.js";
+import type { Backend } from "../../../backend/types.ts";
+import type { Entry, HardState, LogPosition } from "../../../raft/types.ts";
+import type { Member } from "../../api/index.ts";
+import { applyEntriesOffline, type State } from "../applier.ts";
+import { checkpointMeta } from "../snapshots/checkpoints.ts";
 
 // After --force-new-cluster or a restore, a cluster continues with the same data but different members. This is called a new
 // incarnation of the cluster.

@@ -1,8 +1,8 @@
-import type { Member } from "../../api/index.js";
-import type { Peers, PeerView } from "../../peer/index.js";
-import type { MemberDeps } from "../options.js";
-import type { LeadershipPort, StatePort } from "../ports.js";
-import { SUPPORTED_CLUSTER_VERSION } from "../versions.js";
+import type { Member } from "../../api/index.ts";
+import type { Peers, PeerView } from "../../peer/index.ts";
+import type { MemberDeps } from "../options.ts";
+import type { LeadershipPort, StatePort } from "../ports.ts";
+import { SUPPORTED_CLUSTER_VERSION } from "../versions.ts";
 
 // Tells which members have been upgraded. In its handshake, each peer announces the newest cluster version that it speaks.
 

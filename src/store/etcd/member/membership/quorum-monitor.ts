@@ -1,9 +1,9 @@
-import { hexId, type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.js";
-import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Peers } from "../../peer/index.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
+import { hexId, type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.ts";
+import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Peers } from "../../peer/index.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, LeadershipPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
 
 /** Explains why the cluster cannot elect a leader. Both lists hold names of voters, and at least one is not empty. */
 export interface Deadlock {

@@ -1,5 +1,5 @@
-import type { Clock, Log } from "../../../../lib/host/index.js";
-import { REMOVED_STOP_MS } from "../limits.js";
+import type { Clock, Log } from "../../../../lib/host/index.ts";
+import { REMOVED_STOP_MS } from "../limits.ts";
 
 /** What a member does when it learns that it was removed: from its own log, or from a peer that refuses it. It goes on for a moment, so that a
  *  leader can tell the others of the change and hand over, and then asks its host to stop it. */

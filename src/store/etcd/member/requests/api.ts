@@ -1,10 +1,10 @@
-import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort } from "../../../../lib/base/index.js";
-import type { Soon } from "../../../../lib/host/index.js";
-import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Backend } from "../../../backend/types.js";
-import { hasDeferredParts, validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../../mvcc/index.js";
-import type { Mvcc, RangeRecords } from "../../../mvcc/types.js";
-import type { Raft, RaftStatus } from "../../../raft/types.js";
+import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort } from "../../../../lib/base/index.ts";
+import type { Soon } from "../../../../lib/host/index.ts";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Backend } from "../../../backend/types.ts";
+import { hasDeferredParts, validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../../mvcc/index.ts";
+import type { Mvcc, RangeRecords } from "../../../mvcc/types.ts";
+import type { Raft, RaftStatus } from "../../../raft/types.ts";
 import {
   type AlarmMember,
   type AlarmRequest,
@@ -40,28 +40,28 @@ import {
   type WatchSink,
   type WatchStream,
   type WithHeader,
-} from "../../api/index.js";
-import { type Access, type AuthFault, type Identity, leaseFault, rangeFault, txnFault } from "../../auth/index.js";
-import type { Peers } from "../../peer/index.js";
-import type { Applied } from "../applier.js";
-import type { LogCommand } from "../commands.js";
-import type { Lessor } from "../lessor.js";
-import { LEASE_TTL_MAX_SECONDS } from "../limits.js";
-import { changeMembers, type MembershipPort } from "../membership/cluster.js";
-import { localLimits } from "../membership/cluster-limits.js";
-import type { MemberDeps } from "../options.js";
-import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.js";
-import type { HeaderPort, StatePort } from "../ports.js";
-import { backupChunks } from "../snapshots/backup.js";
-import { toClientError } from "../state-store.js";
-import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "../versions.js";
-import { type AuthApiPort, MemberAuth } from "./auth-api.js";
-import { accessOf } from "./auth-faults.js";
-import { type Gate, refuse } from "./gate.js";
-import { LongReads, type StartRead } from "./long-reads.js";
-import { FIRST_CHUNK_KEYS, firstChunkOf, type RangeChunk, rangeChunks } from "./range-stream.js";
-import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
-import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } from "./require-leader.js";
+} from "../../api/index.ts";
+import { type Access, type AuthFault, type Identity, leaseFault, rangeFault, txnFault } from "../../auth/index.ts";
+import type { Peers } from "../../peer/index.ts";
+import type { Applied } from "../applier.ts";
+import type { LogCommand } from "../commands.ts";
+import type { Lessor } from "../lessor.ts";
+import { LEASE_TTL_MAX_SECONDS } from "../limits.ts";
+import { changeMembers, type MembershipPort } from "../membership/cluster.ts";
+import { localLimits } from "../membership/cluster-limits.ts";
+import type { MemberDeps } from "../options.ts";
+import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.ts";
+import type { HeaderPort, StatePort } from "../ports.ts";
+import { backupChunks } from "../snapshots/backup.ts";
+import { toClientError } from "../state-store.ts";
+import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "../versions.ts";
+import { type AuthApiPort, MemberAuth } from "./auth-api.ts";
+import { accessOf } from "./auth-faults.ts";
+import { type Gate, refuse } from "./gate.ts";
+import { LongReads, type StartRead } from "./long-reads.ts";
+import { FIRST_CHUNK_KEYS, firstChunkOf, type RangeChunk, rangeChunks } from "./range-stream.ts";
+import { type RenewalPort, renewHere, renewSoon } from "./renewals.ts";
+import { type InterceptorDeps, type MethodPolicy, RequireLeaderInterceptor } from "./require-leader.ts";
 
 /** What the API needs of a member, beside what its parts need. */
 export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, InterceptorDeps, HeaderPort, StatePort {

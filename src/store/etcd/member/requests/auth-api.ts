@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES, type Revision } from "../../../../lib/base/index.js";
+import { type Bytes, NO_BYTES, type Revision } from "../../../../lib/base/index.ts";
 import {
   type AuthApi,
   type AuthStatusResult,
@@ -14,12 +14,12 @@ import {
   type RoleRange,
   type UserAddRequest,
   type WithHeader,
-} from "../../api/index.js";
-import { type AuthCommand, type AuthState, checkSizeLimits, grantedBytes, NOBODY } from "../../auth/index.js";
-import type { Applied } from "../applier.js";
-import type { MemberDeps } from "../options.js";
-import type { HeaderPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import { type Gate, refuse } from "./gate.js";
+} from "../../api/index.ts";
+import { type AuthCommand, type AuthState, checkSizeLimits, grantedBytes, NOBODY } from "../../auth/index.ts";
+import type { Applied } from "../applier.ts";
+import type { MemberDeps } from "../options.ts";
+import type { HeaderPort, ProposePort, ReadPort, StatePort } from "../ports.ts";
+import { type Gate, refuse } from "./gate.ts";
 
 export interface AuthApiPort extends HeaderPort, ProposePort, ReadPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberDeps, "host" | "auth">;

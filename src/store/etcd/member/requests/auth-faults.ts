@@ -1,4 +1,4 @@
-import type { Mvcc } from "../../../mvcc/types.js";
+import type { Mvcc } from "../../../mvcc/types.ts";
 import {
   type Access,
   type AuthFault,
@@ -8,8 +8,8 @@ import {
   leaseFault,
   putFault,
   txnFault,
-} from "../../auth/index.js";
-import type { LogCommand } from "../commands.js";
+} from "../../auth/index.ts";
+import type { LogCommand } from "../commands.ts";
 
 /** What a check needs of the replicated state. */
 export interface Checked {

@@ -1,10 +1,10 @@
-import type { Index } from "../../../../lib/base/index.js";
-import { type CallContext, type EtcdCode, EtcdError } from "../../api/index.js";
-import { type AuthFault, type AuthState, type Identity, indexOfToken, NOBODY, SimpleTokens } from "../../auth/index.js";
-import type { LogCommand } from "../commands.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, ReadPort, StatePort } from "../ports.js";
-import { commandFault } from "./auth-faults.js";
+import type { Index } from "../../../../lib/base/index.ts";
+import { type CallContext, type EtcdCode, EtcdError } from "../../api/index.ts";
+import { type AuthFault, type AuthState, type Identity, indexOfToken, NOBODY, SimpleTokens } from "../../auth/index.ts";
+import type { LogCommand } from "../commands.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, ReadPort, StatePort } from "../ports.ts";
+import { commandFault } from "./auth-faults.ts";
 
 const BEARER = "Bearer ";
 const withoutScheme = (token: string): string => (token.startsWith(BEARER) ? token.slice(BEARER.length) : token);

@@ -1,7 +1,7 @@
-import type { Steps } from "../../../../lib/base/index.js";
-import { JobQueue, RoundRobin } from "../../../../lib/host/index.js";
-import { keyValuesIn, openDeferredParts } from "../../../mvcc/index.js";
-import type { Mvcc, RangeRecords, ReadHooks } from "../../../mvcc/types.js";
+import type { Steps } from "../../../../lib/base/index.ts";
+import { JobQueue, RoundRobin } from "../../../../lib/host/index.ts";
+import { keyValuesIn, openDeferredParts } from "../../../mvcc/index.ts";
+import type { Mvcc, RangeRecords, ReadHooks } from "../../../mvcc/types.ts";
 import {
   type CallContext,
   EtcdError,
@@ -10,11 +10,11 @@ import {
   type OpResult,
   type RecordStream,
   type WithHeader,
-} from "../../api/index.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
-import { toClientError } from "../state-store.js";
-import { MemberRecordStream } from "./record-stream.js";
+} from "../../api/index.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, HeaderPort, StatePort } from "../ports.ts";
+import { toClientError } from "../state-store.ts";
+import { MemberRecordStream } from "./record-stream.ts";
 
 /** Limits on running and queued long reads. A running read may hold its whole result in memory. */
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;

@@ -1,13 +1,13 @@
-import { type Bytes, type MemberId, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
-import { type Clock, IdleWriteDelay } from "../../../../lib/host/index.js";
-import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.js";
-import { asUnsent, type CallContext, type EtcdCode, EtcdError, hasEnded, Later } from "../../api/index.js";
-import type { Applied } from "../applier.js";
-import { encodeCommand, headOf, type LogCommand } from "../commands.js";
-import { PROPOSAL_BATCH_BYTES, PROPOSAL_BATCH_ENTRIES, PROPOSALS_BEFORE_TURN, PROPOSALS_WAITING_MAX, TICK_MS } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { QuotaGate } from "./quota-gate.js";
-import { Waiter, Waiters } from "./waiters.js";
+import { type Bytes, type MemberId, NO_MEMBER, type Term } from "../../../../lib/base/index.ts";
+import { type Clock, IdleWriteDelay } from "../../../../lib/host/index.ts";
+import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.ts";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, hasEnded, Later } from "../../api/index.ts";
+import type { Applied } from "../applier.ts";
+import { encodeCommand, headOf, type LogCommand } from "../commands.ts";
+import { PROPOSAL_BATCH_BYTES, PROPOSAL_BATCH_ENTRIES, PROPOSALS_BEFORE_TURN, PROPOSALS_WAITING_MAX, TICK_MS } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { QuotaGate } from "./quota-gate.ts";
+import { Waiter, Waiters } from "./waiters.ts";
 
 export interface ProposalsOptions {
   /** Names this run of this member in its log entries. */

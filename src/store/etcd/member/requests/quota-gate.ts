@@ -1,9 +1,9 @@
-import { type Bytes, latin1 } from "../../../../lib/base/index.js";
-import { mvccLimits } from "../../../mvcc/index.js";
-import type { RequestOp } from "../../api/index.js";
-import type { LogCommand } from "../commands.js";
-import type { LeadershipPort, ReadPort } from "../ports.js";
-import { extraRecordBytes, listQuotaAlarms, measureUsage, type QuotaUsagePort } from "../upkeep/quota-usage.js";
+import { type Bytes, latin1 } from "../../../../lib/base/index.ts";
+import { mvccLimits } from "../../../mvcc/index.ts";
+import type { RequestOp } from "../../api/index.ts";
+import type { LogCommand } from "../commands.ts";
+import type { LeadershipPort, ReadPort } from "../ports.ts";
+import { extraRecordBytes, listQuotaAlarms, measureUsage, type QuotaUsagePort } from "../upkeep/quota-usage.ts";
 
 export interface QuotaGatePort extends QuotaUsagePort, ReadPort, Pick<LeadershipPort, "isLeader"> {
   readonly waiters: { readonly lastSequence: number };

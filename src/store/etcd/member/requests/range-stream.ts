@@ -1,7 +1,7 @@
-import { assertDefined, type Bytes } from "../../../../lib/base/index.js";
-import { keyValuesIn, RangeOvertaken } from "../../../mvcc/index.js";
-import type { RangeRequest, RangeResult, RecordStream, WithHeader } from "../../api/index.js";
-import { type CallContext, EtcdError, hasEnded } from "../../api/index.js";
+import { assertDefined, type Bytes } from "../../../../lib/base/index.ts";
+import { keyValuesIn, RangeOvertaken } from "../../../mvcc/index.ts";
+import type { RangeRequest, RangeResult, RecordStream, WithHeader } from "../../api/index.ts";
+import { type CallContext, EtcdError, hasEnded } from "../../api/index.ts";
 
 /** As in etcd, the first response of a RangeStream call has at most this many keys. */
 export const FIRST_CHUNK_KEYS = 10;

@@ -1,6 +1,6 @@
-import type { Index } from "../../../../lib/base/index.js";
-import { type EtcdCode, EtcdError, Later } from "../../api/index.js";
-import { READ_OVERLAP_MS, READ_REFUSED_RETRY_MS, READS_WAITING_MAX, SHARED_DEADLINE_MS, TOKENS_WAITING_MAX } from "../limits.js";
+import type { Index } from "../../../../lib/base/index.ts";
+import { type EtcdCode, EtcdError, Later } from "../../api/index.ts";
+import { READ_OVERLAP_MS, READ_REFUSED_RETRY_MS, READS_WAITING_MAX, SHARED_DEADLINE_MS, TOKENS_WAITING_MAX } from "../limits.ts";
 
 /** Resolved when a read is linearizable. */
 type Reader = Later<void>;

@@ -1,9 +1,9 @@
-import type { Bytes } from "../../../../lib/base/index.js";
-import type { Clock, RoundRobin } from "../../../../lib/host/index.js";
-import { pause } from "../../../../lib/host/index.js";
-import type { Mvcc, RangeRecords } from "../../../mvcc/types.js";
-import { EtcdError, type RecordStream } from "../../api/index.js";
-import { toClientError } from "../state-store.js";
+import type { Bytes } from "../../../../lib/base/index.ts";
+import type { Clock, RoundRobin } from "../../../../lib/host/index.ts";
+import { pause } from "../../../../lib/host/index.ts";
+import type { Mvcc, RangeRecords } from "../../../mvcc/types.ts";
+import { EtcdError, type RecordStream } from "../../api/index.ts";
+import { toClientError } from "../state-store.ts";
 
 /** A response waits this long for a snapshot to be installed. */
 const STATE_WAIT_MS_MAX = 30_000;

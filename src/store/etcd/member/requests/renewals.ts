@@ -1,10 +1,10 @@
-import type { LeaseId } from "../../../../lib/base/index.js";
-import { type CallContext, EtcdError, Later, type Listener } from "../../api/index.js";
-import type { Lessor } from "../lessor.js";
-import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
-import type { Gate } from "./gate.js";
-import type { Reads } from "./reads.js";
+import type { LeaseId } from "../../../../lib/base/index.ts";
+import { type CallContext, EtcdError, Later, type Listener } from "../../api/index.ts";
+import type { Lessor } from "../lessor.ts";
+import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
+import type { Gate } from "./gate.ts";
+import type { Reads } from "./reads.ts";
 
 export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<LeadershipPort, "isLeader">, Pick<StatePort, "mvcc"> {
   readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed" | "withdrawCheckpoint">;

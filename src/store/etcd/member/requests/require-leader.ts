@@ -1,5 +1,5 @@
-import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } from "../../api/index.js";
-import type { Health } from "../upkeep/health.js";
+import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } from "../../api/index.ts";
+import type { Health } from "../upkeep/health.ts";
 
 // Applies the checks that etcd makes before every call (v3rpc/interceptor.go), in the same order:
 //

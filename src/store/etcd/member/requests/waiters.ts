@@ -1,6 +1,6 @@
-import { Bug, type Bytes, NumberMap, type Term } from "../../../../lib/base/index.js";
-import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later, UnproposedTimeout } from "../../api/index.js";
-import type { LogCommand } from "../commands.js";
+import { Bug, type Bytes, NumberMap, type Term } from "../../../../lib/base/index.ts";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later, UnproposedTimeout } from "../../api/index.ts";
+import type { LogCommand } from "../commands.ts";
 
 /** A request that waits for its entry to be applied, and the answer that it waits for: one object, because there is one a write. */
 export class Waiter<R> extends Later<R> {

@@ -1,7 +1,7 @@
-import { type CallContext, ETCD_ERRORS, type EtcdCode, EtcdError, type WatchCreateRequest } from "../../api/index.js";
-import { type Identity, NOBODY } from "../../auth/index.js";
-import type { StatePort } from "../ports.js";
-import type { Gate } from "./gate.js";
+import { type CallContext, ETCD_ERRORS, type EtcdCode, EtcdError, type WatchCreateRequest } from "../../api/index.ts";
+import { type Identity, NOBODY } from "../../auth/index.ts";
+import type { StatePort } from "../ports.ts";
+import type { Gate } from "./gate.ts";
 
 /** As Go prints a status: clients read the code's name out of the reason. */
 const CODE_NAMES = { invalidAuthToken: "Unauthenticated", authOldRevision: "InvalidArgument", userEmpty: "InvalidArgument" } as const;

@@ -1,10 +1,10 @@
-import type { Mvcc } from "../../../mvcc/types.js";
-import { type CallContext, EtcdError, type WatchSink } from "../../api/index.js";
-import { CATCH_UP_RECORDS } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { HeaderPort } from "../ports.js";
-import { MemberWatchStream } from "./watch.js";
-import { type WatchRefusalPort, watchRefusal } from "./watch-refusal.js";
+import type { Mvcc } from "../../../mvcc/types.ts";
+import { type CallContext, EtcdError, type WatchSink } from "../../api/index.ts";
+import { CATCH_UP_RECORDS } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { HeaderPort } from "../ports.ts";
+import { MemberWatchStream } from "./watch.ts";
+import { type WatchRefusalPort, watchRefusal } from "./watch-refusal.ts";
 
 export interface WatchStreamsPort extends HeaderPort, WatchRefusalPort {
   readonly mvcc: Mvcc;

@@ -1,6 +1,6 @@
-import type { HubResponse, HubStream, Mvcc } from "../../../mvcc/types.js";
-import type { EtcdError, WatchCreateRequest, WatchResponse, WatchSink, WatchStream } from "../../api/index.js";
-import type { ResponseHeader } from "../../api/types.js";
+import type { HubResponse, HubStream, Mvcc } from "../../../mvcc/types.ts";
+import type { EtcdError, WatchCreateRequest, WatchResponse, WatchSink, WatchStream } from "../../api/index.ts";
+import type { ResponseHeader } from "../../api/types.ts";
 
 /** Why a watcher may not be created. Checked once, at its creation: a permission revoked later ends no watcher, as with etcd. */
 type Refusal = (request: WatchCreateRequest) => string | undefined | Promise<string | undefined>;

@@ -1,11 +1,11 @@
-import { type Bytes, noteGarbage } from "../../../../lib/base/index.js";
-import type { BackendSnapshot } from "../../../backend/types.js";
-import { fileBytes, type Layout } from "../../../bbolt/index.js";
-import type { SnapshotChunk } from "../../api/index.js";
-import { type DatabaseHead, EtcdDatabaseWriter } from "../../database/index.js";
-import { SNAPSHOT_BLOB_BYTES } from "../limits.js";
-import { ClusterMembers } from "../membership/membership.js";
-import { STORAGE_VERSION } from "../versions.js";
+import { type Bytes, noteGarbage } from "../../../../lib/base/index.ts";
+import type { BackendSnapshot } from "../../../backend/types.ts";
+import { fileBytes, type Layout } from "../../../bbolt/index.ts";
+import type { SnapshotChunk } from "../../api/index.ts";
+import { type DatabaseHead, EtcdDatabaseWriter } from "../../database/index.ts";
+import { SNAPSHOT_BLOB_BYTES } from "../limits.ts";
+import { ClusterMembers } from "../membership/membership.ts";
+import { STORAGE_VERSION } from "../versions.ts";
 
 export interface Sha256 {
   update(bytes: Bytes): void;

@@ -1,15 +1,15 @@
-import { type Index, index } from "../../../../lib/base/index.js";
-import type { CheckpointMeta } from "../../../backend/types.js";
-import type { Entry, Raft } from "../../../raft/types.js";
-import type { Wal } from "../../../wal/types.js";
-import type { State } from "../applier.js";
-import type { MemberCounters } from "../counters.js";
-import { CHECKPOINT_BYTES, KEEP_BYTES } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { StateStore } from "../state-store.js";
-import { REPLICATED_LIMITS_VERSION } from "../versions.js";
-import { KeptEntries } from "./kept.js";
-import { LateFollowers } from "./late-followers.js";
+import { type Index, index } from "../../../../lib/base/index.ts";
+import type { CheckpointMeta } from "../../../backend/types.ts";
+import type { Entry, Raft } from "../../../raft/types.ts";
+import type { Wal } from "../../../wal/types.ts";
+import type { State } from "../applier.ts";
+import type { MemberCounters } from "../counters.ts";
+import { CHECKPOINT_BYTES, KEEP_BYTES } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { StateStore } from "../state-store.ts";
+import { REPLICATED_LIMITS_VERSION } from "../versions.ts";
+import { KeptEntries } from "./kept.ts";
+import { LateFollowers } from "./late-followers.ts";
 
 export function checkpointMeta({
   appliedIndex,

@@ -1,4 +1,4 @@
-import { type Index, index } from "../../../../lib/base/index.js";
+import { type Index, index } from "../../../../lib/base/index.ts";
 
 /** How many entries, and how many bytes of them, stay behind a checkpoint for followers that are late. */
 export interface KeepLimits {

@@ -1,6 +1,6 @@
-import { type Index, index, type MemberId } from "../../../../lib/base/index.js";
-import type { Progress } from "../../../raft/types.js";
-import { HELD_AFTER_SNAPSHOT_BYTES_MIN, HELD_AFTER_SNAPSHOT_SHARE, HELD_SHARE } from "../limits.js";
+import { type Index, index, type MemberId } from "../../../../lib/base/index.ts";
+import type { Progress } from "../../../raft/types.ts";
+import { HELD_AFTER_SNAPSHOT_BYTES_MIN, HELD_AFTER_SNAPSHOT_SHARE, HELD_SHARE } from "../limits.ts";
 
 /** What a leader knows when it has written a checkpoint. */
 export interface LogFacts {

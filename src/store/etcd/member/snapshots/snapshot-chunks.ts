@@ -1,7 +1,7 @@
-import { type Bytes, crc32c, fromLatin1 } from "../../../../lib/base/index.js";
-import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
-import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { BackendSnapshot } from "../../../backend/types.js";
+import { type Bytes, crc32c, fromLatin1 } from "../../../../lib/base/index.ts";
+import { MemberState } from "../../../../lib/wire/gen/trimast-command.ts";
+import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { BackendSnapshot } from "../../../backend/types.ts";
 
 // Splits a backend snapshot into checksummed chunks, which the leader sends to a lagging follower.
 

@@ -1,14 +1,14 @@
-import { Bug, type Bytes, index, latin1, term } from "../../../../lib/base/index.js";
-import type { Disk, Log } from "../../../../lib/host/index.js";
-import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
-import type { SnapshotAnswerInit, SnapshotChunk } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Backend, Replacement } from "../../../backend/types.js";
-import type { SnapshotMeta } from "../../../raft/types.js";
-import type { Backoff } from "../backoff.js";
-import { FREE_DISK_BYTES_MIN } from "../limits.js";
-import { ClusterMembers } from "../membership/membership.js";
-import type { OnRule } from "../rules.js";
-import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.js";
+import { Bug, type Bytes, index, latin1, term } from "../../../../lib/base/index.ts";
+import type { Disk, Log } from "../../../../lib/host/index.ts";
+import { MemberState } from "../../../../lib/wire/gen/trimast-command.ts";
+import type { SnapshotAnswerInit, SnapshotChunk } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Backend, Replacement } from "../../../backend/types.ts";
+import type { SnapshotMeta } from "../../../raft/types.ts";
+import type { Backoff } from "../backoff.ts";
+import { FREE_DISK_BYTES_MIN } from "../limits.ts";
+import { ClusterMembers } from "../membership/membership.ts";
+import type { OnRule } from "../rules.ts";
+import { chainChecksum, computeChunkChecksum } from "./snapshot-chunks.ts";
 
 /** A snapshot that was received completely. */
 export interface ReceivedSnapshot {

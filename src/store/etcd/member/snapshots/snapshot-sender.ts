@@ -1,10 +1,10 @@
-import { Bug, hexId, type MemberId } from "../../../../lib/base/index.js";
-import type { Log } from "../../../../lib/host/index.js";
-import type { SnapshotAnswer } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Backend, BackendSnapshot } from "../../../backend/types.js";
-import { Backoff } from "../backoff.js";
-import { SNAPSHOT_BACKOFF } from "../limits.js";
-import { SnapshotTransfer, type TransferOptions } from "./snapshot-transfer.js";
+import { Bug, hexId, type MemberId } from "../../../../lib/base/index.ts";
+import type { Log } from "../../../../lib/host/index.ts";
+import type { SnapshotAnswer } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Backend, BackendSnapshot } from "../../../backend/types.ts";
+import { Backoff } from "../backoff.ts";
+import { SNAPSHOT_BACKOFF } from "../limits.ts";
+import { SnapshotTransfer, type TransferOptions } from "./snapshot-transfer.ts";
 
 export interface SenderOptions extends TransferOptions {
   readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;

@@ -1,13 +1,13 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import type { Clock } from "../../../../lib/host/index.js";
-import { CallKind, type SnapshotAnswer, type SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { BackendSnapshot } from "../../../backend/types.js";
-import { Pace, QUEUEING_SHARE } from "../../../raft/index.js";
-import { type Peers, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_WINDOW_CHUNKS } from "../../peer/index.js";
-import { SNAPSHOT_BYTES_PER_MS_MIN, SNAPSHOT_CHUNK_MS_MAX, SNAPSHOT_RESENDS_MAX, SNAPSHOT_WINDOW_BYTES_MIN } from "../limits.js";
-import type { MemberConfig } from "../options.js";
-import { deriveTimeouts } from "../timeouts.js";
-import { splitIntoChunks } from "./snapshot-chunks.js";
+import type { MemberId } from "../../../../lib/base/index.ts";
+import type { Clock } from "../../../../lib/host/index.ts";
+import { CallKind, type SnapshotAnswer, type SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { BackendSnapshot } from "../../../backend/types.ts";
+import { Pace, QUEUEING_SHARE } from "../../../raft/index.ts";
+import { type Peers, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_WINDOW_CHUNKS } from "../../peer/index.ts";
+import { SNAPSHOT_BYTES_PER_MS_MIN, SNAPSHOT_CHUNK_MS_MAX, SNAPSHOT_RESENDS_MAX, SNAPSHOT_WINDOW_BYTES_MIN } from "../limits.ts";
+import type { MemberConfig } from "../options.ts";
+import { deriveTimeouts } from "../timeouts.ts";
+import { splitIntoChunks } from "./snapshot-chunks.ts";
 
 export interface TransferOptions {
   readonly peers: Pick<Peers, "sendSnapshotChunk" | "call">;

@@ -1,5 +1,5 @@
-import { asBuffer, type Bytes, crc32c } from "../../../../lib/base/index.js";
-import type { Disk } from "../../../../lib/host/index.js";
+import { asBuffer, type Bytes, crc32c } from "../../../../lib/base/index.ts";
+import type { Disk } from "../../../../lib/host/index.ts";
 
 // Reads and writes small checksummed files, which are replaced atomically. A file is a u32 CRC-32C followed by the contents.
 

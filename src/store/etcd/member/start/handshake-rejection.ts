@@ -1,13 +1,13 @@
-import { hexId, type MemberId } from "../../../../lib/base/index.js";
-import type { Start as Boot } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Raft } from "../../../raft/types.js";
-import { type BootContinuity, compareWithRecordedBoot, decideAfterRejection, directoryTag } from "../../decision/index.js";
-import type { Peers, RejectionReport } from "../../peer/index.js";
-import type { MemberDeps } from "../options.js";
-import type { ClockPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
-import type { HardStateFile, HardStateRecord } from "./hard-state-file.js";
-import { CannotRecover, createWipedDirectoryError } from "./refusals.js";
+import { hexId, type MemberId } from "../../../../lib/base/index.ts";
+import type { Start as Boot } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Raft } from "../../../raft/types.ts";
+import { type BootContinuity, compareWithRecordedBoot, decideAfterRejection, directoryTag } from "../../decision/index.ts";
+import type { Peers, RejectionReport } from "../../peer/index.ts";
+import type { MemberDeps } from "../options.ts";
+import type { ClockPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
+import type { HardStateFile, HardStateRecord } from "./hard-state-file.ts";
+import { CannotRecover, createWipedDirectoryError } from "./refusals.ts";
 
 // Decides whether a store member must stop after a peer has rejected its handshake.
 //

@@ -1,9 +1,9 @@
-import { asBuffer, type Bytes, check, crc32c, index, type MemberId, memberId, type Term, term } from "../../../../lib/base/index.js";
-import type { Disk, DiskFile } from "../../../../lib/host/index.js";
-import { type Position, StoredPromise } from "../../../../lib/wire/gen/trimast-promise.js";
-import type { Floor, LogPosition } from "../../../raft/types.js";
-import type { WalIdentity, WalPosition } from "../../../wal/types.js";
-import type { RecordedBoot } from "../../decision/index.js";
+import { asBuffer, type Bytes, check, crc32c, index, type MemberId, memberId, type Term, term } from "../../../../lib/base/index.ts";
+import type { Disk, DiskFile } from "../../../../lib/host/index.ts";
+import { type Position, StoredPromise } from "../../../../lib/wire/gen/trimast-promise.ts";
+import type { Floor, LogPosition } from "../../../raft/types.ts";
+import type { WalIdentity, WalPosition } from "../../../wal/types.ts";
+import type { RecordedBoot } from "../../decision/index.ts";
 
 // Persists a store member's hard state record: its Raft term and vote, and the facts that are needed to detect lost data. The record is
 // kept in two identical files outside the write-ahead log (WAL). It reveals two kinds of loss:

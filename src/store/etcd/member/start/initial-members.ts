@@ -1,6 +1,6 @@
-import type { Disk } from "../../../../lib/host/index.js";
-import { ClusterMembers } from "../membership/membership.js";
-import { readChecksummedFile, writeChecksummedFile } from "./checksummed-file.js";
+import type { Disk } from "../../../../lib/host/index.ts";
+import { ClusterMembers } from "../membership/membership.ts";
+import { readChecksummedFile, writeChecksummedFile } from "./checksummed-file.ts";
 
 // Stores the cluster's initial members in a file next to the WAL. Replaying the log from its first entry needs that
 // membership, and the flags cannot supply it because they may have changed.

@@ -1,11 +1,11 @@
-import type { Backend, Space } from "../../../backend/types.js";
-import type { Mvcc } from "../../../mvcc/types.js";
-import type { LogPosition } from "../../../raft/types.js";
-import { AUTH_FROM, AUTH_TO, AuthState } from "../../auth/index.js";
-import type { State } from "../applier.js";
-import type { ClusterMembers } from "../membership/membership.js";
-import type { MemberDeps } from "../options.js";
-import type { StateStore } from "../state-store.js";
+import type { Backend, Space } from "../../../backend/types.ts";
+import type { Mvcc } from "../../../mvcc/types.ts";
+import type { LogPosition } from "../../../raft/types.ts";
+import { AUTH_FROM, AUTH_TO, AuthState } from "../../auth/index.ts";
+import type { State } from "../applier.ts";
+import type { ClusterMembers } from "../membership/membership.ts";
+import type { MemberDeps } from "../options.ts";
+import type { StateStore } from "../state-store.ts";
 
 // Builds a member's in-memory state (the MVCC index, users and roles) from its backend, at startup and after a snapshot is installed.
 

@@ -1,10 +1,10 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import type { Start as Boot } from "../../../../lib/wire/gen/trimast-peer.js";
-import { compareWithRecordedBoot, directoryTag } from "../../decision/index.js";
-import type { BootRecords } from "../../peer/index.js";
-import type { ClusterMembers } from "../membership/membership.js";
-import { type HardStateFile, PEER_BOOTS_MAX } from "./hard-state-file.js";
-import { hasOtherVoters } from "./scan.js";
+import type { MemberId } from "../../../../lib/base/index.ts";
+import type { Start as Boot } from "../../../../lib/wire/gen/trimast-peer.ts";
+import { compareWithRecordedBoot, directoryTag } from "../../decision/index.ts";
+import type { BootRecords } from "../../peer/index.ts";
+import type { ClusterMembers } from "../membership/membership.ts";
+import { type HardStateFile, PEER_BOOTS_MAX } from "./hard-state-file.ts";
+import { hasOtherVoters } from "./scan.ts";
 
 /**
  * Detects a peer whose data directory was wiped or replaced by an old copy. Such a peer has forgotten votes and log entries.

@@ -1,8 +1,8 @@
-import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.js";
-import type { RaftConfig } from "../../../raft/types.js";
-import { JITTER_MS, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
-import { decodeChange } from "../membership/membership.js";
-import type { MemberDeps } from "../options.js";
+import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.ts";
+import type { RaftConfig } from "../../../raft/types.ts";
+import { JITTER_MS, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.ts";
+import { decodeChange } from "../membership/membership.ts";
+import type { MemberDeps } from "../options.ts";
 
 /** Converts a member's settings to those of its Raft instance, which measures time in ticks. */
 export function buildRaftConfig({ config, host, onRule }: MemberDeps): RaftConfig {

@@ -1,7 +1,7 @@
-import { hexId } from "../../../../lib/base/index.js";
-import { StartRefused } from "../../decision/index.js";
-import type { MemberConfig } from "../options.js";
-import type { Refusal } from "./startup-plan.js";
+import { hexId } from "../../../../lib/base/index.ts";
+import { StartRefused } from "../../decision/index.ts";
+import type { MemberConfig } from "../options.ts";
+import type { Refusal } from "./startup-plan.ts";
 
 // The errors for a member that cannot start because its data directory is damaged or belongs to another member. Each
 // includes advice for the operator.

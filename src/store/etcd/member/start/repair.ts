@@ -1,13 +1,13 @@
-import { listQuarantined, removeQuarantined } from "../../../disposal/index.js";
-import type { Raft } from "../../../raft/types.js";
-import { EtcdError } from "../../api/index.js";
-import type { Backoff } from "../backoff.js";
-import type { MemberCounters } from "../counters.js";
-import type { Loop } from "../loop.js";
-import type { MemberDeps } from "../options.js";
-import { isCorruptionError, type StateStore } from "../state-store.js";
-import type { HardStateFile } from "./hard-state-file.js";
-import { CannotRecover } from "./refusals.js";
+import { listQuarantined, removeQuarantined } from "../../../disposal/index.ts";
+import type { Raft } from "../../../raft/types.ts";
+import { EtcdError } from "../../api/index.ts";
+import type { Backoff } from "../backoff.ts";
+import type { MemberCounters } from "../counters.ts";
+import type { Loop } from "../loop.ts";
+import type { MemberDeps } from "../options.ts";
+import { isCorruptionError, type StateStore } from "../state-store.ts";
+import type { HardStateFile } from "./hard-state-file.ts";
+import { CannotRecover } from "./refusals.ts";
 
 // Repairs a running store member whose state turns out to be corrupt. The state is the database that results from applying the Raft log.
 // 1. `handleStateError` marks the state as damaged, and tells Raft that the state is lost.

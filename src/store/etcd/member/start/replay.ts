@@ -1,18 +1,18 @@
-import { type Bytes, index, NO_MEMBER } from "../../../../lib/base/index.js";
-import * as rpc from "../../../../lib/wire/gen/etcd-rpc.js";
-import { Command, LeaseCheckpointCommand } from "../../../../lib/wire/gen/trimast-command.js";
-import type { Backend } from "../../../backend/types.js";
-import type { BeginLoad } from "../../../mvcc/types.js";
-import type { Entry } from "../../../raft/types.js";
-import { type EtcdRequest, type EtcdTail, parseRequest, REQUEST_FIELD } from "../../database/index.js";
-import type { State } from "../applier.js";
-import { COMMAND_KINDS } from "../commands.js";
-import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "../limits.js";
-import type { ClusterMembers } from "../membership/membership.js";
-import type { IncarnationSource } from "../membership/new-incarnation.js";
-import type { AuthParts } from "../options.js";
-import { SUPPORTED_CLUSTER_VERSION } from "../versions.js";
-import { loadAuth } from "./load.js";
+import { type Bytes, index, NO_MEMBER } from "../../../../lib/base/index.ts";
+import * as rpc from "../../../../lib/wire/gen/etcd-rpc.ts";
+import { Command, LeaseCheckpointCommand } from "../../../../lib/wire/gen/trimast-command.ts";
+import type { Backend } from "../../../backend/types.ts";
+import type { BeginLoad } from "../../../mvcc/types.ts";
+import type { Entry } from "../../../raft/types.ts";
+import { type EtcdRequest, type EtcdTail, parseRequest, REQUEST_FIELD } from "../../database/index.ts";
+import type { State } from "../applier.ts";
+import { COMMAND_KINDS } from "../commands.ts";
+import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "../limits.ts";
+import type { ClusterMembers } from "../membership/membership.ts";
+import type { IncarnationSource } from "../membership/new-incarnation.ts";
+import type { AuthParts } from "../options.ts";
+import { SUPPORTED_CLUSTER_VERSION } from "../versions.ts";
+import { loadAuth } from "./load.ts";
 
 export interface Replay {
   /** A backend that holds a checkpoint and is not used by a running member. */

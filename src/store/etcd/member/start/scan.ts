@@ -1,19 +1,19 @@
-import { hexId, type Index, index, type MemberId, utf8Text } from "../../../../lib/base/index.js";
-import type { Disk } from "../../../../lib/host/index.js";
-import { UNKNOWN_INDEX } from "../../../raft/index.js";
-import { readIdentity, salvageWal } from "../../../wal/index.js";
-import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.js";
-import type { State } from "../applier.js";
-import { hasForceNewClusterMarker } from "../membership/force.js";
-import { type LineageCopies, readLineage } from "../membership/lineage.js";
-import { ClusterMembers } from "../membership/membership.js";
-import type { MemberConfig, MemberDeps } from "../options.js";
-import { isCorruptionError, StateStore } from "../state-store.js";
-import { readHardStateRecord, type StoredCopies } from "./hard-state-file.js";
-import { readInitialMembers } from "./initial-members.js";
-import { type LoadDeps, loadState, type StateHooks } from "./load.js";
-import { WrongDirectory } from "./refusals.js";
-import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.js";
+import { hexId, type Index, index, type MemberId, utf8Text } from "../../../../lib/base/index.ts";
+import type { Disk } from "../../../../lib/host/index.ts";
+import { UNKNOWN_INDEX } from "../../../raft/index.ts";
+import { readIdentity, salvageWal } from "../../../wal/index.ts";
+import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.ts";
+import type { State } from "../applier.ts";
+import { hasForceNewClusterMarker } from "../membership/force.ts";
+import { type LineageCopies, readLineage } from "../membership/lineage.ts";
+import { ClusterMembers } from "../membership/membership.ts";
+import type { MemberConfig, MemberDeps } from "../options.ts";
+import { isCorruptionError, StateStore } from "../state-store.ts";
+import { readHardStateRecord, type StoredCopies } from "./hard-state-file.ts";
+import { readInitialMembers } from "./initial-members.ts";
+import { type LoadDeps, loadState, type StateHooks } from "./load.ts";
+import { WrongDirectory } from "./refusals.ts";
+import type { DiskContents, StateOnDisk, WalOnDisk } from "./startup-plan.ts";
 
 // Reads a member's data directory without repairing anything, so that its startup can be planned. The directory holds:
 // - the Raft log, in the write-ahead log (WAL);

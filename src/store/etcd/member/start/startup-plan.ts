@@ -1,8 +1,8 @@
-import { type Index, index, memberId, NO_MEMBER, term } from "../../../../lib/base/index.js";
-import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../../raft/index.js";
-import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.js";
-import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
-import type { HardStateRecord } from "./hard-state-file.js";
+import { type Index, index, memberId, NO_MEMBER, term } from "../../../../lib/base/index.ts";
+import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../../raft/index.ts";
+import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.ts";
+import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.ts";
+import type { HardStateRecord } from "./hard-state-file.ts";
 
 // Pure functions that plan a member's startup from the contents of its disk, any part of which may be missing or damaged:
 // - The log is the Raft write-ahead log (WAL). It consists of segment files, to which entries are appended in numbered batches.

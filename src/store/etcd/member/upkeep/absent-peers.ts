@@ -1,9 +1,9 @@
-import type { MemberId } from "../../../../lib/base/index.js";
-import { nextBackoffMs } from "../../../../lib/base/index.js";
-import type { Timer } from "../../../../lib/host/index.js";
-import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Peers } from "../../peer/index.js";
-import type { AskLeaderPort } from "../peer-calls.js";
+import type { MemberId } from "../../../../lib/base/index.ts";
+import { nextBackoffMs } from "../../../../lib/base/index.ts";
+import type { Timer } from "../../../../lib/host/index.ts";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Peers } from "../../peer/index.ts";
+import type { AskLeaderPort } from "../peer-calls.ts";
 
 /** The leader may notice a death a moment after this member does, so the first questions follow each other quickly. */
 const ASK_AGAIN_MS_MIN = 10;

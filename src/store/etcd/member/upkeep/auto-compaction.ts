@@ -1,5 +1,5 @@
-import type { AutoCompaction as Mode } from "../options.js";
-import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.js";
+import type { AutoCompaction as Mode } from "../options.ts";
+import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.ts";
 
 /** etcd: with a short retention it looks ten times a retention, with a long one every six minutes; revisions every five minutes. */
 const SAMPLES = 10;

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../../lib/host/index.js";
+import type { Clock, Timer } from "../../../../lib/host/index.ts";
 
 interface Chore {
   readonly periodMs: number;

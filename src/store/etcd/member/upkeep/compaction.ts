@@ -1,9 +1,9 @@
-import type { Clock } from "../../../../lib/host/index.js";
-import type { State } from "../applier.js";
-import { COMPACT_PAUSE_MS } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { Checkpoints } from "../snapshots/checkpoints.js";
-import type { StateStore } from "../state-store.js";
+import type { Clock } from "../../../../lib/host/index.ts";
+import type { State } from "../applier.ts";
+import { COMPACT_PAUSE_MS } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { Checkpoints } from "../snapshots/checkpoints.ts";
+import type { StateStore } from "../state-store.ts";
 
 /** A sweep that keeps pace examines this many records for each one that is written meanwhile. */
 const SWEPT_PER_WRITTEN = 8;

@@ -1,13 +1,13 @@
-import { hexId, type MemberId, memberId } from "../../../../lib/base/index.js";
-import { pause } from "../../../../lib/host/index.js";
-import { type Answer, type CallInit, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { EtcdError, type HashKvResult } from "../../api/index.js";
-import type { Peers } from "../../peer/index.js";
-import { HASH_ASK_MS } from "../limits.js";
-import type { MemberDeps } from "../options.js";
-import { type HashPort, hashHere } from "../peer-calls.js";
-import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
+import { hexId, type MemberId, memberId } from "../../../../lib/base/index.ts";
+import { pause } from "../../../../lib/host/index.ts";
+import { type Answer, type CallInit, CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import { EtcdError, type HashKvResult } from "../../api/index.ts";
+import type { Peers } from "../../peer/index.ts";
+import { HASH_ASK_MS } from "../limits.ts";
+import type { MemberDeps } from "../options.ts";
+import { type HashPort, hashHere } from "../peer-calls.ts";
+import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
 
 export interface ComparePort extends HashPort, StatePort, ClockPort, Pick<LeadershipPort, "id"> {
   readonly peers: Pick<Peers, "call">;

@@ -1,13 +1,13 @@
-import { type MemberId, memberId } from "../../../../lib/base/index.js";
-import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { removeDisposableFile } from "../../../disposal/index.js";
-import { EtcdError } from "../../api/index.js";
-import type { Peers } from "../../peer/index.js";
-import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.js";
-import type { MemberDeps } from "../options.js";
-import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { HardStateFile } from "../start/hard-state-file.js";
-import { hasNoSpaceAlarm } from "./quota-alarm.js";
+import { type MemberId, memberId } from "../../../../lib/base/index.ts";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import { removeDisposableFile } from "../../../disposal/index.ts";
+import { EtcdError } from "../../api/index.ts";
+import type { Peers } from "../../peer/index.ts";
+import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.ts";
+import type { MemberDeps } from "../options.ts";
+import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.ts";
+import type { HardStateFile } from "../start/hard-state-file.ts";
+import { hasNoSpaceAlarm } from "./quota-alarm.ts";
 
 /** The monitor's proposals and reads need no caller context, such as a user or a request ID. */
 const NO_CALL_CONTEXT = {};

@@ -1,13 +1,13 @@
-import { hexId, type MemberId } from "../../../../lib/base/index.js";
-import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Raft } from "../../../raft/types.js";
-import { ETCD_ERRORS } from "../../api/index.js";
-import { DISK_STALL_ELECTION_TIMEOUTS_MAX, ROUND_TRIP_SPEEDUP_MIN, SEARCH_INTERVAL_ELECTION_TIMEOUTS, SLOW_CHECKS_MIN } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { MemberDeps } from "../options.js";
-import type { LeadershipPort, StatePort } from "../ports.js";
-import type { Health } from "./health.js";
-import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.js";
+import { hexId, type MemberId } from "../../../../lib/base/index.ts";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Raft } from "../../../raft/types.ts";
+import { ETCD_ERRORS } from "../../api/index.ts";
+import { DISK_STALL_ELECTION_TIMEOUTS_MAX, ROUND_TRIP_SPEEDUP_MIN, SEARCH_INTERVAL_ELECTION_TIMEOUTS, SLOW_CHECKS_MIN } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { MemberDeps } from "../options.ts";
+import type { LeadershipPort, StatePort } from "../ports.ts";
+import type { Health } from "./health.ts";
+import { majorityRoundTripMs, type RoundTripDeps } from "./round-trips.ts";
 
 export interface LeaderTransferDeps extends RoundTripDeps, LeadershipPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberDeps, "host" | "config">;

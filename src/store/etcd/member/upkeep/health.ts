@@ -1,12 +1,12 @@
-import { type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.js";
-import type { Log } from "../../../../lib/host/index.js";
-import type { Raft } from "../../../raft/types.js";
-import type { EtcdCode } from "../../api/index.js";
-import { SWEEP_MS } from "../limits.js";
-import type { LogWriter } from "../log-writer.js";
-import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
-import type { MemberTimeouts } from "../timeouts.js";
-import { SlownessDetector } from "./slowness.js";
+import { type MemberId, majority, NO_MEMBER } from "../../../../lib/base/index.ts";
+import type { Log } from "../../../../lib/host/index.ts";
+import type { Raft } from "../../../raft/types.ts";
+import type { EtcdCode } from "../../api/index.ts";
+import { SWEEP_MS } from "../limits.ts";
+import type { LogWriter } from "../log-writer.ts";
+import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.ts";
+import type { MemberTimeouts } from "../timeouts.ts";
+import { SlownessDetector } from "./slowness.ts";
 
 // Decides whether a running member of the store is healthy or sick (unable to serve), so that clients can avoid a sick member.
 //

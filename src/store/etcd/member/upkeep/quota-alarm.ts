@@ -1,4 +1,4 @@
-import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
+import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.ts";
 
 export interface QuotaAlarmDeps extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {}
 

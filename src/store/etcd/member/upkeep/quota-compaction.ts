@@ -1,7 +1,7 @@
-import type { LogCommand } from "../commands.js";
-import { HISTORY_QUOTA_SHARE_MIN, HISTORY_ROOM_SHARE, MEMORY_HISTORY_BYTES_MIN } from "../limits.js";
-import type { DecidePort, LeadershipPort } from "../ports.js";
-import { listQuotaAlarms, measureUsage, type QuotaUsagePort } from "./quota-usage.js";
+import type { LogCommand } from "../commands.ts";
+import { HISTORY_QUOTA_SHARE_MIN, HISTORY_ROOM_SHARE, MEMORY_HISTORY_BYTES_MIN } from "../limits.ts";
+import type { DecidePort, LeadershipPort } from "../ports.ts";
+import { listQuotaAlarms, measureUsage, type QuotaUsagePort } from "./quota-usage.ts";
 
 export type QuotaCompactionPort = DecidePort & QuotaUsagePort & Pick<LeadershipPort, "isLeader">;
 

@@ -1,7 +1,7 @@
-import type { Mvcc } from "../../../mvcc/types.js";
-import { MEMORY_RECORD_BYTES } from "../limits.js";
-import type { MemberConfig } from "../options.js";
-import type { StatePort } from "../ports.js";
+import type { Mvcc } from "../../../mvcc/types.ts";
+import { MEMORY_RECORD_BYTES } from "../limits.ts";
+import type { MemberConfig } from "../options.ts";
+import type { StatePort } from "../ports.ts";
 
 export interface QuotaUsagePort extends StatePort {
   readonly parts: { readonly config: Pick<MemberConfig, "quotaBytes" | "isInMemory"> };

@@ -1,10 +1,10 @@
-import { type MemberId, majority } from "../../../../lib/base/index.js";
-import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import type { Raft } from "../../../raft/types.js";
-import type { Peers } from "../../peer/index.js";
-import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";
-import type { Loop } from "../loop.js";
-import type { ClockPort, LeadershipPort } from "../ports.js";
+import { type MemberId, majority } from "../../../../lib/base/index.ts";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import type { Raft } from "../../../raft/types.ts";
+import type { Peers } from "../../peer/index.ts";
+import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.ts";
+import type { Loop } from "../loop.ts";
+import type { ClockPort, LeadershipPort } from "../ports.ts";
 
 // Measures round-trip times between members. Raft uses them to adapt its timing to slow links. The leader also uses them to find a
 // better-connected voter, to which it can transfer the leadership.

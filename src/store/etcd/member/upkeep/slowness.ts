@@ -1,4 +1,4 @@
-import type { MemberTimeouts } from "../timeouts.js";
+import type { MemberTimeouts } from "../timeouts.ts";
 
 // A store member counts as unhealthy if it is out of touch with the leader for `sickMs`, and its disk counts as stalled if a write takes
 // `diskStallMs`. This module gives an earlier warning: the member is slow if a recent delay has exceeded half of the respective limit.

@@ -1,9 +1,9 @@
-import { crc32c, hexId, type MemberId, majority, utf8 } from "../../../../lib/base/index.js";
-import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
-import { EtcdError } from "../../api/index.js";
-import type { State } from "../applier.js";
-import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
-import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.js";
+import { crc32c, hexId, type MemberId, majority, utf8 } from "../../../../lib/base/index.ts";
+import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.ts";
+import { EtcdError } from "../../api/index.ts";
+import type { State } from "../applier.ts";
+import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.ts";
+import { ALL_MEMBERS, type ComparisonResult, type CorruptionPort, callUntilCaughtUp, compareAllData } from "./corruption.ts";
 
 // Detects store members whose data has diverged. Every few seconds, each member runs a round in which it compares two checksums with
 // those of each peer. `hash` covers the newest records, and `summary` covers counters such as the number of keys. A round therefore

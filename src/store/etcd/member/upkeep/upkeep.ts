@@ -1,18 +1,18 @@
-import type { MemberCounters } from "../counters.js";
-import type { Lessor } from "../lessor.js";
-import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.js";
-import type { LimitsReplicator } from "../membership/cluster-limits.js";
-import type { MemberDeps } from "../options.js";
-import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
-import type { HardStateFile } from "../start/hard-state-file.js";
-import type { Repair } from "../start/repair.js";
-import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
-import type { Chores } from "./chores.js";
-import { type CorruptionPort, findOtherData } from "./corruption.js";
-import { DiskSpaceMonitor } from "./disk-space.js";
-import type { Health } from "./health.js";
-import { roundTripMs } from "./round-trips.js";
-import type { SpotCheck } from "./spot-check.js";
+import type { MemberCounters } from "../counters.ts";
+import type { Lessor } from "../lessor.ts";
+import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.ts";
+import type { LimitsReplicator } from "../membership/cluster-limits.ts";
+import type { MemberDeps } from "../options.ts";
+import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.ts";
+import type { HardStateFile } from "../start/hard-state-file.ts";
+import type { Repair } from "../start/repair.ts";
+import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.ts";
+import type { Chores } from "./chores.ts";
+import { type CorruptionPort, findOtherData } from "./corruption.ts";
+import { DiskSpaceMonitor } from "./disk-space.ts";
+import type { Health } from "./health.ts";
+import { roundTripMs } from "./round-trips.ts";
+import type { SpotCheck } from "./spot-check.ts";
 
 export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, ReadPort, DecidePort {
   readonly parts: Pick<MemberDeps, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;

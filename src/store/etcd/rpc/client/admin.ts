@@ -4,10 +4,10 @@ import {
   type FinishUpgradeResponse,
   type LeaveResponse,
   type StatusResponse,
-} from "../../../../lib/wire/gen/trimast-admin.js";
-import type { CallContext } from "../../api/index.js";
-import type { RemoteOptions } from "./client.js";
-import { Connection } from "./connection.js";
+} from "../../../../lib/wire/gen/trimast-admin.ts";
+import type { CallContext } from "../../api/index.ts";
+import type { RemoteOptions } from "./client.ts";
+import { Connection } from "./connection.ts";
 
 const RETRYABLE = true;
 const NOT_RETRYABLE = false;

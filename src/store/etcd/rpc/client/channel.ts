@@ -2,10 +2,10 @@ import { isIP } from "node:net";
 import { unescape as unescapeUrl } from "node:querystring";
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { endpointOf } from "../../../../lib/host/index.js";
-import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.js";
-import { clientTrustOptions } from "../../../../lib/host/trust/index.js";
-import { CheckedCredentials } from "./checked-credentials.js";
+import { endpointOf } from "../../../../lib/host/index.ts";
+import { proxyAdvice, proxyFor } from "../../../../lib/host/proxy/index.ts";
+import { clientTrustOptions } from "../../../../lib/host/trust/index.ts";
+import { CheckedCredentials } from "./checked-credentials.ts";
 
 // Creates the grpc-js client for one etcd endpoint, with its TLS credentials and its HTTP proxy settings.
 

@@ -1,4 +1,4 @@
-import type { LeaseId } from "../../../../lib/base/index.js";
+import type { LeaseId } from "../../../../lib/base/index.ts";
 import {
   type CallContext,
   type Credentials,
@@ -8,11 +8,11 @@ import {
   type WatchSink,
   type WatchStream,
   type WithHeader,
-} from "../../api/index.js";
-import { type Calls, EtcdStub } from "../stub/index.js";
-import type { RemoteTls, TransportOptions } from "./channel.js";
-import { CLOCK, Connection } from "./connection.js";
-import { ResumingWatch } from "./resuming-watch.js";
+} from "../../api/index.ts";
+import { type Calls, EtcdStub } from "../stub/index.ts";
+import type { RemoteTls, TransportOptions } from "./channel.ts";
+import { CLOCK, Connection } from "./connection.ts";
+import { ResumingWatch } from "./resuming-watch.ts";
 
 export interface RemoteOptions {
   /** URLs with the scheme http, https, unix or unixs. A bare host:port is unencrypted unless `tls` is set. */

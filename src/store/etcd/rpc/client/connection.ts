@@ -1,16 +1,16 @@
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer, utf8 } from "../../../../lib/base/index.js";
-import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.js";
-import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
-import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
-import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
-import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.js";
-import { Endpoints } from "./endpoints.js";
-import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.js";
-import { deferred, isStaleLogin, Login } from "./login.js";
-import { ResetCheck } from "./reset-check.js";
-import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.js";
+import { asBuffer, utf8 } from "../../../../lib/base/index.ts";
+import type { Clock, Timer } from "../../../../lib/host/index.ts";
+import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.ts";
+import { Reader as ReaderClass } from "../../../../lib/wire/index.ts";
+import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.ts";
+import { type Calls, CancellationMonitor, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.ts";
+import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel.ts";
+import { Endpoints } from "./endpoints.ts";
+import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.ts";
+import { deferred, isStaleLogin, Login } from "./login.ts";
+import { ResetCheck } from "./reset-check.ts";
+import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.ts";
 
 /** Calls that were refused for their token or its age, the first included. */
 const LOGIN_ATTEMPTS = 4;

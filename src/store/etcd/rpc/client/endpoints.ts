@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "../../../../lib/host/index.js";
+import type { Clock, Timer } from "../../../../lib/host/index.ts";
 import {
   FAILOVER_GRACE_MS,
   PROBE_EVERY_MS,
@@ -7,7 +7,7 @@ import {
   PROBE_TICK_MS,
   SUSPECT_AFTER_MS,
   WRITE_DELAY_MS_MAX,
-} from "./limits.js";
+} from "./limits.ts";
 
 export interface EndpointsOptions<Channel> {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;

@@ -1,4 +1,4 @@
-export { RemoteError } from "../../api/index.js";
-export { RemoteAdmin } from "./admin.js";
-export { proxyAdviceIn, type RemoteTls } from "./channel.js";
-export { RemoteEtcd, type RemoteOptions } from "./client.js";
+export { RemoteError } from "../../api/index.ts";
+export { RemoteAdmin } from "./admin.ts";
+export { proxyAdviceIn, type RemoteTls } from "./channel.ts";
+export { RemoteEtcd, type RemoteOptions } from "./client.ts";

@@ -1,5 +1,5 @@
-import { type CallContext, type Credentials, EtcdError } from "../../api/index.js";
-import type { Duplex } from "../stub/index.js";
+import { type CallContext, type Credentials, EtcdError } from "../../api/index.ts";
+import type { Duplex } from "../stub/index.ts";
 
 /** A user's token, fetched when it is first needed and again when a server no longer takes it. */
 export class Login {

@@ -1,5 +1,5 @@
-import { nextBackoffMs } from "../../../../lib/base/index.js";
-import { PROBE_TIMEOUT_MS, RESET_CHECK_MS } from "./limits.js";
+import { nextBackoffMs } from "../../../../lib/base/index.ts";
+import { PROBE_TIMEOUT_MS, RESET_CHECK_MS } from "./limits.ts";
 
 /**
  * Makes grpc-js replace a lost connection. Node.js 24 gives one up without any event after about 1,000 frames for streams that it has

@@ -1,6 +1,6 @@
-import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.js";
-import { REWATCH_FAST_ATTEMPTS, REWATCH_PAUSE_MS, REWATCH_SLOW_PAUSE_MS, WATCH_STABLE_MS } from "./limits.js";
+import type { Clock, Timer } from "../../../../lib/host/index.ts";
+import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.ts";
+import { REWATCH_FAST_ATTEMPTS, REWATCH_PAUSE_MS, REWATCH_SLOW_PAUSE_MS, WATCH_STABLE_MS } from "./limits.ts";
 
 /** The watch ID of responses that belong to no particular watcher. */
 const NO_WATCHER = -1n;

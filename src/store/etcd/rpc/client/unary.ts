@@ -1,7 +1,7 @@
-import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.js";
-import type { Endpoint, Endpoints } from "./endpoints.js";
-import { ATTEMPTS_PER_ENDPOINT, UNANSWERED_PROBE_MS_MAX, WAIT_AFTER_FAILOVER_MS, WRITE_DELAY_MS_MAX } from "./limits.js";
+import type { Clock, Timer } from "../../../../lib/host/index.ts";
+import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.ts";
+import type { Endpoint, Endpoints } from "./endpoints.ts";
+import { ATTEMPTS_PER_ENDPOINT, UNANSWERED_PROBE_MS_MAX, WAIT_AFTER_FAILOVER_MS, WRITE_DELAY_MS_MAX } from "./limits.ts";
 
 export type Outcome<Response> = { readonly response: Response } | { readonly error: unknown };
 

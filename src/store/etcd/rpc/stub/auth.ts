@@ -1,7 +1,7 @@
-import * as pb from "../../../../lib/wire/gen/etcd-rpc.js";
-import type { AuthApi, CallContext, OnlyHeader } from "../../api/index.js";
-import { fromRolePermission, fromUserAdd, toHeader, toPermission } from "../../codec/index.js";
-import type { Calls, ClientMethod } from "./calls.js";
+import * as pb from "../../../../lib/wire/gen/etcd-rpc.ts";
+import type { AuthApi, CallContext, OnlyHeader } from "../../api/index.ts";
+import { fromRolePermission, fromUserAdd, toHeader, toPermission } from "../../codec/index.ts";
+import type { Calls, ClientMethod } from "./calls.ts";
 
 const S = pb.AuthService;
 interface Headed {

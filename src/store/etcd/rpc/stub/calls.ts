@@ -1,7 +1,7 @@
-import type { Bytes } from "../../../../lib/base/index.js";
-import type { AuthenticateResponse } from "../../../../lib/wire/gen/etcd-rpc.js";
-import type { Reader } from "../../../../lib/wire/index.js";
-import { type CallContext, type Credentials, EtcdError, etcdCodeOf, GRPC, RemoteError, UnproposedTimeout } from "../../api/index.js";
+import type { Bytes } from "../../../../lib/base/index.ts";
+import type { AuthenticateResponse } from "../../../../lib/wire/gen/etcd-rpc.ts";
+import type { Reader } from "../../../../lib/wire/index.ts";
+import { type CallContext, type Credentials, EtcdError, etcdCodeOf, GRPC, RemoteError, UnproposedTimeout } from "../../api/index.ts";
 
 export interface ClientMethod<Q, A> {
   readonly path: string;

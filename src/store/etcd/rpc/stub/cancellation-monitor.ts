@@ -1,4 +1,4 @@
-import type { CallContext, Caller } from "../../api/index.js";
+import type { CallContext, Caller } from "../../api/index.ts";
 
 /** The maximum delay in noticing that a request has ended. Most writes complete sooner, and are never polled. */
 const POLL_MS = 10;

@@ -1,3 +1,3 @@
-export { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "./calls.js";
-export { CancellationMonitor } from "./cancellation-monitor.js";
-export { EtcdStub } from "./stub.js";
+export { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "./calls.ts";
+export { CancellationMonitor } from "./cancellation-monitor.ts";
+export { EtcdStub } from "./stub.ts";

@@ -1,6 +1,6 @@
-import { type LeaseId, leaseId, type MemberId, memberId, index as toIndex, term as toTerm } from "../../../../lib/base/index.js";
-import { IdleWriteDelay } from "../../../../lib/host/index.js";
-import * as pb from "../../../../lib/wire/gen/etcd-rpc.js";
+import { type LeaseId, leaseId, type MemberId, memberId, index as toIndex, term as toTerm } from "../../../../lib/base/index.ts";
+import { IdleWriteDelay } from "../../../../lib/host/index.ts";
+import * as pb from "../../../../lib/wire/gen/etcd-rpc.ts";
 import {
   type AlarmMember,
   type AlarmRequest,
@@ -31,7 +31,7 @@ import {
   type WatchSink,
   type WatchStream,
   type WithHeader,
-} from "../../api/index.js";
+} from "../../api/index.ts";
 import {
   fromAlarm,
   fromRange,
@@ -45,9 +45,9 @@ import {
   toRangeResult,
   toTxnResult,
   toWatchResponse,
-} from "../../codec/index.js";
-import { remoteAuth } from "./auth.js";
-import type { Calls, ClientMethod } from "./calls.js";
+} from "../../codec/index.ts";
+import { remoteAuth } from "./auth.ts";
+import type { Calls, ClientMethod } from "./calls.ts";
 
 const KV = pb.KVService;
 const LEASE = pb.LeaseService;

@@ -1,8 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JsonObject } from "../../../../../src/kube/meta/index.js";
-import type { Asked } from "../../../../kit/webhook.js";
-import { answering, Guarded, MAPS, patching, requestOf, rule, type Told } from "./kit.js";
+import type { JsonObject } from "../../../../../src/kube/meta/index.ts";
+import type { Asked } from "../../../../kit/webhook.ts";
+import { answering, Guarded, MAPS, patching, requestOf, rule, type Told } from "./kit.ts";
 
 let api: Guarded;
 beforeAll(async () => {

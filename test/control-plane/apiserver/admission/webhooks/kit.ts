@@ -1,13 +1,13 @@
-import { temporaryPki } from "../../../../../src/cluster/pki/index.js";
-import { type RunningApiServer, startApiServer } from "../../../../../src/control-plane/apiserver/index.js";
-import { loopbackTransport, loopbackUser } from "../../../../../src/kube/client/index.js";
-import type { Json, JsonObject } from "../../../../../src/kube/meta/index.js";
-import { utf8, utf8Text } from "../../../../../src/lib/base/index.js";
-import { SILENT } from "../../../../../src/lib/host/index.js";
-import { createNodeClock } from "../../../../../src/lib/host/node/index.js";
-import { openInMemory } from "../../../../../src/master/memory/index.js";
-import { until } from "../../../../kit/until.js";
-import { type Asked, serveWebhook, type TestWebhook } from "../../../../kit/webhook.js";
+import { temporaryPki } from "../../../../../src/cluster/pki/index.ts";
+import { type RunningApiServer, startApiServer } from "../../../../../src/control-plane/apiserver/index.ts";
+import { loopbackTransport, loopbackUser } from "../../../../../src/kube/client/index.ts";
+import type { Json, JsonObject } from "../../../../../src/kube/meta/index.ts";
+import { utf8, utf8Text } from "../../../../../src/lib/base/index.ts";
+import { SILENT } from "../../../../../src/lib/host/index.ts";
+import { createNodeClock } from "../../../../../src/lib/host/node/index.ts";
+import { openInMemory } from "../../../../../src/master/memory/index.ts";
+import { until } from "../../../../kit/until.ts";
+import { type Asked, serveWebhook, type TestWebhook } from "../../../../kit/webhook.ts";
 
 const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 const TRACKING = "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking";

@@ -1,7 +1,7 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { JsonObject } from "../../../../../src/kube/meta/index.js";
-import { Guarded, MAPS, requestOf, rule } from "./kit.js";
+import type { JsonObject } from "../../../../../src/kube/meta/index.ts";
+import { Guarded, MAPS, requestOf, rule } from "./kit.ts";
 
 let api: Guarded;
 beforeAll(async () => {

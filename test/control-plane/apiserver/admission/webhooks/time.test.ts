@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { webhookPlugins } from "../../../../../src/control-plane/apiserver/admission/webhooks/index.js";
-import { CallError, type Webhooks } from "../../../../../src/control-plane/apiserver/webhooks/index.js";
-import type { KubeObject } from "../../../../../src/kube/meta/index.js";
-import type { Clock } from "../../../../../src/lib/host/index.js";
-import { Cluster } from "../../policies/kit.js";
-import { rule } from "./kit.js";
+import { webhookPlugins } from "../../../../../src/control-plane/apiserver/admission/webhooks/index.ts";
+import { CallError, type Webhooks } from "../../../../../src/control-plane/apiserver/webhooks/index.ts";
+import type { KubeObject } from "../../../../../src/kube/meta/index.ts";
+import type { Clock } from "../../../../../src/lib/host/index.ts";
+import { Cluster } from "../../policies/kit.ts";
+import { rule } from "./kit.ts";
 
 test("webhooks that fail and are ignored take no more time than the request has", async () => {
   let nowMs = 1_000_000;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { webhookConverters } from "../../../../../src/control-plane/apiserver/custom/conversion/converter.js";
-import { CallError, type Webhooks } from "../../../../../src/control-plane/apiserver/webhooks/index.js";
-import type { Json, KubeObject } from "../../../../../src/kube/meta/index.js";
-import { answerTo, converted, type Door, definition, type Review } from "./converter.js";
+import { webhookConverters } from "../../../../../src/control-plane/apiserver/custom/conversion/converter.ts";
+import { CallError, type Webhooks } from "../../../../../src/control-plane/apiserver/webhooks/index.ts";
+import type { Json, KubeObject } from "../../../../../src/kube/meta/index.ts";
+import { answerTo, converted, type Door, definition, type Review } from "./converter.ts";
 
 /** What a conversion webhook may answer, and the texts for what it may not: those of apiextensions-apiserver's webhook converter. */
 

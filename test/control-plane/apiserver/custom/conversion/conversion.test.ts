@@ -1,12 +1,12 @@
 // Tier change: it is too slow for the quick tier.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { NEWS_CHANGES_MAX, NEWS_MS_MIN } from "../../../../../src/control-plane/apiserver/storage/limits.js";
-import { RESOURCES, resource } from "../../../../../src/kube/api/index.js";
-import type { ApiObject, RestClient } from "../../../../../src/kube/client/index.js";
-import { eachAlone, eventsTogether, oneByOne } from "../../../../../src/kube/client/watch.js";
-import { openSecureApi, type SecureApi } from "../../../../kit/secure-api.js";
-import { until } from "../../../../kit/until.js";
-import { answerTo, Converter, converted, definition } from "./converter.js";
+import { NEWS_CHANGES_MAX, NEWS_MS_MIN } from "../../../../../src/control-plane/apiserver/storage/limits.ts";
+import { RESOURCES, resource } from "../../../../../src/kube/api/index.ts";
+import type { ApiObject, RestClient } from "../../../../../src/kube/client/index.ts";
+import { eachAlone, eventsTogether, oneByOne } from "../../../../../src/kube/client/watch.ts";
+import { openSecureApi, type SecureApi } from "../../../../kit/secure-api.ts";
+import { until } from "../../../../kit/until.ts";
+import { answerTo, Converter, converted, definition } from "./converter.ts";
 
 /** Custom resources in two versions that a webhook converts, through the whole API. */
 

@@ -1,5 +1,5 @@
-import type { Json } from "../../../../../src/kube/meta/index.js";
-import { serveWebhook, type TestWebhook } from "../../../../kit/webhook.js";
+import type { Json } from "../../../../../src/kube/meta/index.ts";
+import { serveWebhook, type TestWebhook } from "../../../../kit/webhook.ts";
 
 type Fields = { [key: string]: unknown };
 export interface Door extends Fields {

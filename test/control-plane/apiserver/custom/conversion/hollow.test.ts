@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { RESOURCES, resource } from "../../../../../src/kube/api/index.js";
-import type { RestClient } from "../../../../../src/kube/client/index.js";
-import { HOLLOW } from "../../../../../src/kube/meta/index.js";
-import { openSecureApi, type SecureApi } from "../../../../kit/secure-api.js";
-import { until } from "../../../../kit/until.js";
-import { definition } from "./converter.js";
+import { RESOURCES, resource } from "../../../../../src/kube/api/index.ts";
+import type { RestClient } from "../../../../../src/kube/client/index.ts";
+import { HOLLOW } from "../../../../../src/kube/meta/index.ts";
+import { openSecureApi, type SecureApi } from "../../../../kit/secure-api.ts";
+import { until } from "../../../../kit/until.ts";
+import { definition } from "./converter.ts";
 
 /** In a cluster without containers nobody converts: then versions differ in their names alone, and operators' objects can still be used. */
 
