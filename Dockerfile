@@ -10,7 +10,7 @@ COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 RUN node scripts/build.mjs \
- && node scripts/run-ts.mjs scripts/stage-image.ts /staged \
+ && node scripts/stage-image.ts /staged \
  && cd /staged/opt/trimast \
  && npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
  && chmod -R a+rX /staged

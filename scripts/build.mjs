@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { createRequire } from "node:module";
 import { basename, join, relative, resolve } from "node:path";
 import { build as esbuild, transform } from "esbuild";
+import { PROGRAMS as ALL_PROGRAMS } from "../src/cluster/processes/programs.ts";
 import { emitDeclarations } from "./declarations.mjs";
 import { licensesText } from "./licenses.mjs";
 
@@ -55,19 +56,13 @@ const COMMON = {
   format: "esm",
   minifySyntax: true,
   external: Object.keys(dependencies),
+  define: { "import.meta.filename": "undefined" },
   sourcesContent: false,
   inject: [join(ROOT, "scripts/globals.mjs")],
   logLevel: "warning",
 };
-const PROGRAMS = {
-  trimast: "src/cli/main.ts",
-  "master-process": "src/master/process/main.ts",
-  "component-process": "src/node/process/component-process.ts",
-  "supervisor-process": "src/cluster/processes/supervisor-process.ts",
-  "relay-process": "src/testing/relay/relay-process.ts",
-  keeper: "src/cli/try/keeper-process.ts",
-  "api-thread": "src/master/process/api/api-thread.ts",
-};
+const sourceOf = (program) => join(ROOT, "src", ALL_PROGRAMS[program]);
+const PROGRAMS = Object.keys(ALL_PROGRAMS).filter((program) => program !== "bcrypt-thread");
 
 const TO_COMMONJS = { format: "cjs", platform: "node", target: "node26", supported: { "dynamic-import": false } };
 /** Bundled libraries require only Node's own modules, so any path will do if a user's bundler has removed `import.meta`. */
@@ -104,7 +99,7 @@ async function copyLibraryAsCommonJs(out) {
   }
 }
 
-const BCRYPT_THREAD = join(ROOT, "src/master/process/auth/bcrypt-thread.ts");
+const BCRYPT_THREAD = sourceOf("bcrypt-thread");
 /** Shares no part with the programs: it starts late, and must not replace their cached code with its own. */
 const buildBcryptThread = (out) => build({ ...COMMON, splitting: false, entryPoints: [BCRYPT_THREAD], outdir: out });
 
@@ -147,10 +142,10 @@ async function bundleWhole(entryPoint, options = {}) {
 async function buildParts(folder) {
   const { outputFiles } = await build({
     ...COMMON,
-    entryPoints: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(ROOT, file)])),
+    entryPoints: Object.fromEntries(PROGRAMS.map((name) => [name, sourceOf(name)])),
     // V8 takes kept code for a text of the same length: a name must change with the text.
     entryNames: "[name]-[hash]",
-    define: { "import.meta.dirname": "__dirname", BUILT_VERSION: JSON.stringify(version) },
+    define: { ...COMMON.define, "import.meta.dirname": "__dirname", BUILT_VERSION: JSON.stringify(version) },
     outdir: folder,
     sourcemap: "inline",
     write: false,
@@ -201,7 +196,7 @@ async function buildPrograms(out) {
   const runApiThread = `module.exports.run("${partOf("api-thread")}", "${digest}", openArchive.fd);`;
   files.set("api-thread.js", `(function (module, __dirname) {${loader}\n${runApiThread}\n})({}, openArchive.folder);`);
   writeFileSync(join(folder, archiveName(digest)), packArchive(new Map([...files].map(([name, content]) => [name, Buffer.from(content)]))));
-  for (const program of Object.keys(PROGRAMS)) {
+  for (const program of PROGRAMS) {
     const text = `#!/usr/bin/env node\nimport { run } from "./program/load.cjs";\n\nrun("${partOf(program)}", "${digest}");\n`;
     writeFileSync(join(out, `${program}.js`), text, { mode: 0o755 });
   }

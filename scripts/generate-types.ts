@@ -1,5 +1,5 @@
 // Writes src/kube/api/gen: a type for each built-in kind and for what its fields hold, and where quantities and times are, from the tables of kube/schema.
-//   node scripts/run-ts.mjs scripts/generate-types.ts [--check]
+//   node scripts/generate-types.ts [--check]
 import { readFileSync, writeFileSync } from "node:fs";
 import { RESOURCES, UNSTORED } from "../src/kube/api/index.ts";
 import type { GroupVersionKind } from "../src/kube/meta/index.ts";

@@ -1,5 +1,5 @@
 // Copies the built programs into a folder that the Dockerfile lays over the image's root, and adds the commands `trimast`, `etcd` and `etcdctl`.
-// Usage: node scripts/run-ts.mjs scripts/stage-image.ts FOLDER
+// Usage: node scripts/stage-image.ts FOLDER
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MASTER_ENVIRONMENT, selectEngineFlags } from "../src/cluster/processes/engine-settings.ts";

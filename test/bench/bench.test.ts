@@ -14,7 +14,7 @@ const BRIEF = ["--requests", "200"] as const;
 const ROOT = resolve(import.meta.dirname, "../..");
 
 async function bench(args: readonly string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(process.execPath, ["scripts/run-ts.mjs", "test/bench/main.ts", ...args], {
+  const { stdout } = await promisify(execFile)(process.execPath, ["test/bench/main.ts", ...args], {
     cwd: ROOT,
     timeout: 550_000,
   });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { bundledScriptPath } from "../../src/cluster/processes/index.ts";
+import { programPath } from "../../src/cluster/processes/index.ts";
 import { leaseId, revision, utf8 } from "../../src/lib/base/index.ts";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
 import type { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
@@ -64,7 +64,7 @@ class Client {
   /** Runs Trimast's own command for Trimast, and this program of etcd for etcd. */
   snapshot(program: "etcdctl" | "etcdutl", command: string, ourFlags = ""): Promise<void> {
     if (this.system.name === "etcd") return this.#run(program, `snapshot ${command}`, {});
-    return this.#run(process.execPath, `${bundledScriptPath("trimast.js")} snapshot ${command} ${ourFlags}`.trim(), {});
+    return this.#run(process.execPath, `${programPath("trimast")} snapshot ${command} ${ourFlags}`.trim(), {});
   }
 
   async benchmark(command: string): Promise<void> {

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundledScriptPath } from "../../src/cluster/processes/index.ts";
+import { programPath } from "../../src/cluster/processes/index.ts";
 import type { GrpcAdapter } from "../../src/cluster/settings/index.ts";
 import { isSecure } from "../../src/lib/host/index.ts";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
@@ -88,7 +88,7 @@ type Command = readonly [program: string, ...words: string[]];
 
 export const startEtcd = (binary: string, options: StartOptions = {}): Promise<System> => startWithFlags("etcd", [binary], options);
 export const startTrimastEtcd = (options: StartOptions): Promise<System> =>
-  startWithFlags("trimast", [process.execPath, bundledScriptPath("trimast.js"), "etcd"], options);
+  startWithFlags("trimast", [process.execPath, programPath("trimast"), "etcd"], options);
 
 async function startWithFlags(name: System["name"], command: Command, options: StartOptions): Promise<System> {
   const { members: length = 3 } = options;

@@ -29,7 +29,7 @@ describe("the log of a process", () => {
   });
 
   const noisy = (argumentsFile: string, lines: number) =>
-    spawnSync(process.execPath, ["scripts/run-ts.mjs", "test/cluster/noisy-process.ts", argumentsFile, String(lines)], {
+    spawnSync(process.execPath, ["test/cluster/noisy-process.ts", argumentsFile, String(lines)], {
       stdio: ["ignore", "ignore", openSync(file, "a")],
     });
 

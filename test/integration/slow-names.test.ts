@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
+import { resolve } from "node:path";
 import { promisify } from "node:util";
-import { beforeAll, describe, test } from "vitest";
+import { describe, test } from "vitest";
 import { PROGRAM } from "../kit/api.ts";
 import { has } from "../kit/etcd.ts";
 import { folderFor } from "../kit/folder.ts";
@@ -10,14 +11,10 @@ import { lacks } from "../kit/needs.ts";
 const exec = promisify(execFile);
 /** The PID namespace ends all processes of a scenario with it. */
 const NAMESPACES = ["--net", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child"];
+const SCENARIOS = resolve("test/integration/slow-names/main.ts");
 const SCENARIO_MS_MAX = 150_000;
 
 describe.skipIf(lacks(missingRoot(), missingProgram("unshare"), missingUnless(has("ip", ["-V"]), "ip")))("with a slow name server", () => {
-  let bundle = "";
-  beforeAll(async () => {
-    bundle = (await exec(process.execPath, ["scripts/run-ts.mjs", "test/integration/slow-names/main.ts", "--print-bundle"])).stdout;
-  });
-
   test.for([
     ["names resolve as in other programs, beside silent ones", "lookups"],
     ["a member joins beside a dead one, and a peer returns with a new address", "members"],
@@ -25,6 +22,6 @@ describe.skipIf(lacks(missingRoot(), missingProgram("unshare"), missingUnless(ha
   ] as const)("%s", { timeout: SCENARIO_MS_MAX }, async ([, scenario], { signal }) => {
     const folder = folderFor("trimast-names-");
     const env = { PATH: process.env["PATH"], HOME: folder, TRIMAST_CLI: PROGRAM };
-    await exec("unshare", [...NAMESPACES, process.execPath, bundle, scenario], { cwd: folder, env, signal, killSignal: "SIGKILL" });
+    await exec("unshare", [...NAMESPACES, process.execPath, SCENARIOS, scenario], { cwd: folder, env, signal, killSignal: "SIGKILL" });
   });
 });

@@ -66,7 +66,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
     return child?.exitCode;
   }
   function clear(name: Name): void {
-    const script = [join(PROJECT, "scripts/run-ts.mjs"), join(PROJECT, "test/kit/clear-nodes.ts"), rootOf(name)];
+    const script = [join(PROJECT, "test/kit/clear-nodes.ts"), rootOf(name)];
     const [program = "", ...args] = lan.inside(name, [process.execPath, ...script]);
     execFileSync(program, args, { cwd: PROJECT, stdio: "pipe" });
   }

@@ -8,7 +8,6 @@ import { cleanEnvironment, Lan } from "./machines.ts";
 import { nodeOptionsWith } from "./node-options.ts";
 import { until } from "./until.ts";
 
-/** The path is relative to the working directory (the checkout), because this file may run from a bundle elsewhere. */
 const PROGRAM = resolve("dist/trimast.js");
 /** The restart delay and the exit code that prevents a restart mirror the systemd unit. */
 const RESTART_MS = 1_000;

@@ -1,9 +1,10 @@
 // Checks the watch findings of `run --chaos` against the events that the clients actually received.
+
 import { execFile } from "node:child_process";
+import { resolve } from "node:path";
 import { promisify } from "node:util";
 import type { ChaosJson } from "../../src/cli/chaos/json.ts";
 import { PROGRAM } from "../kit/api.ts";
-import { bundleOf } from "../kit/bundle.ts";
 import type { Plan } from "./driver.ts";
 import { installClient } from "./install.ts";
 import { RESULT_MARKER, type Side, type WatcherRecord } from "./record.ts";
@@ -40,7 +41,7 @@ interface CalibrationOptions {
 
 /** Starts a driver under `trimast run`, with its plan as JSON. The driver prints its result as one line. */
 export function runDriver(entry: string, plan: unknown, flags: readonly string[], signal: AbortSignal) {
-  const driver = [process.execPath, bundleOf(entry), JSON.stringify(plan)];
+  const driver = [process.execPath, resolve(entry), JSON.stringify(plan)];
   // The clients have bugs, and the driver's own writes bypass the relay, so the run's exit code would say nothing.
   const run = ["run", "--no-recording", "--no-strict", "--no-require-verdict", "-o", "json", ...flags];
   const running = promisify(execFile)(process.execPath, [PROGRAM, ...run, "--", ...HOLD_PARENT, ...driver], {

@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join, resolve } from "node:path";
-import { bundleOf } from "../kit/bundle.ts";
 import type { Subject } from "./subjects.ts";
 
 const STDERR = 2;
@@ -19,7 +18,7 @@ export function installClient(
   { name, build = [], command }: Pick<Subject, "name"> & Partial<Subject>,
   clients = "test/libraries/clients",
 ): readonly string[] {
-  if (command === undefined) return [process.execPath, bundleOf("test/libraries/clients/node/program.ts"), name];
+  if (command === undefined) return [process.execPath, resolve("test/libraries/clients/node/program.ts"), name];
   // Tests have a temporary home, but toolchains keep their settings and downloads in the real one.
   const { homedir } = userInfo();
   const folder = resolve(process.env["TRIMAST_LIBRARIES"] ?? join(homedir, ".cache/trimast-libraries"), name);

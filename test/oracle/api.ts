@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type ClientVersion, clientProgram } from "../kit/clients.ts";
 import { type Missing, missingProgram, missingUnless } from "../kit/missing.ts";
-import { DIFFERENCES, player, SCENARIOS } from "./paths.ts";
+import { DIFFERENCES, PLAYER, SCENARIOS } from "./paths.ts";
 
 /** Folders that need masters with the roles store and apiserver, and a fresh cluster each. */
 export const API_FOLDERS = ["http", "corpus", "crd", "kubectl", "kubectl-1.27"] as const;
@@ -61,7 +61,7 @@ export function playApi(
   inside: (...command: readonly string[]) => readonly string[] = (...command) => command,
 ): Promise<ApiOutcome> {
   const kubectl = kubectlFor(folder) ?? "kubectl";
-  const args = [player(), "check", "--kubeconfig", kubeconfig, "--kubectl", kubectl, "--allow", DIFFERENCES];
+  const args = [PLAYER, "check", "--kubeconfig", kubeconfig, "--kubectl", kubectl, "--allow", DIFFERENCES];
   const [program = "", ...rest] = inside(process.execPath, ...args, join(SCENARIOS, folder, file));
   return new Promise((done) => {
     execFile(program, rest, { maxBuffer: 256 * 1024 * 1024 }, (_error, stdout, stderr) => {

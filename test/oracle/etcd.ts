@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
 import { missingNewEtcdctl, missingProgram, NEW_ETCDCTL } from "../kit/missing.ts";
-import { DIFFERENCES, player, SCENARIOS } from "./paths.ts";
+import { DIFFERENCES, PLAYER, SCENARIOS } from "./paths.ts";
 
 const FILES = join(SCENARIOS, "etcd");
 
@@ -61,7 +61,7 @@ export interface Outcome {
 export async function play(file: string, at: { readonly endpoint: string; readonly members: number }): Promise<Outcome> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-oracle-"));
   const etcdctl = (NEED_NEW_CLIENT.some((each) => each.file === file) ? NEW_ETCDCTL : undefined) ?? "etcdctl";
-  const args = [player(), "check", "--etcd", at.endpoint, "--etcdctl", etcdctl];
+  const args = [PLAYER, "check", "--etcd", at.endpoint, "--etcdctl", etcdctl];
   args.push("--allow", allowFile(directory, at.members));
   try {
     const report = await run([...args, join(FILES, file)]);

@@ -81,7 +81,7 @@ export const PLANTED = {
 export type PlantedName = keyof typeof PLANTED;
 export const isPlantedName = (text: string): text is PlantedName => Object.hasOwn(PLANTED, text);
 
-/** The end of a command line of `trimast try`. The path starts at the project's root, because long runs are bundled. */
+/** The end of a command line of `trimast try`. */
 export const plantedCommand = (name: PlantedName, ...args: readonly string[]): readonly string[] => [
   "--",
   process.execPath,

@@ -1,4 +1,4 @@
-// Writes down what a release promises: `node scripts/run-ts.mjs test/promises/record.ts CHECKOUT`, where CHECKOUT is built. Run it once
+// Writes down what a release promises: `node test/promises/record.ts CHECKOUT`, where CHECKOUT is built. Run it once
 // for each release, on its own sources; a recorded release is never written again.
 import "../kit/home.ts";
 import { execFileSync } from "node:child_process";

@@ -47,7 +47,7 @@ async function writeBundle(): Promise<ReadonlySet<string>> {
     plugins: [externalCommonJs],
     banner: { js: '"use strict";' },
     // The source uses its own location only to find the package's root above it.
-    define: { "import.meta.dirname": JSON.stringify(join(ROOT, "src")) },
+    define: { "import.meta.dirname": JSON.stringify(join(ROOT, "src")), "import.meta.filename": "undefined" },
     sourcemap: "linked",
     sourcesContent: false,
     write: false,

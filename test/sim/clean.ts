@@ -1,17 +1,15 @@
-import { pathToFileURL } from "node:url";
+import { createRequire } from "node:module";
 import { expect } from "vitest";
-import { bundleOf } from "../kit/bundle.ts";
 import { violation } from "../kit/violation.ts";
 import type { Found, Scenario, SweepOptions } from "./sweep.ts";
 
 /** How many of a commit's new seeds `npm test` plays. */
 export const QUICK_SEEDS: Partial<Record<Scenario, number>> = { safety: 5, starts: 2, resize: 3, liveness: 3 };
 
-/** Runs `sweep` from a bundle. In Vitest's modules each use of an import calls a getter, which makes a seed two fifths slower. */
-export async function sweep(options: SweepOptions): Promise<Found | undefined> {
-  const bundled: typeof import("./sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
-  return bundled.sweep(options);
-}
+/** Node.js loads the simulator itself. In Vitest's modules each use of an import calls a getter, which makes a seed two fifths slower. */
+export const loadSimulator = (): typeof import("./sweep.ts") => createRequire(import.meta.url)("./sweep.ts");
+
+export const sweep = (options: SweepOptions): Promise<Found | undefined> => loadSimulator().sweep(options);
 
 /** Plays the seeds, and returns how often each fault struck. Time is virtual, so a missed time limit is a finding too. */
 export async function expectClean(scenario: Scenario, seeds: readonly number[]): Promise<ReadonlyMap<string, number>> {

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { PROGRAMS } from "../../src/cluster/processes/programs.ts";
 import { slashed } from "../kit/systems.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
@@ -20,8 +21,8 @@ test("other rooms import from node:dns only queries that need no thread", () => 
 });
 
 test("every program replaces Node's lookup", () => {
-  const [table = ""] = /^const PROGRAMS = \{[^}]+\}/m.exec(read("scripts/build.mjs")) ?? [];
-  const programs = table.match(/src\/[^"]+/g) ?? [];
+  // The thread that hashes passwords opens no connection.
+  const programs = Object.values(PROGRAMS).flatMap((file) => (file === PROGRAMS["bcrypt-thread"] ? [] : [`src/${file}`]));
   expect(programs).toContain("src/cli/main.ts");
   expect(programs.filter((file) => !read(file).includes("replaceNodeLookup();"))).toEqual([]);
 });

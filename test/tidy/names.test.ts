@@ -50,7 +50,7 @@ describe("what no file says", () => {
 
 test.each([
   ["codecs are those of the .proto files", ["scripts/generate-codecs.mjs", "--check"]],
-  ["types of kinds are those of the tables", ["scripts/run-ts.mjs", "scripts/generate-types.ts", "--check"]],
+  ["types of kinds are those of the tables", ["scripts/generate-types.ts", "--check"]],
 ])("generated %s", (_, args) => {
   const { status, stderr, stdout } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
   expect(`${stdout}${stderr}`.trim()).toBe("");

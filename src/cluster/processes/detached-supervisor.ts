@@ -5,11 +5,11 @@ import type { MasterMessage, MasterProgram } from "../control/index.ts";
 import { type ClusterFile, isAlive, signal } from "../directory/index.ts";
 import { EXIT_POLL_MS, STOP_MS_MAX, SUPERVISOR_START_MS_MAX } from "../limits/index.ts";
 import { ONE_ARENA } from "./engine-settings.ts";
-import { bundledScriptPath } from "./release.ts";
+import { programPath } from "./release.ts";
 import { offerSockets, type SharedSockets } from "./shared-sockets.ts";
 import { ownProgram, releaseChild } from "./spawn.ts";
 
-export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: bundledScriptPath("supervisor-process.js") });
+export const supervisorProgram = (): MasterProgram => ({ ...ownProgram(), file: programPath("supervisor-process") });
 
 /** Starts the supervisor of a detached cluster, and gives it the sockets. Resolves when it takes requests. */
 export async function startDetachedSupervisor(dataDir: string, sockets: SharedSockets, program = supervisorProgram()): Promise<void> {

@@ -37,7 +37,7 @@ export {
   withoutApi,
 } from "./ports.ts";
 export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.ts";
-export { bundledScriptPath, readBundledFolder, startThread, whyNotInstalled } from "./release.ts";
+export { isRunningProgram, programPath, readBundledFolder, startThread, whyNotInstalled } from "./release.ts";
 export { borrowSocket, receiveSockets } from "./shared-sockets.ts";
 export { ownProgram, type SpawnArguments } from "./spawn.ts";
 export { type StartComponentResponse, startComponent } from "./start-component.ts";

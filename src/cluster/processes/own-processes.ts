@@ -23,7 +23,7 @@ import { containerNodeProcess } from "./container-nodes.ts";
 import { ONE_ARENA, selectEngineFlags } from "./engine-settings.ts";
 import { nodeGroupsOf, nodesPlan } from "./nodes.ts";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.ts";
-import { bundledScriptPath } from "./release.ts";
+import { programPath } from "./release.ts";
 import { isDetached, openLog, releaseChild } from "./spawn.ts";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
@@ -164,7 +164,7 @@ function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {
   const log = openLog(dataDir, name);
   // The child has its own copy by the time the loop turns.
   setImmediate(() => closeSync(log));
-  return startChild(process.execPath, [...selectEngineFlags(), bundledScriptPath("component-process.js"), path], {
+  return startChild(process.execPath, [...selectEngineFlags(), programPath("component-process"), path], {
     stdio: ["ignore", log, log, "ipc"],
     detached: isDetached(attached),
     windowsHide: true,

@@ -5,30 +5,54 @@ import { dirname, extname, join } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { findCwdReplacement } from "../../lib/host/programs/index.ts";
 import { getOwnArchive } from "../../lib/host/start/index.ts";
+import { PROGRAMS, type Program } from "./programs.ts";
 
 // A process keeps the release that it started with, for its threads and files too. New processes start from the installed release.
 
+/**
+ * Returns the folder `src` if this process or thread is one of the programs, started from its source. Any other program that imports the
+ * source, such as a test, starts the built ones.
+ */
+function findRunningSource(): string | undefined {
+  const script = process.argv[1];
+  if (!import.meta.filename?.endsWith(".ts") || script === undefined || !existsSync(script)) return undefined;
+  const source = join(import.meta.dirname, "../..");
+  return Object.values(PROGRAMS).some((file) => join(source, file) === realpathSync(script)) ? source : undefined;
+}
+
+/** Returns the file that starts a program: its source if this program runs from source, and otherwise its file in `dist`. */
+export function programPath(program: Program): string {
+  const source = findRunningSource();
+  return source === undefined ? builtPath(`${program}.js`) : join(source, PROGRAMS[program]);
+}
+
+/** A module that others import too must start its program only if that is the one that runs. */
+export function isRunningProgram(program: Program): boolean {
+  const script = process.argv[1] ?? "";
+  return findRunningSource() === undefined ? script.endsWith(`${program}.js`) : realpathSync(script) === programPath(program);
+}
+
 /** Returns the path of a file in the installed package's `dist`. For a bundled program, the file may have been deleted since. */
-export function bundledScriptPath(program: string): string {
+function builtPath(name: string): string {
   const archive = getOwnArchive();
-  if (archive !== undefined) return join(dirname(archive.folder), program);
+  if (archive !== undefined) return join(dirname(archive.folder), name);
   for (let at = import.meta.dirname; ; at = dirname(at)) {
-    const file = [join(at, program), join(at, "dist", program)].find((p) => existsSync(p));
+    const file = [join(at, name), join(at, "dist", name)].find((p) => existsSync(p));
     if (file !== undefined) return file;
-    if (dirname(at) === at) throw new Error(`${program} is missing: npm run build`);
+    if (dirname(at) === at) throw new Error(`${name} is missing: npm run build`);
   }
 }
 
 /** Starts a worker thread with the code of this process's release. */
-export function startThread(script: string, options: WorkerOptions): Worker {
+export function startThread(program: Program, options: WorkerOptions): Worker {
   const archive = getOwnArchive();
   // Other runtimes do not promise that threads share descriptors.
-  if (archive === undefined || "Bun" in globalThis || "Deno" in globalThis) return new Worker(bundledScriptPath(script), options);
+  if (archive === undefined || "Bun" in globalThis || "Deno" in globalThis) return new Worker(programPath(program), options);
   // Node.js cannot start a thread while the working directory is deleted.
   const cwd = findCwdReplacement();
   if (cwd !== undefined) process.chdir(cwd);
   const location = JSON.stringify({ folder: archive.folder, fd: archive.fd });
-  return new Worker(`const openArchive = ${location}; ${archive.read(script)}`, { ...options, eval: true });
+  return new Worker(`const openArchive = ${location}; ${archive.read(`${program}.js`)}`, { ...options, eval: true });
 }
 
 /** Returns the files below a folder of `dist` as this process's release has them, by their relative paths with forward slashes. */
@@ -38,13 +62,13 @@ export function readBundledFolder(folder: string): ReadonlyMap<string, Buffer> {
     const names = archive.names.filter((name) => name.startsWith(`${folder}/`));
     return new Map(names.map((name) => [name.slice(folder.length + 1), archive.read(name)]));
   }
-  const path = bundledScriptPath(folder);
+  const path = builtPath(folder);
   const names = readdirSync(path, { recursive: true, encoding: "utf8" }).filter((name) => extname(name) !== "");
   return new Map(names.map((name) => [name.replaceAll("\\", "/"), readFileSync(join(path, name))]));
 }
 
 /** Returns why a new process could not start from `program`, a file in a package's `dist`, or undefined if it could. */
-export function whyNotInstalled(program: string = bundledScriptPath("master-process.js")): string | undefined {
+export function whyNotInstalled(program: string = programPath("master-process")): string | undefined {
   if (!existsSync(process.execPath)) return `the Node.js that runs the cluster is gone: ${process.execPath} is missing`;
   if (!existsSync(program)) return `no release is installed: ${program} is missing`;
   const manifest = join(dirname(dirname(realpathSync(program))), "package.json");

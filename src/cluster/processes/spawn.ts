@@ -10,7 +10,7 @@ import type { SharedAddresses } from "./addresses.ts";
 import { confirmRecord } from "./child-start.ts";
 import { MASTER_ENVIRONMENT, selectEngineFlags } from "./engine-settings.ts";
 import { turnOver } from "./own-log.ts";
-import { bundledScriptPath } from "./release.ts";
+import { programPath } from "./release.ts";
 import { offerSockets } from "./shared-sockets.ts";
 
 export interface SpawnOptions {
@@ -49,7 +49,7 @@ export interface SpawnedMaster {
 
 /** Returns what this process starts masters with. That is the installed release, which may have been rolled back since its own start. */
 export function ownProgram(): MasterProgram {
-  return { node: process.execPath, file: bundledScriptPath("master-process.js"), environment: process.env };
+  return { node: process.execPath, file: programPath("master-process"), environment: process.env };
 }
 
 /**

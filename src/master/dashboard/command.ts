@@ -1,4 +1,4 @@
-import { bundledScriptPath } from "../../cluster/processes/index.ts";
+import { programPath } from "../../cluster/processes/index.ts";
 import { startChild } from "../../lib/host/programs/index.ts";
 
 /**
@@ -7,7 +7,7 @@ import { startChild } from "../../lib/host/programs/index.ts";
  */
 export function runDetachedCli(args: readonly string[]): Promise<boolean> {
   return new Promise((resolve) => {
-    const cliPath = bundledScriptPath("trimast.js");
+    const cliPath = programPath("trimast");
     const child = startChild(process.execPath, [cliPath, ...args], { detached: true, stdio: "ignore", windowsHide: true });
     child.on("error", () => resolve(false));
     child.on("exit", (code) => resolve(code === 0));

@@ -5,6 +5,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.ts";
 import {
   closeStrayDescriptors,
   exitUnlessRecorded,
+  isRunningProgram,
   keepOwnLogShort,
   receiveSockets,
   type SpawnArguments,
@@ -193,7 +194,7 @@ async function main(file: string): Promise<void> {
   }
 }
 
-if (process.argv[1]?.endsWith("master-process.js")) {
+if (isRunningProgram("master-process")) {
   const file = process.argv[2];
   if (file === undefined) throw new Error("master-process needs the file of its arguments");
   void main(file);

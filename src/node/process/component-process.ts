@@ -5,6 +5,7 @@ import { watchForDirectoryRemoval } from "../../cluster/directory/index.ts";
 import {
   closeStrayDescriptors,
   exitUnlessRecorded,
+  isRunningProgram,
   keepOwnLogShort,
   type NodesArguments,
   type ProcessArguments,
@@ -57,7 +58,7 @@ async function run(file: string): Promise<void> {
   ready();
 }
 
-if (process.argv[1]?.endsWith("component-process.js")) {
+if (isRunningProgram("component-process")) {
   const file = process.argv[2];
   if (file === undefined) throw new Error("component-process needs the file of its arguments");
   run(file).catch(({ message }: Error) => {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MachineFile, ownedPath, readMachineFile } from "../../cluster/directory/index.ts";
 import { kubeconfigPath } from "../../cluster/pki/index.ts";
-import { bundledScriptPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.ts";
+import { programPath, WORKER_VARIABLE, whyNotInstalled } from "../../cluster/processes/index.ts";
 import type { ClusterSpec } from "../../cluster/settings/index.ts";
 import { nextBackoffMs } from "../../lib/base/index.ts";
 import type { Log } from "../../lib/host/index.ts";
@@ -61,8 +61,7 @@ async function runNodeWithRestarts(dataDir: string, getArgs: () => readonly stri
   let loggedRefusal: string | undefined;
   for (let backoffMs = NODE_RESTART_MS_MIN; ;) {
     const startedAtMs = performance.now();
-    // `bundledScriptPath` returns the path of a program in this package.
-    const child = startChild(process.execPath, [bundledScriptPath("trimast.js"), ...getArgs()], {
+    const child = startChild(process.execPath, [programPath("trimast"), ...getArgs()], {
       env,
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });

@@ -1,4 +1,4 @@
-import { bundledScriptPath } from "../../cluster/processes/index.ts";
+import { programPath } from "../../cluster/processes/index.ts";
 import type { RelayBatch } from "../../faults/calls/index.ts";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
 import type { LinkFault } from "./disturbance.ts";
@@ -17,7 +17,7 @@ export class RelayProcess {
 
   private constructor() {
     // In a process group of its own it outlives Ctrl-C, so that the command can still use the cluster to clean up.
-    this.#child = startChild(process.execPath, [bundledScriptPath("relay-process.js")], {
+    this.#child = startChild(process.execPath, [programPath("relay-process")], {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       detached: true,
     });

@@ -33,24 +33,12 @@ export const PROGRAMS = {
 /** Runs `trimast try` on the project's own programs, and returns whether all passed. A finding is a bug in the program or in `try`. */
 export function tryOwnPrograms(names: readonly string[], flags: readonly string[]): boolean {
   const directory = mkdtempSync(join(tmpdir(), "trimast-own-"));
-  const program = join(directory, "program.mjs");
-  const banner = '--banner:js=import { createRequire } from "node:module"; const require = createRequire(import.meta.url);';
-  const bundling = [
-    "test/chaos/clients/program.ts",
-    "--bundle",
-    "--platform=node",
-    "--format=esm",
-    "--external:level",
-    banner,
-    `--outfile=${program}`,
-  ];
+  const program = resolve("test/chaos/clients/program.ts");
   const fileOf = (name: string, lines: readonly string[]): string => {
     writeFileSync(join(directory, name), lines.join("\n"));
     return join(directory, name);
   };
   try {
-    if (spawnSync(resolve("node_modules/.bin/esbuild"), [...bundling, "--log-level=warning"], { stdio: "inherit" }).status !== 0)
-      return false;
     const codes = Object.entries(PROGRAMS)
       .filter(([name]) => names.includes(name))
       .map(([name, { flags: own, setup, steps }]) => {

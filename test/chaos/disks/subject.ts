@@ -9,7 +9,6 @@ import { until } from "../../kit/until.ts";
 import { violation } from "../../kit/violation.ts";
 import { type Kill, phaseOf, type Situation, type Steps } from "./steps.ts";
 
-/** npm and vitest both run in the project's root; this file itself may run as part of a bundle elsewhere. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js");
 const PRELOAD = resolve("test/chaos/disks/preload.cjs");
 /** Root ignores file modes unless it gives up these capabilities. */

@@ -3,11 +3,10 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { type Random, seededRandom } from "../../../src/lib/base/index.ts";
-import { bundleOf } from "../../kit/bundle.ts";
 
 const LIFE_MS_MAX = 120_000;
 const KILL_DELAY_MS_MAX = 40;
@@ -22,7 +21,7 @@ export interface QuotaReport {
 
 /** Kills the program shortly after the start of a random step, unless it has closed its store by then. */
 async function playLife(directory: string, random: Random, report: QuotaReport): Promise<void> {
-  const args = [bundleOf("test/chaos/embedded/quota-program.ts"), directory, String(random.uint32())];
+  const args = [resolve("test/chaos/embedded/quota-program.ts"), directory, String(random.uint32())];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"], timeout: LIFE_MS_MAX });
   const errorOutput = child.stderr.toArray();
   const delayMs = random.below(KILL_DELAY_MS_MAX);
@@ -61,7 +60,7 @@ export interface MemoryReport {
 
 /** Rejects if a write fails, or if the process runs out of heap. */
 export async function runInSmallHeap(workload: "counter" | "transactions" | "lasting keys" | "new keys", count: number) {
-  const program = bundleOf("test/chaos/embedded/memory-program.ts");
+  const program = resolve("test/chaos/embedded/memory-program.ts");
   const args = ["--expose-gc", `--max-old-space-size=${HEAP_MB}`, program, workload, String(count)];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout) as MemoryReport;

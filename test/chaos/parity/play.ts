@@ -1,12 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata } from "@grpc/grpc-js";
 import { WatchService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
 import { connect as connectStore } from "../../../src/library/entries/kv.ts";
 import { HOST, Relay } from "../../../src/testing/cluster/relay.ts";
-import { bundleOf } from "../../kit/bundle.ts";
 import { until } from "../../kit/until.ts";
 import { findRow } from "../../libraries/bugs/table.ts";
 import { connect, openStream } from "../../libraries/store-calls.ts";
@@ -25,7 +25,7 @@ const PROGRESS_LINES_MIN = 2;
 
 function startDriver(names: readonly string[], urls: readonly string[], lines: string[]) {
   const env = { ...process.env, ETCD_ENDPOINTS: urls.join() };
-  const child = spawn(process.execPath, [bundleOf("test/chaos/parity/driver.ts"), ...names], { env, stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [resolve("test/chaos/parity/driver.ts"), ...names], { env, stdio: ["pipe", "pipe", "inherit"] });
   const closed = once(child, "close");
   createInterface(child.stdout).on("line", (line) => lines.push(line));
   const stop = async (): Promise<void> => {

@@ -1,8 +1,7 @@
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { KVService } from "../../../src/lib/wire/gen/etcd-rpc.ts";
 import { messageHead } from "../../../src/lib/wire/grpc/index.ts";
-import { bundleOf } from "../../kit/bundle.ts";
 import { installClient } from "../../libraries/install.ts";
 import { GO, JAVA, PYTHON } from "../../libraries/subjects.ts";
 import type { ProxyName } from "./proxies.ts";
@@ -91,6 +90,6 @@ export const STACKS: readonly Stack[] = [
   },
   { name: "java", sides: BOTH, proxies: [], ...playingSteps(() => installClient({ name: "stack-java", ...JAVA }, CLIENTS)) },
   { name: "python", sides: ["store"], proxies: [], ...playingSteps(() => installClient({ name: "stack-python", ...PYTHON }, CLIENTS)) },
-  { name: "node", sides: BOTH, proxies: [], ...playingSteps(() => [process.execPath, bundleOf(`${CLIENTS}/node.ts`)]) },
+  { name: "node", sides: BOTH, proxies: [], ...playingSteps(() => [process.execPath, resolve(`${CLIENTS}/node.ts`)]) },
   { name: "h2load", sides: BOTH, proxies: PROXIES, commands: h2loadCommands, countCalls: countH2loadCalls },
 ];

@@ -23,9 +23,6 @@ const REQUEST_MS_MAX = 15_000;
 /** A program that opens a connection for each request has a limit of its own. */
 const CONNECTION_MS_MAX = 1_000;
 
-// Otherwise the first error loads the source map of this bundle, in the middle of a measured wait.
-process.setSourceMapsEnabled(false);
-
 const [kind, pointer = ""] = process.argv.slice(2) as [ClientKind, string];
 
 function look() {

@@ -83,7 +83,7 @@ class Clients {
   readonly #children: ChildProcess[] = [];
 
   start(fleet: Fleet): void {
-    const program = [process.execPath, resolve("scripts/run-ts.mjs"), "test/chaos/year/client.ts"];
+    const program = [process.execPath, resolve("test/chaos/year/client.ts")];
     const errors = createWriteStream(join(fleet.directory, "clients.log"));
     for (const kind of KINDS) {
       const served: Served[] = [];

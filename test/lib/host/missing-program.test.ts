@@ -1,8 +1,7 @@
 import { execFileSync, spawn } from "node:child_process";
-import { accessSync, chmodSync, constants, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { accessSync, constants, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { missingLinux, missingUnless } from "../../kit/missing.ts";
 import { lacks } from "../../kit/needs.ts";
@@ -25,18 +24,8 @@ function pathOf(name: string): string | undefined {
 }
 
 let directory: string;
-beforeAll(async () => {
+beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), "trimast-missing-"));
-  chmodSync(directory, 0o777);
-  await build({
-    entryPoints: [resolve(import.meta.dirname, "missing-program-main.ts")],
-    outfile: join(directory, "main.mjs"),
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    external: ["level"],
-    banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
-  });
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -47,7 +36,7 @@ interface Ending {
 }
 /** In a process group of its own: what signals its group ends it, and not the tests. */
 function run(step: string, path: string): Promise<Ending> {
-  const child = spawn(process.execPath, [join(directory, "main.mjs"), step, directory], {
+  const child = spawn(process.execPath, [resolve(import.meta.dirname, "missing-program-main.ts"), step, directory], {
     detached: true,
     env: { PATH: path },
     stdio: ["ignore", "pipe", "pipe"],

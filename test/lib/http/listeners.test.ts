@@ -1,11 +1,8 @@
 // Tier change: it is too slow for the quick tier.
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
 import { connect, createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { build } from "esbuild";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { listen } from "../../../src/lib/http/index.ts";
 import { TestCa } from "../../kit/certificates.ts";
 import { IS_WINDOWS } from "../../kit/systems.ts";
@@ -46,25 +43,7 @@ test("nothing is made for a port that is taken: masters try it ten times a secon
   await expect(listen({ tls: nonsense } as never, at)).rejects.not.toMatchObject({ code: "EADDRINUSE" });
 });
 
-let directory: string;
-let outfile: string;
-beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), "trimast-listener-"));
-  outfile = join(directory, "process.mjs");
-  const entry = join(import.meta.dirname, "process.ts");
-  const banner = { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' };
-  await build({
-    entryPoints: [entry],
-    outfile,
-    bundle: true,
-    platform: "node",
-    target: "node26",
-    format: "esm",
-    external: ["level"],
-    banner,
-  });
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const PROGRAM = join(import.meta.dirname, "process.ts");
 
 // A socket has no descriptor on Windows.
 test.skipIf(IS_WINDOWS)(
@@ -118,7 +97,7 @@ test.skipIf(IS_WINDOWS)(
 /** A child that gets a copy of the socket, as a parent that watches over several masters hands it on. */
 function started(listening: Server, pems: readonly string[]): ChildProcess {
   const { _handle: handle } = listening as unknown as { readonly _handle: { readonly fd: number } };
-  return spawn(process.execPath, [outfile], {
+  return spawn(process.execPath, [PROGRAM], {
     stdio: ["pipe", "pipe", "inherit", handle.fd],
     env: { ...process.env, LISTEN_TLS: JSON.stringify(pems) },
   });

@@ -1,12 +1,13 @@
 // Tier change: it measures memory and starts a process.
+
 import { execFile } from "node:child_process";
+import { resolve } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { connect, open } from "../../../src/library/entries/kv.ts";
-import { bundleOf } from "../../kit/bundle.ts";
 import { folderFor } from "../../kit/folder.ts";
 
 const ROUNDS = 300;
@@ -43,7 +44,7 @@ test("log entries, cached values and watchers hold none of the slabs from which 
 });
 
 test("without a build of LevelDB for the system, the error says how to make one", async () => {
-  const args = [bundleOf("test/chaos/embedded/quota-program.ts"), folderFor("trimast-no-build-"), "1"];
+  const args = [resolve("test/chaos/embedded/quota-program.ts"), folderFor("trimast-no-build-"), "1"];
   const run = promisify(execFile)(process.execPath, args, { env: { ...process.env, npm_config_arch: "ppc64" } });
   await expect(run).rejects.toThrow(/no build of LevelDB for this system: install a C\+\+ compiler.*approve classic-level/);
 });

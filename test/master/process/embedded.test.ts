@@ -17,7 +17,7 @@ const END_MS_MAX = 60_000;
 test("a program that runs a master ends by itself once it has stopped it", () => {
   const clusterDir = mkdtempSync(join(tmpdir(), "trimast-embedded-"));
   try {
-    const args = ["scripts/run-ts.mjs", "test/master/process/embedded-process.ts", clusterDir];
+    const args = ["test/master/process/embedded-process.ts", clusterDir];
     const { stdout, status, signal } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: END_MS_MAX });
     expect({ stdout, status, signal }).toEqual({ stdout: "stopped\n", status: 0, signal: null });
   } finally {

@@ -1,21 +1,20 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { build } from "esbuild";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { pathToFileURL } from "node:url";
+import { afterAll, expect, test } from "vitest";
 import { takeTurn } from "../../../src/networking/network/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-turn-"));
 const program = join(directory, "holder.mjs");
-beforeAll(async () => {
-  const contents = `import { takeTurn } from "../../../src/networking/network/turn.ts";
-    process.send((await takeTurn(process.argv[2])).isFirst);
-    process.on("message", () => {});`;
-  const from = { contents, resolveDir: import.meta.dirname };
-  await build({ stdin: from, outfile: program, bundle: true, platform: "node", format: "esm" });
-});
+writeFileSync(
+  program,
+  `import { takeTurn } from "${pathToFileURL("src/networking/network/turn.ts")}";
+  process.send((await takeTurn(process.argv[2])).isFirst);
+  process.on("message", () => {});`,
+);
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test.skipIf(process.platform !== "linux")("a turn passes on when it is ended, and when its process is killed", async () => {

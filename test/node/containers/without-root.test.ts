@@ -29,6 +29,7 @@ describe.skipIf(lacks(missing))("containers of an ordinary user", () => {
   let directory: string;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "trimast-without-root-"));
+    // The ordinary user may not be allowed to read the checkout.
     await build({
       entryPoints: [resolve(import.meta.dirname, "without-root-main.ts")],
       outfile: join(directory, "main.mjs"),

@@ -3,7 +3,7 @@ import { FAKE_NODE_NAMES, startFakeNodes } from "./index.ts";
 
 const [kubeconfig] = process.argv.slice(2);
 if (kubeconfig === undefined) {
-  console.error("usage: node scripts/run-ts.mjs test/oracle/fake-nodes/main.ts KUBECONFIG");
+  console.error("usage: node test/oracle/fake-nodes/main.ts KUBECONFIG");
   process.exitCode = 2;
 } else {
   await startFakeNodes(kubeconfig, console.error);

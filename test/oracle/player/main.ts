@@ -9,7 +9,7 @@ import { Server } from "./server.ts";
 import { judge, parseAllowed, type Verdict } from "./verdict.ts";
 import type { Target } from "./workspace.ts";
 
-const USAGE = `usage: node scripts/run-ts.mjs test/oracle/player/main.ts check|record TARGET [OPTIONS] FILE...
+const USAGE = `usage: node test/oracle/player/main.ts check|record TARGET [OPTIONS] FILE...
   TARGET   --kubeconfig FILE [--kubectl PROGRAM], or --etcd URL [--etcdctl PROGRAM]
   OPTIONS  of check: --allow FILE (steps that may differ), --only TEXT (judge only steps that contain it), --quiet, --json`;
 

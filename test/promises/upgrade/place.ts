@@ -44,7 +44,7 @@ export class ClientsProcess {
   readonly #process: ChildProcess;
   readonly #lines: AsyncIterator<string>;
   constructor(place: Place, everyMs: number) {
-    const script = [join(ROOT, "scripts/run-ts.mjs"), "test/promises/upgrade/clients.ts"];
+    const script = [join(ROOT, "test/promises/upgrade/clients.ts")];
     const child = spawn(...place.command(...script, place.dataDir, String(everyMs)), { stdio: ["pipe", "pipe", "inherit"] });
     this.#process = child;
     this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

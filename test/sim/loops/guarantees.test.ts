@@ -1,14 +1,13 @@
-import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { assertDefined } from "../../../src/lib/base/index.ts";
 import { historiesOf, isMidway, midwayHistoriesOf, storyOf } from "../../guarantees/play/play.ts";
 import { differencesOf, faultsOf, loadKubernetesRecordings } from "../../guarantees/recordings.ts";
-import { bundleOf } from "../../kit/bundle.ts";
 import { seedsOf } from "../../kit/seeds.ts";
 import { violation } from "../../kit/violation.ts";
+import { loadSimulator } from "../clean.ts";
 
 test.each(seedsOf("guarantees"))("seed %i: while masters die, each story keeps the guarantees and ends as on Kubernetes", async (seed) => {
-  const { simulateHistories }: typeof import("../sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const { simulateHistories } = loadSimulator();
   const recorded = loadKubernetesRecordings().flatMap(({ finals }) => Object.entries(finals));
   const oneOfEachStory = historiesOf(seed)
     .map(storyOf)
@@ -27,7 +26,7 @@ test.each(seedsOf("guarantees"))("seed %i: while masters die, each story keeps t
 });
 
 test("histories that change settings midway take the same steps as on Kubernetes, or warn of the difference", async () => {
-  const { simulateHistories }: typeof import("../sweep.ts") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  const { simulateHistories } = loadSimulator();
   const recorded = loadKubernetesRecordings()
     .flatMap(({ finals }) => Object.entries(finals))
     .filter(([seed]) => isMidway(storyOf(Number(seed))));

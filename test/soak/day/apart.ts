@@ -22,7 +22,7 @@ export async function playDayApart({ progress = () => {}, signal, ...options }: 
     if (lan !== undefined) writeFileSync(image, testImage());
     lan?.add("day", "10.79.3.1");
     const args: ProcessOptions = { ...options, ...(lan === undefined ? {} : { image }) };
-    const script = [process.execPath, resolve("scripts/run-ts.mjs"), "test/soak/day/process.ts", JSON.stringify(args)];
+    const script = [process.execPath, resolve("test/soak/day/process.ts"), JSON.stringify(args)];
     return JSON.parse(await outputOf(lan?.inside("day", script) ?? script, { progress, signal })) as DayReport;
   } finally {
     await lan?.close();

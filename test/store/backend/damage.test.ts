@@ -3,7 +3,6 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { utf8 } from "../../../src/lib/base/index.ts";
 import { retryOnceIfDamaged, translateLevelError } from "../../../src/store/backend/failures.ts";
@@ -66,16 +65,10 @@ async function verdict(from: Place, name: string, change: (bytes: Buffer) => Buf
 }
 
 /** Runs `reader.ts` in a process that has to obey file modes, also as root. */
-async function readerProcess(): Promise<(root: string) => ReturnType<typeof spawnSync>> {
-  const outfile = join((await place()).root, "reader.cjs");
-  const entryPoints = [join(import.meta.dirname, "reader.ts")];
-  // As in the program's build, `import()` becomes `require`. Only that follows NODE_PATH.
-  const supported = { "dynamic-import": false };
-  await build({ supported, entryPoints, outfile, bundle: true, platform: "node", format: "cjs", external: ["level"], logLevel: "error" });
+function readerProcess(): (root: string) => ReturnType<typeof spawnSync> {
   const unprivileged = process.getuid?.() === 0 ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
-  const [program = "", ...args] = [...unprivileged, process.execPath, outfile];
-  const env = { ...process.env, NODE_PATH: join(import.meta.dirname, "../../../node_modules") };
-  return (root) => spawnSync(program, [...args, root], { encoding: "latin1", env });
+  const [program = "", ...args] = [...unprivileged, process.execPath, join(import.meta.dirname, "reader.ts")];
+  return (root) => spawnSync(program, [...args, root], { encoding: "latin1" });
 }
 
 describe("a harmed file", () => {
@@ -136,7 +129,7 @@ describe("a harmed file", () => {
 
   test.skipIf(process.platform === "win32")("that is unreadable is a DiskError that names it, and nothing changes", async () => {
     const { here, data } = await original();
-    const start = await readerProcess();
+    const start = readerProcess();
     const before = fingerprint(here.root);
     for (const name of [...data, "gen-1"]) {
       chmodSync(here.path(name), 0);
@@ -161,7 +154,7 @@ describe("a harmed file", () => {
     // Make the block's first key shorter than the trailer that LevelDB appends to each key. LevelDB aborts when it compares that key.
     harm(here.path(`gen-1/${readdirSync(here.path("gen-1")).find((name) => name.endsWith(".ldb"))}`), (bytes) => bytes.fill(3, 1, 2));
     await expect(withBackendCopy(here.nativeDirectory, async () => {})).rejects.toThrow(/block checksum/);
-    const start = await readerProcess();
+    const start = readerProcess();
     expect(start(here.root).signal).toBe("SIGABRT");
     expect(start(here.root).stdout).toMatch(/^BackendDamaged: .*block checksum/);
   });

@@ -73,7 +73,7 @@ function startWorker(args: ApiArguments, storePort: MessagePort): Worker {
   const memoryCounters = new ThreadTotals(currentThreadName);
   getMemoryBudget().shareWith(memoryCounters);
   const workerData = { args, store: storePort, totals: memoryCounters.buffer };
-  return startThread("api-thread.js", { workerData, transferList: [storePort], resourceLimits });
+  return startThread("api-thread", { workerData, transferList: [storePort], resourceLimits });
 }
 
 export function startApiThread({ args, log, onLoaded, onFatal }: ApiThreadOptions): ApiThread {

@@ -23,7 +23,7 @@ export class BcryptThread {
   async hash(job: BcryptJob): Promise<string> {
     clearTimeout(this.#idleTimer);
     // Do not inherit the host program's Node.js flags, such as --input-type or --import.
-    this.#worker ??= startThread("bcrypt-thread.js", { execArgv: [] });
+    this.#worker ??= startThread("bcrypt-thread", { execArgv: [] });
     const worker = this.#worker;
     worker.ref();
     try {
