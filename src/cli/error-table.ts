@@ -194,7 +194,7 @@ export const ERRORS = {
   TE0207: defineError(
     EXIT.failed,
     "the masters run a different release",
-    "A master keeps its release until it is restarted, and commands work only with masters of 0.9.0 and later. A `trimast up` that runs in the foreground starts masters from its own installation of Trimast, until that command exits.",
+    "A master keeps its release until it is restarted, and commands work only with masters of 0.10.0 and later. A `trimast up` that runs in the foreground starts masters from its own installation of Trimast, until that command exits.",
     (clusterKind) => `stop the foreground command with ctrl-c, and run it again with the new release: ${advise("needsStart", clusterKind)}`,
   ),
   TE0208: defineError(

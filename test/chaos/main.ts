@@ -9,7 +9,7 @@ import { runBugs } from "../libraries/bugs/run.ts";
 import { runExperience } from "../libraries/experience/run.ts";
 import { runLibraries } from "../libraries/run.ts";
 import { runPlanted } from "../planted/run.ts";
-import { upgradeEach } from "../promises/upgrade/releases.ts";
+import { isGoodUpgrade, runUpgrade, upgradeText } from "../promises/upgrade/run.ts";
 import { EXERCISED } from "../sim/writes/exercised.ts";
 import { runAccidents } from "./accidents/run.ts";
 import { API_FAULTS } from "./attack.ts";
@@ -171,9 +171,9 @@ async function store(): Promise<void> {
   process.exitCode = isGood(report) ? 0 : 1;
 }
 async function upgrade(): Promise<void> {
-  const { text, isGood: isGoodEach } = await upgradeEach(common.durationMs);
-  process.stdout.write(`${text}\n`);
-  process.exitCode = isGoodEach ? 0 : 1;
+  const report = await runUpgrade({ everyMs: 5, durationMs: common.durationMs });
+  process.stdout.write(`${upgradeText(report)}\n`);
+  process.exitCode = isGoodUpgrade(report) ? 0 : 1;
 }
 async function disks(): Promise<void> {
   const only = values.only?.split(",").map((name) => {

@@ -14,7 +14,7 @@ import { missingLinux, missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { recordedReleases } from "../promises/upgrade/releases.ts";
+import { relinkLog, unpackRecorded } from "../promises/recorded.ts";
 
 const UTILITY = has("etcdutl", ["version"]) ? "etcdutl" : "etcdctl";
 const run = (program: string, ...args: readonly string[]) => execFileSync(program, args, { stdio: "pipe" });
@@ -69,13 +69,13 @@ function followAdvice(error: string, after: string, members: readonly Machine[] 
 }
 
 /** Starts the first member, and kills it before the file operation that `step` matches. */
-function killAt(step: string, program = TRIMAST): void {
+function killAt(step: string): void {
   const killer = join(first.disk, "killer.mjs");
   writeFileSync(killer, KILLER);
   const args = [
     "--import",
     killer,
-    ...program.slice(1),
+    ...TRIMAST.slice(1),
     "--name=m1",
     "--data-dir=data",
     `--listen-peer-urls=${first.peerUrl}`,
@@ -202,16 +202,14 @@ describe.skipIf(lacks(missingLinux(), missingProgram("etcd", "etcdctl")))("trima
   });
 
   test.for([
-    ["renameSync .*/member", "member/wal", "member/backend"],
-    ["renameSync .*/backend", "member/wal", "backend"],
-    ["renameSync .*/identity.json", "", "backend"],
-    ["renameSync .*/converted-etcd-1", "member/wal", "backend"],
-  ] as const)("finishes a conversion of 0.7.0 that was killed at %s", { timeout: 900_000 }, async ([step, log, backend], { skip }) => {
-    const releases = recordedReleases(["0.7.0"]);
-    if (typeof releases === "string") return skip(releases);
-    restore(first, "newer");
+    ["member", "member/wal", "member/backend"],
+    ["backend", "member/wal", "backend"],
+    ["identity.json", "", "backend"],
+    ["converted-etcd-1", "member/wal", "backend"],
+  ] as const)("finishes a conversion of 0.7.0 that was killed before it renamed %s", async ([step, log, backend]) => {
+    unpackRecorded("0.7.0", "killed-conversions.gz", first.disk, step);
+    relinkLog(first.dataDir, join(first.dataDir, log));
     if (log !== "") first.flags = [...first.flags, "--wal-dir", join(first.dataDir, log)];
-    killAt(step, [process.execPath, releases.find(({ version }) => version === "0.7.0")?.program ?? "", "etcd"]);
     for (const attempt of ["first", "second"]) {
       expect(await start(first), violation(`the restored data is lost at the ${attempt} start`)).toBe("newer");
       await first.stop();

@@ -1,6 +1,6 @@
 // A directory has one owner, also if the other process runs in another container, where its pid and its abstract sockets mean nothing.
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { runContenders, WITHOUT_FLOCK } from "../chaos/contenders.ts";
@@ -14,7 +14,7 @@ import { nodeOptionsWith } from "../kit/node-options.ts";
 import { RUN_SEED } from "../kit/seeds.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { buildRelease } from "../promises/upgrade/old-release.ts";
+import { buildPreviousRelease, missingPreviousRelease } from "../promises/upgrade/previous-release.ts";
 
 const PROGRAM = resolve("dist/trimast.js");
 const EXIT_LOCKED = 5;
@@ -60,16 +60,22 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
     expect(acknowledged).toBeGreaterThan(0);
   });
 
-  const earlier = buildRelease("0.9.0", readFileSync("test/promises/releases/0.9.0/commit", "utf8").trim());
+  const previous = (): string[] => [process.execPath, buildPreviousRelease().program, "etcd"];
+  const today = (): string[] => [process.execPath, PROGRAM, "etcd"];
   for (const [owner, command] of [
-    ["a member", [process.execPath, PROGRAM, "etcd"]],
-    ["a member of 0.9.0", "program" in earlier ? [process.execPath, earlier.program, "etcd"] : undefined],
-    ["a member that cannot run flock", [...WITHOUT_FLOCK, process.execPath, PROGRAM, "etcd"]],
+    ["a member", today],
+    ["a member of the previous release", previous],
+    ["a member that cannot run flock", () => [...WITHOUT_FLOCK, ...today()]],
+    ["a member that holds only its backend's lock, as the first releases do,", today],
   ] as const)
-    test.skipIf(lacks(command === undefined && "missing" in earlier ? earlier.missing : undefined))(
+    test.skipIf(lacks(command === previous ? missingPreviousRelease() : undefined))(
       `${owner} keeps its directory until it is killed`,
       async () => {
-        const first = await startMember([...(command ?? [])], "first.log");
+        const first = await startMember(command(), "first.log");
+        if (owner.includes("backend")) {
+          for (const name of ["LOCK", "LOCK.fcntl"]) rmSync(at.path("data/member", name));
+          at.write("data/member/LOCK", "");
+        }
         const before = await pause(first);
         const second = await runIn(await start(), "etcd", "--data-dir", "data");
         expect([second.code, second.stderr]).toEqual([EXIT_LOCKED, expect.stringContaining("may run in another container")]);

@@ -43,13 +43,17 @@ function readEntry(path: string): Entry | undefined {
   return stats.isFile() ? { type: "file", base64: readFileSync(path).toString("base64"), ...owned } : undefined;
 }
 
-/** As root everything gets its owner back; other users own what they unpack. */
-export function unpackDirectory(archive: Buffer, directory: string): void {
-  const packed = JSON.parse(gunzipSync(archive).toString("utf8")) as Packed;
+/** As root everything gets its owner back; other users own what they unpack. If `folder` is given, only its contents are unpacked. */
+export function unpackDirectory(archive: Buffer, directory: string, folder?: string): void {
+  const prefix = folder === undefined ? "" : `${folder}/`;
+  const packed = Object.entries(JSON.parse(gunzipSync(archive).toString("utf8")) as Packed).flatMap(([path, entry]) =>
+    path.startsWith(prefix) ? [[path.slice(prefix.length), entry] as const] : [],
+  );
+  if (packed.length === 0) throw new Error(`the archive has nothing in ${folder ?? "its root"}`);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const owned: [string, Entry][] = [];
   // Parents stand before what is in them.
-  for (const [path, entry] of Object.entries(packed)) {
+  for (const [path, entry] of packed) {
     if ("type" in entry) owned.push([join(directory, path), entry]);
     else writePlainFile(join(directory, path), entry);
   }

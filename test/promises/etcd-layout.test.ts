@@ -1,4 +1,4 @@
-// The directory of `trimast etcd` has two layouts (src/cluster/directory/FORMAT.md). Each meets today's commands and the earlier releases.
+// The directory of `trimast etcd` has two layouts (src/cluster/directory/FORMAT.md). Each meets today's commands and the data of earlier releases.
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,12 +10,11 @@ import { TRIMAST } from "../chaos/accidents/run.ts";
 import { type Machine, Site } from "../chaos/accidents/site.ts";
 import { dataDigests } from "../chaos/disks/files.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { longCases } from "../kit/long.ts";
 import { missingLinux } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { recordedReleases } from "./upgrade/releases.ts";
+import { relinkLog, unpackRecorded } from "./recorded.ts";
 
 const LOST = violation("the member does not serve its data");
 const WARNING = "Directories of earlier releases";
@@ -24,9 +23,9 @@ let machine: Machine;
 const inData = (path: string): string => join(machine.dataDir, path);
 
 /** Runs the member for one write. Returns how many runs its store has seen, or the output of a refusal. */
-async function run(program: readonly string[] = TRIMAST, ...flags: readonly string[]): Promise<number | string> {
+async function run(...flags: readonly string[]): Promise<number | string> {
   rmSync(`${machine.disk}.log`, { force: true });
-  Object.assign(machine, { program, flags });
+  machine.flags = flags;
   machine.start();
   await until("it serves or ends", () => !machine.isRunning || machine.log.includes("ready to serve"));
   if (!machine.isRunning) return machine.log;
@@ -37,16 +36,11 @@ async function run(program: readonly string[] = TRIMAST, ...flags: readonly stri
   return Number(count);
 }
 
-function release(version: string, skip: (reason: string) => never): readonly string[] {
-  const releases = recordedReleases([version]);
-  if (typeof releases === "string") return skip(releases);
-  return [process.execPath, releases[0]?.program ?? "", "etcd"];
-}
-
+/** The archives `etcd-flat.gz` have a machine's disk for each of these, under its index. */
 const LOG_FOLDERS = ["", "member/wal", "wal", "../log"];
 const logFlags = (folder: string): readonly string[] => (folder === "" ? [] : ["--wal-dir", inData(folder)]);
 
-describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeout: 900_000 }, () => {
+describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", () => {
   beforeEach(async () => {
     site = await Site.create(TRIMAST);
     [machine] = site.machines;
@@ -90,7 +84,7 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
   test("is found by the other commands and the library, and keeps certificates where etcd does", async () => {
     const workshop = new Workshop();
     onTestFinished(() => workshop.close());
-    await run(TRIMAST, "--peer-auto-tls", "--listen-peer-urls", machine.peerUrl.replace("http", "https"));
+    await run("--peer-auto-tls", "--listen-peer-urls", machine.peerUrl.replace("http", "https"));
     expect(existsSync(inData("fixtures/peer/cert.pem"))).toBe(true);
     expect(await workshop.done("verify", "--data-dir", machine.dataDir)).toContain("m1");
     await expect(workshop.done("import", machine.dataDir, "--data-dir", "d")).rejects.toThrow("only a snapshot can move");
@@ -123,18 +117,11 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
     }
   });
 
-  test("is refused unchanged by releases 0.2.0 to 0.7.0", async ({ skip }) => {
-    await run();
-    const before = dataDigests(machine.dataDir);
-    for (const minor of [2, ...longCases([3, 4, 5, 6]), 7]) expect(await run(release(`0.${minor}.0`, skip))).toContain("TE0111");
-    expect(dataDigests(machine.dataDir)).toEqual(before);
-  });
-
-  test("outlasts the empty start of 0.1.0, and is refused until the advice sets that store aside", async ({ skip }) => {
+  test("outlasts the empty start of 0.1.0, and is refused until the advice sets that store aside", async () => {
     await run();
     await run();
     const before = dataDigests(inData("member"));
-    expect(await run(release("0.1.0", skip))).toBe(1);
+    unpackRecorded("0.1.0", "etcd-flat.gz", machine.disk, "0");
     const refusal = String(await run());
     expect(refusal).toContain("Release 0.1.0");
     expect(dataDigests(inData("member")), LOST).toEqual(before);
@@ -142,19 +129,17 @@ describe.skipIf(lacks(missingLinux()))("the directory of trimast etcd", { timeou
     expect(await run(), LOST).toBe(3);
   });
 
-  test.for(LOG_FOLDERS)("goes back to 0.7.0 and forth, with the log folder '%s'", async (folder, { skip }) => {
-    const flags = logFlags(folder);
-    expect(await run(TRIMAST, ...flags)).toBe(1);
-    expect(await run(release("0.7.0", skip), ...flags)).toMatch(/TE011[01]/);
-    expect(await run(release("0.7.0", skip), ...flags, "--data-dir", inData("member")), LOST).toBe(2);
-    expect(await run(TRIMAST, ...flags), LOST).toBe(3);
+  test.for(LOG_FOLDERS.slice(1))("starts again with the log folder '%s'", async (folder) => {
+    expect([await run(...logFlags(folder)), await run(...logFlags(folder))], LOST).toEqual([1, 2]);
   });
 
-  test.for(LOG_FOLDERS)("stays as 0.7.0 wrote it, with a warning and the log folder '%s'", async (folder, { skip }) => {
+  test.for(LOG_FOLDERS)("stays as 0.7.0 wrote it, with a warning and the log folder '%s'", async (folder) => {
     const flags = logFlags(folder);
-    await run(release("0.7.0", skip), ...flags);
-    expect(await run(TRIMAST, ...flags), LOST).toBe(2);
+    unpackRecorded("0.7.0", "etcd-flat.gz", machine.disk, String(LOG_FOLDERS.indexOf(folder)));
+    relinkLog(machine.dataDir, inData(folder));
+    expect(await run(...flags), LOST).toBe(2);
     expect(machine.log).toContain(WARNING);
-    expect(await run(release("0.7.0", skip), ...flags), LOST).toBe(3);
+    expect(await run(...flags), LOST).toBe(3);
+    expect(existsSync(inData("backend"))).toBe(true);
   });
 });

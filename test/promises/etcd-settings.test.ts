@@ -1,5 +1,5 @@
-// Starts `trimast etcd` of every release with the same settings, and compares where each keeps its data. Today's build must then serve
-// that data, or refuse with advice that works. Add a case whenever the reading of settings changes.
+// Releases have chosen different data directories for the same settings of `trimast etcd`, and their data is recorded. Today's build must
+// serve that data, or refuse with advice that works. Add a case whenever the reading of settings changes.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -9,14 +9,12 @@ import { prepareMember, readConfigFile } from "../../src/compat/etcd/index.ts";
 import { SILENT } from "../../src/lib/host/index.ts";
 import { makeCa } from "../../src/lib/pki/index.ts";
 import { folderFor } from "../kit/folder.ts";
-import { IS_LONG_RUN } from "../kit/long.ts";
 import { missingLinux } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { ROOT } from "./upgrade/old-release.ts";
-import { recordedReleases, recordedVersions } from "./upgrade/releases.ts";
+import { ROOT, unpackRecorded } from "./recorded.ts";
 
 /** Settings are the text of a configuration file, or flags. */
 type Settings = string | readonly string[];
@@ -27,13 +25,13 @@ const work = folderFor("trimast-etcd-settings-");
 const newFolder = (): string => mkdtempSync(join(work, "it's here-"));
 
 /** Runs a member in `cwd` for one write. `starts` counts the runs that its store has seen, and is 0 if the member did not start. */
-async function runMember(program: string, cwd: string, settings: Settings): Promise<{ readonly starts: number; readonly log: string }> {
+async function runMember(cwd: string, settings: Settings): Promise<{ readonly starts: number; readonly log: string }> {
   const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   const urls = Object.entries({ "listen-client-urls": client, "advertise-client-urls": client, "listen-peer-urls": peer });
   const isFile = typeof settings === "string";
   if (isFile) writeFileSync(join(cwd, "etcd.yaml"), [settings, ...urls.map((entry) => entry.join(": "))].join("\n"));
   const args = isFile ? ["--config-file", "etcd.yaml"] : [...settings, ...urls.map((entry) => `--${entry.join("=")}`)];
-  const child = spawn(process.execPath, [program, "etcd", ...args], { cwd, stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(process.execPath, [TODAY, "etcd", ...args], { cwd, stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close");
   const chunks: string[] = [];
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => chunks.push(chunk));
@@ -73,10 +71,6 @@ const CASES: readonly (readonly [title: string, settings: Settings, directories:
   ],
 ];
 
-/** These releases chose the same directories as their predecessors. */
-const UNCHANGED = ["0.3.0", "0.5.0", "0.6.0"];
-const VERSIONS = recordedVersions().filter((version) => IS_LONG_RUN || !UNCHANGED.includes(version));
-
 describe.skipIf(lacks(missingLinux()))("trimast etcd", () => {
   beforeAll(() => {
     const { certPem, keyPem } = makeCa({ commonName: "member", days: 2 });
@@ -84,63 +78,60 @@ describe.skipIf(lacks(missingLinux()))("trimast etcd", () => {
     writeFileSync(join(work, "key"), keyPem);
   });
 
-  test.for(CASES)("finds the data of every release, with %s", { timeout: 900_000 }, async ([, settings, expected], { skip }) => {
-    const releases = recordedReleases(VERSIONS);
-    if (typeof releases === "string") return skip(releases);
-    const runs = [];
-    for (const { version, program } of [...releases, { version: "today", program: TODAY }]) {
-      const cwd = newFolder();
-      const { starts } = await runMember(program, cwd, settings);
-      runs.push({ version, cwd, directory: starts === 0 ? REFUSED : dataDirsIn(cwd) });
-    }
-    const changes = runs.filter(({ directory }, i, all) => directory !== all[i - 1]?.directory);
-    expect(Object.fromEntries(changes.map(({ version, directory }) => [version, directory]))).toEqual(expected);
+  test.for(CASES)("finds the data of every release, with %s", async ([title, settings, directories]) => {
+    const fresh = newFolder();
+    expect((await runMember(fresh, settings)).starts).toBe(1);
+    const todaysDirectory = dataDirsIn(fresh);
+    expect(todaysDirectory).toBe(Object.values(directories).at(-1));
 
-    for (const { version, cwd, directory } of changes.filter((run) => run.directory !== REFUSED)) {
-      if (directory !== runs.at(-1)?.directory) {
-        const { starts, log } = await runMember(TODAY, cwd, settings);
+    for (const [version, directory] of Object.entries(directories).filter(([, each]) => each !== REFUSED)) {
+      const cwd = newFolder();
+      unpackRecorded(version, "etcd-settings.gz", cwd, title);
+      expect(dataDirsIn(cwd), version).toBe(directory);
+      if (directory !== todaysDirectory) {
+        const { starts, log } = await runMember(cwd, settings);
         expect(starts, violation(`an empty store is served beside the data of ${version}`)).toBe(0);
         followAdvice(log, "to serve that data: ");
       }
-      expect(await runMember(TODAY, cwd, settings), version).toEqual({ starts: 2, log: expect.not.stringContaining("earlier-data-dir") });
+      expect(await runMember(cwd, settings), version).toEqual({ starts: 2, log: expect.not.stringContaining("earlier-data-dir") });
     }
   });
 
   const MERGED = "<<: { data-dir: data }";
   async function withEarlierData(settings = ""): Promise<string> {
     const cwd = newFolder();
-    expect((await runMember(TODAY, cwd, settings)).starts).toBe(1);
+    expect((await runMember(cwd, settings)).starts).toBe(1);
     return cwd;
   }
 
   test("refuses beside earlier data whose log is not mounted, and starts empty once that is set aside", async () => {
     const cwd = await withEarlierData("wal-dir: log");
     rmSync(join(cwd, "log"), { recursive: true });
-    const { log } = await runMember(TODAY, cwd, MERGED);
+    const { log } = await runMember(cwd, MERGED);
     expect(readdirSync(cwd)).not.toContain("data");
     followAdvice(log, "to start empty: ");
-    expect((await runMember(TODAY, cwd, MERGED)).starts).toBe(1);
+    expect((await runMember(cwd, MERGED)).starts).toBe(1);
     expect(readdirSync(join(cwd, "default.etcd/set-aside-1/member"))).toContain("backend");
   });
 
   test("keeps today's directory and warns if both hold data", async () => {
     const cwd = await withEarlierData();
-    for (const starts of [1, 2]) expect(await runMember(TODAY, cwd, "data-dir: data")).toMatchObject({ starts });
-    expect(await runMember(TODAY, cwd, MERGED)).toEqual({ starts: 3, log: expect.stringMatching(/not served.*default\.etcd/) });
+    for (const starts of [1, 2]) expect(await runMember(cwd, "data-dir: data")).toMatchObject({ starts });
+    expect(await runMember(cwd, MERGED)).toEqual({ starts: 3, log: expect.stringMatching(/not served.*default\.etcd/) });
   });
 
   test("takes a link to the earlier directory for the same one", async () => {
     const cwd = await withEarlierData();
     symlinkSync("default.etcd", join(cwd, "data"));
-    expect(await runMember(TODAY, cwd, MERGED)).toEqual({ starts: 2, log: expect.not.stringContaining("earlier-data-dir") });
+    expect(await runMember(cwd, MERGED)).toEqual({ starts: 2, log: expect.not.stringContaining("earlier-data-dir") });
   });
 
   test("refuses a first start, but no later one, if the earlier directory cannot be read", async () => {
     const cwd = newFolder();
     symlinkSync("default.etcd", join(cwd, "default.etcd"));
-    expect(await runMember(TODAY, cwd, MERGED)).toEqual({ starts: 0, log: expect.stringContaining("cannot be read") });
-    await runMember(TODAY, cwd, "data-dir: data");
-    expect(await runMember(TODAY, cwd, MERGED)).toEqual({ starts: 2, log: expect.stringContaining("cannot be read") });
+    expect(await runMember(cwd, MERGED)).toEqual({ starts: 0, log: expect.stringContaining("cannot be read") });
+    await runMember(cwd, "data-dir: data");
+    expect(await runMember(cwd, MERGED)).toEqual({ starts: 2, log: expect.stringContaining("cannot be read") });
   });
 
   test("ignores earlier data only if its ID is a peer's", async () => {

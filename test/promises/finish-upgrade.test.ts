@@ -1,51 +1,53 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFileSync, rmSync } from "node:fs";
+// Clusters that release 0.3.0 founded have cluster version 1 until their upgrade is finished.
+import type { ChildProcess } from "node:child_process";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { DEFAULT_BACKUPS } from "../../src/cluster/settings/index.ts";
 import { utf8 } from "../../src/lib/base/index.ts";
 import { putRequest } from "../../src/store/etcd/api/index.ts";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
+import { Site } from "../chaos/accidents/site.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
-import { freePorts } from "../kit/ports.ts";
+import { inTurn } from "../kit/turns.ts";
 import { until } from "../kit/until.ts";
-import { buildRelease, ROOT } from "./upgrade/old-release.ts";
+import { TURN_PORT } from "./configuration.ts";
+import { ROOT, unpackRecorded } from "./recorded.ts";
 
-const built = buildRelease("0.3.0", readFileSync(join(ROOT, "test/promises/releases/0.3.0/commit"), "utf8").trim());
-const OLD = "program" in built ? built.program : "";
-const NEW = join(ROOT, "dist/trimast.js");
+const PROGRAM = join(ROOT, "dist/trimast.js");
 const MIB = 1024 * 1024;
 const ALL = [0, 1, 2] as const;
 const soon = () => ({ deadlineMonotonicMs: performance.now() + 20_000 });
 
 let at: Workshop;
-let ports: readonly number[];
 const running = new Map<number, { readonly child: ChildProcess; readonly log: string[] }>();
-beforeEach(async () => {
+beforeEach(() => {
   at = new Workshop();
-  ports = await freePorts(6);
 });
-afterEach(async () => {
-  await Promise.all([...running.keys()].map((member) => stop(member, "SIGKILL")));
-  await at.close();
-});
+afterEach(() => at.close());
 
-const client = (member: number): string => `http://127.0.0.1:${ports[member]}`;
-const peer = (member: number): string => `http://127.0.0.1:${ports[member + 3]}`;
-const memberOf = (n: number) => ({ name: `e${n}`, dataDir: at.path(`e${n}`), endpoint: client(n), peerUrl: peer(n) });
+/** Unpacks recorded data, whose addresses are fixed, and stops its processes before another test gets them. */
+function withRecorded(archive: string, folder: string | undefined, check: () => Promise<void>): Promise<void> {
+  unpackRecorded("0.3.0", archive, at.path("d"), folder);
+  const stopAll = () => Promise.all([at.run(["down", "--data-dir", "d"]), ...ALL.map((member) => stop(member, "SIGKILL"))]);
+  return inTurn(TURN_PORT, () => check().finally(stopAll));
+}
+
+const client = (member: number): string => `http://127.0.0.1:2${member + 1}379`;
+const peer = (member: number): string => `http://127.0.0.1:2${member + 1}380`;
+const memberOf = (n: number) => ({ name: `e${n}`, dataDir: at.path(`d/e${n}`), endpoint: client(n), peerUrl: peer(n) });
 const endpoints = () => ["--endpoints", ALL.map(client).join(), "--timeout", "60s"];
 const logOf = (member: number): string => running.get(member)?.log.join("") ?? "";
 
-function launch(member: number, program: string, quotaMib: number): ChildProcess {
+function launch(member: number, quotaMib: number): void {
   const flags = [...clusterFlag(ALL.map(memberOf)), `--quota-backend-bytes=${quotaMib * MIB}`];
-  const child = launchEtcd([process.execPath, program, "etcd"], memberOf(member), flags, { stdio: ["ignore", "ignore", "pipe"] });
+  const child = launchEtcd([process.execPath, PROGRAM, "etcd"], memberOf(member), flags, { stdio: ["ignore", "ignore", "pipe"] });
   const log: string[] = [];
   child.stderr?.on("data", (text: Buffer) => log.push(text.toString()));
   running.set(member, { child, log });
-  return child;
 }
 async function stop(member: number, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
   const child = running.get(member)?.child;
@@ -60,17 +62,16 @@ const put = (member: number, key: string, bytes = 1) =>
   ask(member, (api) => api.put(soon(), putRequest({ key: utf8(key), value: Buffer.alloc(bytes) })));
 const serves = (member: number) => until(`e${member} serves`, () => ask(member, (api) => api.memberList(soon(), { linearizable: true })));
 
-async function restart(members: readonly number[], program: string, quotaMib: number): Promise<void> {
+async function restart(members: readonly number[], quotaMib: number): Promise<void> {
   for (const member of members) {
     await stop(member);
-    launch(member, program, quotaMib);
+    launch(member, quotaMib);
     await serves(member);
   }
 }
-/** Members of 0.3.0 and of this release do not work together, so all of them change at once. */
-async function startAll(program: string, quotaMib: number): Promise<void> {
+async function startAll(quotaMib: number): Promise<void> {
   await Promise.all(ALL.map((member) => stop(member)));
-  for (const member of ALL) launch(member, program, quotaMib);
+  for (const member of ALL) launch(member, quotaMib);
   await Promise.all(ALL.map(serves));
 }
 const quotaIs = (mib: number) =>
@@ -88,91 +89,73 @@ const isSound = () =>
     return at.done("verify", ...endpoints());
   });
 
-describe.skipIf(lacks(OLD === "" ? "this clone lacks the history of release 0.3.0" : undefined))("a cluster of 0.3.0", () => {
-  test("can go back until finish-upgrade, and quotas never split it", async () => {
-    await startAll(OLD, 1);
-    await put(0, "a", 0.75 * MIB);
-    expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 not running this release: http/);
-    await startAll(NEW, 1);
-    await stop(2);
-    expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 .*not reachable: .*e2/);
-    await restart([2], NEW, 1);
-    await until("the suggestion is logged", () => logOf(2).includes("trimast finish-upgrade"));
+describe("a cluster of 0.3.0", { timeout: 600_000 }, () => {
+  // It was recorded with a quota of 1 MiB, and holds a value of 0.75 MiB.
+  test("keeps its version until finish-upgrade, and quotas never split it", () =>
+    withRecorded("etcd-clusters.gz", "plain", async () => {
+      await startAll(1);
+      await stop(2);
+      expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 .*not reachable: .*e2/);
+      await restart([2], 1);
+      await until("the suggestion is logged", () => logOf(2).includes("trimast finish-upgrade"));
 
-    await restart([1], NEW, 2);
-    await expect(put(1, "b", 0.75 * MIB)).rejects.toThrow("database space exceeded");
-    await isSound();
-    await startAll(OLD, 1);
-    await isSound();
+      await restart([1], 2);
+      await expect(put(1, "b", 0.75 * MIB)).rejects.toThrow("database space exceeded");
+      await isSound();
 
-    await startAll(NEW, 2);
-    await quotaIs(2);
-    await disarm();
-    await put(1, "b", 0.75 * MIB);
+      await startAll(2);
+      await quotaIs(2);
+      await disarm();
+      await put(1, "b", 0.75 * MIB);
 
-    const unconfirmed = await at.run(["finish-upgrade", ...endpoints()]);
-    expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringMatching(/TE0205 .*0\.3\.0/)]);
-    expect(await at.done("finish-upgrade", "--yes", ...endpoints())).toContain("the cluster's version is now 2");
-    expect(JSON.parse(await at.done("finish-upgrade", "-o", "json", ...endpoints()))).toEqual({ clusterVersion: 2, raised: false });
+      const unconfirmed = await at.run(["finish-upgrade", ...endpoints()]);
+      expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringMatching(/TE0205 .*0\.3\.0/)]);
+      expect(await at.done("finish-upgrade", "--yes", ...endpoints())).toContain("the cluster's version is now 2");
+      expect(JSON.parse(await at.done("finish-upgrade", "-o", "json", ...endpoints()))).toEqual({ clusterVersion: 2, raised: false });
 
-    await restart(ALL, NEW, 3);
-    await quotaIs(3);
-    await put(1, "c", 0.75 * MIB);
+      await restart(ALL, 3);
+      await quotaIs(3);
+      await put(1, "c", 0.75 * MIB);
 
-    await stop(2);
-    const [code] = await once(launch(2, OLD, 3), "close");
-    expect([code, logOf(2)]).toEqual([1, expect.stringContaining("TE0106")]);
-    await restart([2], NEW, 3);
-    await isSound();
-  }, 240_000);
+      await isSound();
+    }));
 
-  test("refuses a rolling upgrade, and both sides advise to upgrade all masters together", async () => {
-    await startAll(OLD, 8);
-    await put(0, "kept");
-    await stop(2);
-    launch(2, NEW, 8);
-    for (const member of ALL)
-      await until(`e${member} logs the advice`, () => logOf(member).includes("stop all masters and upgrade them together"));
-    await until("the old majority takes a write", () => put(0, "missed"));
-    // It may log the advice before its client port is open.
-    expect((await until("e2 responds", () => ask(2, (api) => api.status(soon())))).leader).toBe(0n);
+  test("only root finishes the upgrade where authentication is on", () =>
+    withRecorded("etcd-clusters.gz", "auth", async () => {
+      for (const member of ALL) launch(member, 8);
+      await until("all is sound", () => at.done("verify", "--user", "root:secret", ...endpoints()));
+      expect((await at.run(["verify", ...endpoints()])).stdout).toContain("--user root");
+      expect((await at.run(["finish-upgrade", "--yes", "--user", "guest:secret", ...endpoints()])).stderr).toContain("permission denied");
+      expect(await at.done("finish-upgrade", "--yes", "--user", "root:secret", ...endpoints())).toContain("is now 2");
+    }));
 
-    await startAll(NEW, 8);
-    expect(await at.done("kv", "get", "--prefix", "", "--keys-only", "--endpoints", client(2))).toMatch(/kept\s+missed/);
-  }, 240_000);
+  test("of `up` is told by status when the upgrade can be finished", () =>
+    withRecorded("killed.gz", undefined, async () => {
+      const D = ["--data-dir", "d"] as const;
+      const file = at.clusterFile("d");
+      at.write(
+        "d/cluster.json",
+        JSON.stringify({ ...file, spec: { ...file.spec, backups: { ...DEFAULT_BACKUPS, folder: at.path("b") } } }),
+      );
+      await at.done("up", "--detach", ...D);
+      await until("status suggests it", async () => (await at.done("status", ...D)).includes("trimast finish-upgrade --data-dir d"));
+      rmSync(at.path("b"), { recursive: true, force: true });
+      at.write("b", "a file where the backups should go");
+      expect((await at.run(["finish-upgrade", "--yes", "--timeout", "60s", ...D])).stderr).toMatch(/TE0208 m1 cannot save a backup first/);
+      rmSync(at.path("b"));
+      expect((await at.done("finish-upgrade", "--yes", "--timeout", "60s", ...D)).match(/m\d saved .*_upgrade_/g)).toHaveLength(3);
+      expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 2, newest: 2, blockers: [] });
+      expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
+    }));
+});
 
-  test("only root finishes the upgrade where authentication is on", async () => {
-    await startAll(OLD, 8);
-    await ask(0, async ({ auth }) => {
-      for (const name of ["root", "guest"]) await auth.userAdd(soon(), { name, password: "secret", noPassword: false });
-      await auth.userGrantRole(soon(), { user: "root", role: "root" });
-      await auth.enable(soon());
-    });
-    await Promise.all(ALL.map((member) => stop(member)));
-    for (const member of ALL) launch(member, NEW, 8);
-    await until("all is sound", () => at.done("verify", "--user", "root:secret", ...endpoints()));
-    expect((await at.run(["verify", ...endpoints()])).stdout).toContain("--user root");
-    expect((await at.run(["finish-upgrade", "--yes", "--user", "guest:secret", ...endpoints()])).stderr).toContain("permission denied");
-    expect(await at.done("finish-upgrade", "--yes", "--user", "root:secret", ...endpoints())).toContain("is now 2");
-  }, 240_000);
-
-  test("of `up` is told by status when the upgrade can be finished", async () => {
-    const D = ["--data-dir", "d"] as const;
-    // Using the data directory once registers it with the workshop, which stops its processes after the test.
-    await at.run(["status", ...D]);
-    const up = [OLD, "up", "--detach", "--ports", "auto", "--roles", "store", ...D];
-    expect(await once(spawn(process.execPath, up, { cwd: at.directory, stdio: "ignore" }), "exit")).toEqual([0, null]);
-    await at.done("down", ...D);
-    const file = at.clusterFile("d");
-    at.write("d/cluster.json", JSON.stringify({ ...file, spec: { ...file.spec, backups: { ...DEFAULT_BACKUPS, folder: at.path("b") } } }));
-    await at.done("up", "--detach", ...D);
-    await until("status suggests it", async () => (await at.done("status", ...D)).includes("trimast finish-upgrade --data-dir d"));
-    rmSync(at.path("b"), { recursive: true, force: true });
-    at.write("b", "a file where the backups should go");
-    expect((await at.run(["finish-upgrade", "--yes", "--timeout", "60s", ...D])).stderr).toMatch(/TE0208 m1 cannot save a backup first/);
-    rmSync(at.path("b"));
-    expect((await at.done("finish-upgrade", "--yes", "--timeout", "60s", ...D)).match(/m\d saved .*_upgrade_/g)).toHaveLength(3);
-    expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 2, newest: 2, blockers: [] });
-    expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
-  }, 240_000);
+test.skipIf(lacks(missingProgram("etcd")))("a member that does not know the request is named", async () => {
+  const site = await Site.create(["etcd"]);
+  onTestFinished(() => site.close());
+  const [machine] = site.machines;
+  machine.flags = [];
+  await site.start([machine]);
+  expect((await at.run(["finish-upgrade", "--yes", "--endpoints", machine.clientUrl])).stderr).toMatch(
+    /TE0208 not running this release: http/,
+  );
 });

@@ -1,5 +1,4 @@
 // Needs Unix: masters share the API's socket only there.
-import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { controlGet, type MasterStatus } from "../../src/cluster/control/index.ts";
 import { isAlive } from "../../src/cluster/directory/index.ts";
@@ -7,9 +6,11 @@ import { VERSION } from "../../src/cluster/settings/index.ts";
 import { assertDefined } from "../../src/lib/base/index.ts";
 import { Installation } from "../kit/installation.ts";
 import { longCases } from "../kit/long.ts";
+import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { recordedReleases } from "./upgrade/releases.ts";
+import { PREVIOUS_VERSION } from "./recorded.ts";
+import { buildPreviousRelease, missingPreviousRelease } from "./upgrade/previous-release.ts";
 
 const UP = ["up", "--nodes", "0", "--ports", "auto", "--no-context"];
 /** The test may build a release first. */
@@ -39,20 +40,17 @@ async function loseAndReplaceSupervisor(at: Installation): Promise<void> {
   await at.run(["start", "--all"]);
 }
 
-test.for([
-  { version: "0.10.0", mode: "detached", startsWith: "earlier" },
+test.skipIf(lacks(missingPreviousRelease())).for([
+  { mode: "detached", startsWith: "earlier" },
   ...longCases([
-    { version: "0.9.0", mode: "detached", startsWith: "earlier" },
-    { version: "0.10.0", mode: "foreground", startsWith: "earlier" },
-    { version: "0.10.0", mode: "foreground", startsWith: "current" },
+    { mode: "foreground", startsWith: "earlier" },
+    { mode: "foreground", startsWith: "current" },
   ]),
 ])(
-  "a $mode cluster of the $startsWith release changes between $version and this one in place, and back",
+  "a $mode cluster of the $startsWith release changes between the previous release and this one in place, and back",
   { timeout: TEST_MS_MAX },
-  async ({ version, mode, startsWith }, { skip }) => {
-    const releases = recordedReleases([version]);
-    if (typeof releases === "string") return skip(releases);
-    const earlier = { version, root: dirname(dirname(releases[0]?.program ?? "")) };
+  async ({ mode, startsWith }) => {
+    const earlier = { version: PREVIOUS_VERSION, root: buildPreviousRelease().root };
     const current = { version: VERSION, root: undefined };
     const [first, second] = startsWith === "earlier" ? [earlier, current] : [current, earlier];
     const at = new Installation();

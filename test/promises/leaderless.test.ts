@@ -1,7 +1,7 @@
 // A write that was never proposed has the status DeadlineExceeded. Released clients must take it for a missing quorum, and etcd's Go client
 // must retry it.
 import { execFile } from "node:child_process";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { outcomeOf, putRequest } from "../../src/store/etcd/api/index.ts";
@@ -12,12 +12,11 @@ import { lacks } from "../kit/needs.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
 import { etcdProgramOf } from "./converted-data.ts";
+import { ROOT } from "./recorded.ts";
 import { runTrimast } from "./surface.ts";
-import { ROOT } from "./upgrade/old-release.ts";
-import { promisingVersions, recordedReleases } from "./upgrade/releases.ts";
+import { buildPreviousRelease, missingPreviousRelease } from "./upgrade/previous-release.ts";
 
 const run = promisify(execFile);
-const VERSIONS = promisingVersions();
 const NO_QUORUM_EXIT = 4;
 const TEXT = "etcdserver: request timed out, possibly due to previous leader failure";
 /** This uses etcd's interface, which `connect` has in every release. */
@@ -41,19 +40,21 @@ beforeAll(async () => {
 });
 afterAll(() => site.close());
 
-test("the libraries and commands of earlier releases report a missing quorum", { timeout: 900_000 }, async ({ skip }) => {
-  const releases = recordedReleases(VERSIONS);
-  if (typeof releases === "string") return skip(releases);
-  const checks = [...releases.map(({ program }) => dirname(dirname(program))), ROOT].map(async (root) => {
-    const [library, command] = await Promise.all([
-      run(process.execPath, ["--input-type=module", "--eval", PUT, join(root, "dist/lib/kv.js"), url]),
-      runTrimast(root, ["kv", "put", "refused", "v", "--endpoints", url, "--timeout", "50s"]),
-    ]);
-    expect(JSON.parse(library.stdout), root).toEqual({ name: "EtcdError", code: "timeoutLeaderFail", grpc: 14 });
-    expect(command, root).toMatchObject({ code: NO_QUORUM_EXIT, stderr: expect.stringContaining(TEXT) });
-  });
-  await Promise.all(checks);
-});
+test.skipIf(lacks(missingPreviousRelease()))(
+  "the libraries and commands of both releases report a missing quorum",
+  { timeout: 900_000 },
+  async () => {
+    const checks = [buildPreviousRelease().root, ROOT].map(async (root) => {
+      const [library, command] = await Promise.all([
+        run(process.execPath, ["--input-type=module", "--eval", PUT, join(root, "dist/lib/kv.js"), url]),
+        runTrimast(root, ["kv", "put", "refused", "v", "--endpoints", url, "--timeout", "50s"]),
+      ]);
+      expect(JSON.parse(library.stdout), root).toEqual({ name: "EtcdError", code: "timeoutLeaderFail", grpc: 14 });
+      expect(command, root).toMatchObject({ code: NO_QUORUM_EXIT, stderr: expect.stringContaining(TEXT) });
+    });
+    await Promise.all(checks);
+  },
+);
 
 test("the gateway answers a write with etcd's 504, and a read with 503 as before", async () => {
   const post = async (method: string) => {

@@ -26,9 +26,9 @@ import { KEPT_ON_MACHINE, MACHINE, machineFleet } from "./machine-data.ts";
 import { KEPT_FILE, missingForNode, NodeMachine, readKept } from "./node-data.ts";
 import { type Outputs, observeOutputs } from "./outputs.ts";
 import type { PlanFiles } from "./plans.ts";
+import { promisingVersions } from "./recorded.ts";
 import { ENCRYPTION, ENCRYPTION_FILE, KEPT_IMAGE, KEPT_SECRET, SECRETS, servedConfiguration } from "./served-data.ts";
 import { readSurface, runTrimast, type Surface } from "./surface.ts";
-import { promisingVersions } from "./upgrade/releases.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");

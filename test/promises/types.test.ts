@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { folderFor } from "../kit/folder.ts";
+import { promisingVersions } from "./recorded.ts";
 import { extractReport, REPORT_FILE } from "./report/extract.ts";
 import { readExports } from "./surface.ts";
 import { exportedNames, type ReleaseTypes, readTypes } from "./types.ts";
-import { promisingVersions } from "./upgrade/releases.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 /** Exports since the last recorded release. Each is promised with the next one, so it is added here on purpose, never by accident. */

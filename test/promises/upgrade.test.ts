@@ -1,36 +1,48 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { Workshop } from "../kit/command-line.ts";
+import { lacks } from "../kit/needs.ts";
+import { nodeOptionsWith } from "../kit/node-options.ts";
+import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
-import { promisingVersions, recordedReleases } from "./upgrade/releases.ts";
+import { PREVIOUS_VERSION } from "./recorded.ts";
+import { buildPreviousRelease, missingPreviousRelease } from "./upgrade/previous-release.ts";
 import { isGoodUpgrade, runUpgrade, upgradeText } from "./upgrade/run.ts";
 
 /** The tests may build a release first, which exceeds the usual limit on a slow machine. */
 const SLOW = { timeout: 900_000 };
 
-test.for(promisingVersions())(
-  "a cluster in use goes from %s to this release, and back: clients see failovers, containers nothing",
+const withPrevious = test.skipIf(lacks(missingPreviousRelease()));
+
+withPrevious(
+  "a cluster in use goes from the previous release to this one, and back: clients see failovers, containers nothing",
   SLOW,
-  async (version, { skip }) => {
-    const releases = recordedReleases([version]);
-    if (typeof releases === "string") return skip(releases);
-    for (const from of releases) {
-      const report = await runUpgrade({ from, everyMs: 50, durationMs: 0 });
-      expect(report.wrong, violation("an acknowledged write is lost, or a watch has a gap")).toEqual([]);
-      expect(isGoodUpgrade(report), upgradeText(report)).toBe(true);
-    }
+  async () => {
+    const report = await runUpgrade({ everyMs: 50, durationMs: 0 });
+    expect(report.wrong, violation("an acknowledged write is lost, or a watch has a gap")).toEqual([]);
+    expect(isGoodUpgrade(report), upgradeText(report)).toBe(true);
   },
 );
 
-test.for(["0.3.0", "0.8.0"])("a running cluster of %s is refused, and is upgraded as the advice says", SLOW, async (version, { skip }) => {
-  const releases = recordedReleases([version]);
-  if (typeof releases === "string") return skip(releases);
+/** Returns an environment in which the previous release reports 0.9.0, in each JSON object that has the field `marker`. */
+function poseAsOlderRelease(at: Workshop, marker: string): NodeJS.ProcessEnv {
+  at.write(
+    "pose.cjs",
+    `const { stringify } = JSON;
+JSON.stringify = (value, ...rest) =>
+  stringify(value?.version === "${PREVIOUS_VERSION}" && "${marker}" in value ? { ...value, version: "0.9.0" } : value, ...rest);`,
+  );
+  return { ...process.env, NODE_OPTIONS: nodeOptionsWith(`--require ${at.path("pose.cjs")}`) };
+}
+
+withPrevious("a running cluster of an older release is refused, and is upgraded as the advice says", SLOW, async () => {
   const at = new Workshop();
   onTestFinished(() => at.close());
   const run = (...args: string[]) => at.run([...args, "--data-dir", "d"]);
   const done = (...args: string[]) => at.done(...args, "--data-dir", "d");
-  const up = [releases[0]?.program ?? "", "up", "--detach", "--ports", "auto", "--nodes", "1", "--data-dir", "d"];
-  expect(spawnSync(process.execPath, up, { cwd: at.directory, stdio: "ignore" }).status).toBe(0);
+  const up = [buildPreviousRelease().program, "up", "--detach", "--ports", "auto", "--nodes", "1", "--data-dir", "d"];
+  expect(spawnSync(process.execPath, up, { cwd: at.directory, env: poseAsOlderRelease(at, "peers"), stdio: "ignore" }).status).toBe(0);
   await done("kv", "put", "kept", "yes");
   await done("snapshot", "save", "before.db");
 
@@ -38,11 +50,23 @@ test.for(["0.3.0", "0.8.0"])("a running cluster of %s is refused, and is upgrade
   for (const command of [["restart", "--rolling"], ["resize", "5"], ["start", "--all"], ["status"]]) {
     const { code, stderr } = await run(...command);
     expect(stderr, command.join(" ")).toMatch(
-      /runs release .*stop all masters and upgrade them together: trimast down.*, then trimast up/s,
+      /m1 runs release 0.9.0.*stop all masters and upgrade them together: trimast down.*, then trimast up/s,
     );
     expect([code, at.clusterFile("d").masters]).toEqual([1, masters]);
   }
   await done("down");
   await done("up", "--detach", "--no-context");
   expect(await done("kv", "get", "kept", "-o", "value"), violation("a write is lost")).toBe("yes\n");
+});
+
+withPrevious("a foreground up of an older release is refused, although its masters are recent", SLOW, async () => {
+  const at = new Workshop();
+  onTestFinished(() => at.close());
+  const up = [buildPreviousRelease().program, "up", "--masters", "1", "--roles", "store", "--ports", "auto", "--data-dir", "d"];
+  const parent = spawn(process.execPath, up, { cwd: at.directory, env: poseAsOlderRelease(at, "failures"), stdio: "ignore" });
+  const exited = once(parent, "exit");
+  await until("it takes a write", () => at.done("kv", "put", "a", "1", "--data-dir", "d"));
+  expect((await at.run(["restart", "--rolling", "--data-dir", "d"])).stderr).toContain("trimast up runs release 0.9.0");
+  await at.done("down", "--data-dir", "d");
+  await exited;
 });

@@ -1,15 +1,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { PREVIOUS_VERSION, readRecorded } from "../promises/recorded.ts";
 import type { Release } from "./release.ts";
 
-const RECORDED = resolve("test/promises/releases");
-/** The newest recorded release, whichever that is. */
-export const LAST_VERSION = readdirSync(RECORDED)
-  .sort((a, b) => a.localeCompare(b, "en", { numeric: true }))
-  .at(-1) as string;
+export const LAST_VERSION = PREVIOUS_VERSION;
 
 /** The source of the bundle's entry point. */
 const ENTRY = `
@@ -30,7 +27,7 @@ export function earlierRelease(version: string): Release | undefined {
 }
 
 function load(version: string): Release | undefined {
-  const commit = readFileSync(join(RECORDED, version, "commit"), "utf8").trim();
+  const commit = readRecorded(version, "commit").toString("utf8").trim();
   const bundle = resolve("node_modules/.trimast/releases", `store-${commit.slice(0, 8)}.cjs`);
   if (!existsSync(bundle)) {
     if (spawnSync("git", ["cat-file", "-e", commit]).status !== 0) return undefined;

@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.ts";
-import { changeMembers, PUBLISHED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.ts";
+import { changeMembers, SUPPORTED_CLUSTER_VERSION } from "../../src/store/etcd/member/index.ts";
 import { Violation } from "./record.ts";
 import { type Release, TODAY } from "./release.ts";
 import { AS_ROOT, type Stage } from "./stage.ts";
@@ -48,7 +48,7 @@ export class Operator {
   async publish(node: Node): Promise<void> {
     const { member, name, life } = node;
     if (member === undefined) return;
-    const publish = { id: member.id, name, clientUrls: [`http://${name}:2379`], speaks: PUBLISHED_CLUSTER_VERSION };
+    const publish = { id: member.id, name, clientUrls: [`http://${name}:2379`], speaks: SUPPORTED_CLUSTER_VERSION };
     while (node.life === life && (await this.#stage.ask(node, async () => member.propose({ kind: "publish", publish }, {}))) === undefined)
       await this.#stage.sleep(100);
   }

@@ -20,6 +20,7 @@ import { type BackendStep, StoreFaults, withFaults } from "./faulty-backend.ts";
 import { CLUSTER_ID, flagsOf, founderNamed, guardParts, serveCalls, type Unit } from "./guarded.ts";
 import { RaftRecord, Violation } from "./record.ts";
 import { type Release, TODAY } from "./release.ts";
+import { ignoreDirectoryTags } from "./starts/directory-tags.ts";
 import { SyncCheck } from "./sync-check.ts";
 import { CALM, pick, type Weather } from "./weather.ts";
 
@@ -37,6 +38,8 @@ export interface Node {
   /** What its next start runs, and with which flag. */
   release: Release;
   isForced: boolean;
+  /** If set, it does not learn which directory a peer that rejects it has on record. */
+  ignoresDirectoryTags?: boolean;
   unit: Unit;
   /** Its log is on a disk of its own. */
   hasLogDisk: boolean;
@@ -253,6 +256,7 @@ export class World {
     if (!this.#bug(node).skipsSyncCheck)
       node.syncs.watchSends(member, (violation) => (node.life === life ? this.fail(violation) : undefined));
     this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
+    if (node.ignoresDirectoryTags) ignoreDirectoryTags(member);
     const api = new release.MemberApi(member);
     Object.assign(node, { member, guard, api: guard === undefined ? api : undefined, isStarting: false });
     this.note(`${node.name} is up, applied ${member.state.appliedIndex}${release === TODAY ? "" : ", on an earlier release"}`);

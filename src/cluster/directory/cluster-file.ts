@@ -5,7 +5,7 @@ import { formatRef, getProcessRef, parseRef, stateOf, withPrefetchedStates } fro
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits/index.ts";
 import { withDirectory, withoutOriginalProcesses } from "./copied-directory.ts";
 import { replaceFile } from "./durable-file.ts";
-import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.ts";
+import { type ClusterFile, type ComponentProcess, type MasterProcess, NEWEST_FORMAT, refuseLaterFormat } from "./formats.ts";
 import { hasTrimastWal } from "./member-layout.ts";
 import type { NodeRange } from "./node-groups.ts";
 import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.ts";
@@ -77,7 +77,7 @@ export function updateClusterFile(
   try {
     const next = change(readClusterFile(dataDir));
     if (next === undefined) return undefined;
-    const written = { ...withDirectory(next, dataDir), formatVersion: formatFor(next.spec) };
+    const written = { ...withDirectory(next, dataDir), formatVersion: NEWEST_FORMAT };
     replaceFile(path, `${JSON.stringify(written, undefined, 2)}\n`);
     return written;
   } finally {

@@ -6,17 +6,8 @@ import type { ClusterProcess, DirectoryRef } from "./process-state.ts";
 
 /** The formats of cluster.json that this release reads. */
 export type ClusterFormat = 1 | 2;
-const NEWEST: ClusterFormat = 2;
-
-/** Releases before 0.3.0 read format 1 alone, and ignore settings that they do not know. Without these they would admit what is refused now. */
-const NEED_SECOND_FORMAT = [
-  "admissionConfig",
-  "enableAdmissionPlugins",
-  "disableAdmissionPlugins",
-] as const satisfies readonly (keyof ClusterSpec)[];
-
-/** The oldest format will do as long as earlier releases can start the cluster. */
-export const formatFor = (spec: ClusterSpec): ClusterFormat => (NEED_SECOND_FORMAT.some((key) => spec[key] !== undefined) ? 2 : 1);
+/** The format that this release writes. Both have the same fields. */
+export const NEWEST_FORMAT: ClusterFormat = 2;
 
 const SPEC_KEYS = new Set(["name", "loops", "masters", "store", "apiBindHost", "storeBindHost", ...Object.keys(CLUSTER_WIDE_SETTINGS)]);
 const STORE_KEYS = new Set(Object.keys(STORE));
@@ -29,7 +20,8 @@ export function refuseLaterFormat({
   readonly formatVersion?: unknown;
   readonly spec?: object;
 }): string | undefined {
-  if (typeof formatVersion !== "number" || formatVersion > NEWEST) return `has format ${formatVersion}; this release reads up to ${NEWEST}`;
+  if (typeof formatVersion !== "number" || formatVersion > NEWEST_FORMAT)
+    return `has format ${formatVersion}; this release reads up to ${NEWEST_FORMAT}`;
   const unknown = [
     ...Object.keys(spec).filter((key) => !SPEC_KEYS.has(key)),
     ...Object.keys((spec as Partial<ClusterSpec>).store ?? {}).filter((key) => !STORE_KEYS.has(key)),

@@ -10,8 +10,8 @@ export interface ProcessArguments {
   readonly kubeconfig: string;
   /** True if the process exits when its parent does. */
   readonly attached: boolean;
-  /** True if the process must not outlive its parent before it is recorded. Parents of earlier releases do not set it. */
-  readonly isSupervised?: boolean;
+  /** True if the process must not outlive its parent before it is recorded. */
+  readonly isSupervised: boolean;
   /**
    * The path of a socket on which the process listens, to prove that it is still running. A pid alone is no proof, because pids
    * are reused. It is absent if the operating system reports the start times of processes, which serve the same purpose.

@@ -5,7 +5,7 @@ import type { ClusterSpec } from "./spec.ts";
 
 /**
  * Returns the shutdown delay, or its default if the shared address may be a load balancer's. Only a master can rule that out, by finding
- * the address on its own machine. The default is not stored, because release 0.9.0 refuses a cluster with a setting that it does not know.
+ * the address on its own machine.
  */
 export function longestShutdownDelayMs({ shutdownDelayMs, front, holdFront }: ClusterSpec): number {
   if (shutdownDelayMs !== undefined) return shutdownDelayMs;

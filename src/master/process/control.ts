@@ -20,7 +20,7 @@ import type { RevisionRange } from "../../faults/chaos/index.ts";
 import type { InjectorRequest } from "../../faults/injector/index.ts";
 import { check, hexId, index, type MemberId, memberId, omitUndefined, utf8 } from "../../lib/base/index.ts";
 import { rangeRequest } from "../../store/etcd/api/index.ts";
-import { describeDeadlock, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../store/etcd/member/index.ts";
+import { describeDeadlock, type StoreMember, SUPPORTED_CLUSTER_VERSION } from "../../store/etcd/member/index.ts";
 import { countMatchingEvents, type MasterFaults, readChangedKeys, readStoreState } from "../faults/index.ts";
 import { peekRotation } from "../rotation/index.ts";
 import type { Metrics } from "./metrics.ts";
@@ -168,7 +168,7 @@ async function probe({ member }: ControlOptions, { termOf = 0 }: ProbeRequest): 
   const began = performance.now();
   const self = member.state.members.get(member.id);
   check(self !== undefined, "a member that runs knows itself");
-  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
+  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: SUPPORTED_CLUSTER_VERSION };
   await member.propose({ kind: "publish", publish }, {});
   const { leader, term } = member.status;
   const termAt = termOf > member.raft.status().lastIndex ? 0 : member.raft.termAt(index(termOf));

@@ -58,7 +58,7 @@ export class ProxyHealth {
     const healthy = this.isHealthy;
     const status = [...this.#updatedMs].map(([family, ms]) => [family, { lastUpdated: textOf(ms), healthy: !this.#isLate(family) }]);
     return {
-      // Monitors of older releases expect a time that moves on while all is well.
+      // As in kube-proxy, because monitors expect a time that moves on while all is well.
       lastUpdated: healthy && isEligible !== false ? now : last === 0 ? NEVER : textOf(last),
       currentTime: now,
       ...(isEligible === undefined ? {} : { nodeEligible: isEligible }),

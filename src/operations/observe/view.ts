@@ -1,12 +1,15 @@
+import { controlGet, type SupervisorStatus } from "../../cluster/control/index.ts";
 import {
   type ClusterFile,
   detectClusterKind,
+  findLiveSupervisor,
   findUnfinishedSetup,
   getClusterNameOfDirectory,
   isMachineDirectory,
   isStopped,
   listLiveMasters,
   listNamedClusters,
+  processState,
   readClusterFile,
   readMachineFile,
 } from "../../cluster/directory/index.ts";
@@ -84,16 +87,25 @@ const noMasterError = (dataDir: string): OperationError =>
 export async function observeLocalCluster(dataDir: string): Promise<ClusterView> {
   const file = requireClusterFile(dataDir);
   if (listLiveMasters(file).length === 0) await throwIfInOtherContainer(dataDir, file);
-  return throwIfTooOld(await observeMembers(dataDir, file));
+  const [view, parentRelease] = await Promise.all([observeMembers(dataDir, file), fetchParentRelease(file)]);
+  return throwIfTooOld(view, parentRelease);
 }
 
-/** Commands and rolling upgrades work with running masters from this release on. Stored data of every release opens. */
-const OLDEST_RUNNING_RELEASE = "0.9.0";
+/** Commands and rolling upgrades work with running processes from the previous release on. Stored data of every release opens. */
+const OLDEST_RUNNING_RELEASE = "0.10.0";
 
-function throwIfTooOld(view: ClusterView): ClusterView {
-  for (const { name, status } of view.members) {
-    // The first releases do not report their version.
-    const version = status && (status.version || "0.2.0 or earlier");
+/** A `trimast up` in the foreground keeps its release while its masters are upgraded, and so do its nodes. */
+async function fetchParentRelease(file: ClusterFile): Promise<string | undefined> {
+  const parent = findLiveSupervisor(file);
+  if (parent === undefined || processState(parent) !== "running") return undefined;
+  // A parent that does not respond cannot start a master either.
+  return (await controlGet<SupervisorStatus>(parent.socket, "/masters").catch(() => undefined))?.version;
+}
+
+function throwIfTooOld(view: ClusterView, parentRelease?: string): ClusterView {
+  // The first releases do not report their version.
+  const masters = view.members.map(({ name, status }) => ({ name, version: status && (status.version || "0.2.0 or earlier") }));
+  for (const { name, version } of [...masters, { name: "trimast up", version: parentRelease }]) {
     if (version === undefined || version.localeCompare(OLDEST_RUNNING_RELEASE, "en", { numeric: true }) >= 0) continue;
     const kind = detectClusterKind(view.dataDir);
     throw new OperationError(

@@ -1,6 +1,6 @@
 import { controlPost } from "../../cluster/control/index.ts";
-import { DRAIN_MS_MAX, HAND_OVER_MS_MAX, SHUTDOWN_DELAY_MS_MAX } from "../../cluster/limits/index.ts";
-import { type ClusterView, isSameMember, listMemberHealth, type MemberView, pause } from "../../cluster/members/index.ts";
+import { HAND_OVER_MS_MAX, SHUTDOWN_DELAY_MS_MAX } from "../../cluster/limits/index.ts";
+import { type ClusterView, isSameMember, listMemberHealth, type MemberView } from "../../cluster/members/index.ts";
 import { decideRemoval, promote, remove, retryStoreRequest } from "../../cluster/membership/index.ts";
 import { omitUndefined } from "../../lib/base/index.ts";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.ts";
@@ -103,8 +103,6 @@ async function moveClientsAway(leaving: MemberView, clients: StoreClients): Prom
     return;
   }
   const admin = clients.connectToAdmin(leaving);
-  const response = await admin.leave({ deadlineMonotonicMs: performance.now() + LEAVE_MS_MAX }).catch(() => undefined);
+  await admin.leave({ deadlineMonotonicMs: performance.now() + LEAVE_MS_MAX }).catch(() => {});
   admin.close();
-  // A master of release 0.9.0 responds before its calls have finished.
-  if (response?.hasLeft === false) await pause(DRAIN_MS_MAX);
 }

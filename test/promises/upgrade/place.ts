@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { Lan } from "../../kit/machines.ts";
+import { ROOT } from "../recorded.ts";
 import type { Seen } from "./clients.ts";
-import { ROOT } from "./old-release.ts";
 
 export const TODAY = join(ROOT, "dist/trimast.js");
 const ADDRESS = "10.79.2.1";

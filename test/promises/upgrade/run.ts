@@ -1,19 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { testImage } from "../../node/containers/machine.ts";
+import { missingForNode } from "../node-data.ts";
 import type { Seen } from "./clients.ts";
 import { ClientsProcess, Place, TODAY } from "./place.ts";
+import { buildPreviousRelease } from "./previous-release.ts";
 
-export interface Release {
-  readonly version: string;
-  /** Its command line. */
-  readonly program: string;
-  /** Else its pods are on hollow nodes. */
-  readonly runsContainers: boolean;
-}
 export interface UpgradeOptions {
-  /** This release starts the cluster. */
-  readonly from: Release;
   /** Between two puts. */
   readonly everyMs: number;
   /** There and back once, and again until then. */
@@ -24,12 +17,15 @@ export interface UpgradeReport extends Seen {
   readonly pod: readonly string[];
 }
 
-/** Three masters, a node and clients go from an earlier release to this one, and back. */
-export async function runUpgrade({ from, everyMs, durationMs }: UpgradeOptions): Promise<UpgradeReport> {
-  const place = new Place({ isMachine: from.runsContainers });
+/** Three masters, a node and clients go from the previous release to this one, and back. */
+export async function runUpgrade({ everyMs, durationMs }: UpgradeOptions): Promise<UpgradeReport> {
+  const from = buildPreviousRelease();
+  // Otherwise the pods are on hollow nodes.
+  const runsContainers = missingForNode() === undefined;
+  const place = new Place({ isMachine: runsContainers });
   const restart = (program: string, masters: readonly string[]) => place.trimast(program, "restart", "--rolling", ...masters);
   try {
-    await place.trimast(from.program, "up", "--detach", "--ports", "auto", ...nodeFlags(place, from));
+    await place.trimast(from.program, "up", "--detach", "--ports", "auto", ...nodeFlags(place, runsContainers));
     const clients = new ClientsProcess(place, everyMs);
     const pod = [await clients.atWork()];
     const end = performance.now() + durationMs;
@@ -45,8 +41,8 @@ export async function runUpgrade({ from, everyMs, durationMs }: UpgradeOptions):
   }
 }
 
-function nodeFlags({ directory }: Place, release: Release): readonly string[] {
-  if (!release.runsContainers) return ["--nodes", "1"];
+function nodeFlags({ directory }: Place, runsContainers: boolean): readonly string[] {
+  if (!runsContainers) return ["--nodes", "1"];
   const image = join(directory, "image.tar");
   writeFileSync(image, testImage());
   return ["--runtime", "containers", "--images", image];

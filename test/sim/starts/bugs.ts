@@ -10,6 +10,7 @@ import {
 } from "../../../src/store/etcd/member/start/hard-state-file.ts";
 import { createRaft } from "../../../src/store/raft/index.ts";
 import { type BugHooks, delegate } from "../bug-hooks.ts";
+import { ignoreDirectoryTags } from "./directory-tags.ts";
 
 /** Modifies the Hello frames that the member sends. */
 export function rewritingHellos(parts: MemberDeps, change: Partial<Hello>): MemberDeps {
@@ -102,10 +103,7 @@ const TABLE = {
     says: "an old copy takes a member that joined later for another founding",
     seed: 13,
     caughtAs: /though a member has refused it/,
-    member: ({ handshakeRejections }) => {
-      const hear = handshakeRejections.handleRejection.bind(handshakeRejections);
-      handshakeRejections.handleRejection = (from, witness) => hear(from, { ...witness, recordedDirectoryTag: undefined });
-    },
+    member: ignoreDirectoryTags,
   },
   joinNeedsQuorum: {
     says: "a new member joins only after a linearizable list of members",

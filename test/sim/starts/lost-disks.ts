@@ -1,7 +1,5 @@
 import { NONCES_MAX } from "../../../src/store/etcd/member/start/hard-state-file.ts";
 import * as damage from "../damage.ts";
-import { earlierRelease } from "../earlier-releases.ts";
-import { TODAY } from "../release.ts";
 import { bringUp, demand, shuffled, takeDown } from "../scene.ts";
 import { AS_ROOT } from "../stage.ts";
 import { pick } from "../weather.ts";
@@ -80,13 +78,6 @@ export async function foundedTwice(site: Site): Promise<void> {
   await stage.sleep(GREETED_MS);
   const witness = site.nodes.at(-1) as Node;
   await (empty.includes(witness) ? site.mount(witness) : bringUp(site, without(site, first)));
-  if (empty.includes(witness) && site.withoutOneTag.has(witness)) {
-    // The second cluster cannot tell itself from the stale copy in `copyInRestartLoop`, so it may stop. The real member must not.
-    await stage.sleep(3 * GREETED_MS);
-    demand(witness.member !== undefined, `${witness.name} stops on the word of another founding`);
-    for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
-    return;
-  }
   const reportsSplit = ({ guard }: Node): boolean =>
     guard?.replacementDetector.rivalClusters.recent.some(({ kind }) => kind === "founding") === true;
   demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(witness)), `${witness.name} does not report the split`);
@@ -104,13 +95,13 @@ export async function foundedTwice(site: Site): Promise<void> {
 }
 
 /** A bare majority commits a write. One of its members reverts to a stale copy, and only the others (the witnesses) saw a later boot. */
-async function revert(site: Site, between: (witnesses: readonly Node[]) => Promise<void> = async () => {}) {
+async function revert(site: Site, between: (witnesses: readonly Node[], victim: Node) => Promise<void> = async () => {}) {
   const [victim, ...others] = shuffled(site.random, site.nodes) as [Node, ...Node[]];
   const late = others.splice(0, others.length / 2);
   takeDown(site, [victim, ...late]);
   const copy = damage.copyOf(victim);
   await bringUp(site, [victim]);
-  await between(others);
+  await between(others, victim);
   await site.demandAll("with a bare majority");
   site.unmount([victim], copy);
   await site.restart(victim);
@@ -128,24 +119,20 @@ export async function copyOutlivesWitness(site: Site): Promise<void> {
   await site.mount(victim);
 }
 
-/** The last release whose handshake rejection lacks the tag of the data directory that it has seen. */
-export const WITHOUT_TAGS = "0.5.0";
-
 /**
- * The witnesses send no directory tag, and have restarted too often for the stale copy to recognize them. The copy therefore does not
- * persist their rejection, but must still stay out of the quorum.
+ * The stale copy does not recognize the witnesses' tag, as in data from before tags, and they have restarted too often for it to know
+ * them by their nonces. The copy therefore does not persist their rejection, but must still stay out of the quorum.
  */
 export async function copyInRestartLoop(site: Site): Promise<void> {
-  const { victim, witnesses, late } = await revert(site, async (some) => {
-    for (const witness of some) witness.release = earlierRelease(WITHOUT_TAGS) ?? TODAY;
-    for (const witness of some) site.withoutOneTag.add(witness);
+  const { victim, witnesses, late } = await revert(site, async (some, copied) => {
+    copied.ignoresDirectoryTags = true;
     for (const witness of some) for (let times = 0; times < RESTART_LOOP; times++) await site.restart(witness);
   });
   for (let times = 0; times < RESTART_LOOP; times++) await site.restart(victim);
   demand(!(await site.writesWithin(witnesses[0] as Node, 2_000)), `an old copy of ${victim.name} is part of a quorum`);
+  victim.ignoresDirectoryTags = false;
   await site.mount(victim);
   await bringUp(site, late);
-  for (const witness of witnesses) await site.restart(Object.assign(witness, { release: TODAY }));
 }
 
 /** The only witness has joined after the copy was made. It must stop the copy before a member returns that has seen no later start. */

@@ -27,8 +27,6 @@ export class Site {
   readonly random: Random;
   /** These nodes may refuse to start. For any other node that has its real data directory, a refusal is a violation. */
   readonly mayBeRefused = new Set<Node>();
-  /** These nodes have run a release without directory tags, and have restarted more often than a Hello frame can list. */
-  readonly withoutOneTag = new Set<Node>();
   /** The last refusal of each node. */
   readonly refusals = new Map<Node, string>();
   /** Keeps the real data directories of the nodes that temporarily run on a substitute. */

@@ -21,8 +21,7 @@ export interface SeenRequest {
   readonly atMs: number;
   readonly method: string;
   readonly path: string;
-  /** Masters before 0.10.0 do not send it. */
-  readonly resource?: string;
+  readonly resource: string;
   readonly code: number;
   readonly tookMs: number;
   readonly user: string;

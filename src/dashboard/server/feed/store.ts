@@ -17,7 +17,7 @@ export interface StoreFrame {
     readonly watchers: number;
     /** Counts the watchers that have not been sent all that happened. */
     readonly late: number;
-    /** This is the distance of the slowest one. A master of 0.9.0 does not report it. */
-    readonly revisionsBehind?: number;
+    /** This is the distance of the slowest one. */
+    readonly revisionsBehind: number;
   };
 }

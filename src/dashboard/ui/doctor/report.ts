@@ -4,9 +4,7 @@ import type { About, RequestsFrame, SeenRequest } from "../../server/feed/index.
 import type { Change, HistoryPage } from "../../server/history/index.ts";
 import { fetchJson } from "../api.ts";
 
-/** A master of an earlier release does not name the resource, so the message is dropped unless it is known to be harmless. */
-const withoutMessage = (request: SeenRequest): SeenRequest =>
-  request.resource === undefined || isPrivateResource(request.resource) ? { ...request, message: "" } : request;
+const withoutMessage = (request: SeenRequest): SeenRequest => (isPrivateResource(request.resource) ? { ...request, message: "" } : request);
 const withoutValues = (change: Change): Change => (isPrivateKind(change.kind) ? { ...change, what: [] } : change);
 
 const NEWEST_MAX = 500;

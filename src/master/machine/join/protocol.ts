@@ -41,7 +41,7 @@ export interface MasterJoinResponse {
   readonly settingsFile?: string;
   /**
    * The responding master's effective settings, which may differ from its settings file if that was edited since
-   * startup. Versions before 0.6.0 omit this field.
+   * startup. It is absent if that master has no cluster.json.
    */
   readonly specInForce?: ClusterSpec;
   /** The cluster's CA and service account keys. */

@@ -6,7 +6,7 @@ import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/se
 import type { Log } from "../../../lib/host/index.ts";
 import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.ts";
 import { readIdentityFile } from "../../../store/etcd/guard/index.ts";
-import { MemberApi, PUBLISHED_CLUSTER_VERSION, type StoreMember } from "../../../store/etcd/member/index.ts";
+import { MemberApi, type StoreMember, SUPPORTED_CLUSTER_VERSION } from "../../../store/etcd/member/index.ts";
 
 // Like an etcd member, a master (control-plane process) publishes its name and client URLs through Raft on every startup. This module does
 // that. It also has the two startup checks that concern the size of Raft entries: the published entry must fit the size limits, and the
@@ -48,7 +48,7 @@ export function capRequestSize(cluster: ClusterSpec, log: Log): ClusterSpec {
 /** Publishes the member's name and client URLs as soon as there is a leader. */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
   // The entry also announces the highest cluster version that this member speaks.
-  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_CLUSTER_VERSION };
+  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: SUPPORTED_CLUSTER_VERSION };
   const emptyCallContext = {};
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () =>
     member.propose({ kind: "publish", publish }, emptyCallContext),

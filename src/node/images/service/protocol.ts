@@ -9,7 +9,7 @@ export interface ImageRequest {
 /** The body of a response with an error. */
 export interface ImageFailure {
   readonly message: string;
-  /** This is set if a registry caused the error, so that a command can try another login. Nodes before 0.6.0 do not send it. */
+  /** This is set if a registry caused the error, so that a command can try another login. */
   readonly registryCode?: RegistryCode | undefined;
 }
 export const VERBS = ["list", "import", "remove", "pull", "push"] as const;

@@ -89,10 +89,7 @@ export function decideOnDisconnectedVoters(input: DisconnectedVotersInput): Disc
  */
 function shouldYieldToOtherCluster({ replies, hasNoUniqueData }: DisconnectedVotersInput, itsVoters: readonly PeerMemberList[]): boolean {
   // Silence is no evidence: if no voter sends its status, the member keeps running, and its next periodic check asks again.
-  const restoreReports = itsVoters.flatMap(({ url }) => replies.status.get(url) ?? []).map(({ isRestored }) => isRestored);
-  // The status of an older version lacks this field, and counts as a restore unless another voter denies that.
-  const mayBeRestored = restoreReports.includes(true) || (restoreReports.includes(undefined) && !restoreReports.includes(false));
-  return mayBeRestored || hasNoUniqueData;
+  return hasNoUniqueData || itsVoters.some(({ url }) => replies.status.get(url)?.isRestored === true);
 }
 
 /** Returns the voters that report an unproven removal of this member, which suggests that they were started with --force-new-cluster. */

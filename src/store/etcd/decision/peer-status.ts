@@ -39,8 +39,8 @@ export interface PeerStatus {
   readonly recovery?: { readonly ageMs: number; readonly ancestors: readonly string[] } | undefined;
   /** During a membership change, the voters after the change, or "unknown" if the member cannot determine them. */
   readonly nextVoters?: readonly string[] | "unknown" | undefined;
-  /** True if the cluster was restored from a backup, and false if it started empty. Version 0.5.0 omits the field. */
-  readonly isRestored?: boolean;
+  /** True if the cluster was restored from a backup, and false if it started empty. */
+  readonly isRestored: boolean;
 }
 
 export const encodePeerStatus = (status: PeerStatus | undefined): Uint8Array => utf8(JSON.stringify(status ?? null));

@@ -95,8 +95,8 @@ export interface LocalVoter {
 
 /**
  * Predicts whether the responding peers and the local member could elect a leader. That depends on data loss, because the vote of a
- * member that may have lost log entries counts only in a unanimous election. Peers that run older Trimast versions do not report data
- * loss, and are assumed to have none.
+ * member that may have lost log entries counts only in a unanimous election. A peer whose status is missing is
+ * assumed to have lost nothing.
  *
  * The voters are taken from the peers' member lists, which may be newer than the local one.
  */

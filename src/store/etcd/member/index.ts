@@ -22,4 +22,4 @@ export { deriveTimeouts, type MemberTimeouts } from "./timeouts.ts";
 export { AbsentPeers } from "./upkeep/absent-peers.ts";
 export type { MemberHealth, Sickness } from "./upkeep/health.ts";
 export { type Ping, pingPeer } from "./upkeep/round-trips.ts";
-export { CLUSTER_VERSION, ETCD_VERSION, PUBLISHED_CLUSTER_VERSION, STORAGE_VERSION, SUPPORTED_CLUSTER_VERSION } from "./versions.ts";
+export { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION, SUPPORTED_CLUSTER_VERSION } from "./versions.ts";

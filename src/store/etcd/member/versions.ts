@@ -18,8 +18,3 @@ export const SUPPORTED_CLUSTER_VERSION = 2;
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;
-/**
- * The version that each member publishes about itself in the Raft log. It stays at 1, because release 0.3.0, to which a cluster of version 1
- * can go back, would automatically raise the cluster version once all members had published a higher one.
- */
-export const PUBLISHED_CLUSTER_VERSION = 1;

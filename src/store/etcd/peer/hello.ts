@@ -91,7 +91,7 @@ export function encodeHelloFrame(
 
 export const areDifferentBoots = (a: Boot, b: Boot): boolean => a.count !== b.count || a.nonce !== b.nonce;
 
-/** A handshake with the fields that every release from 0.5.0 on sends. */
+/** A handshake has no release number. Those of 0.5.0 to 0.10.0 have the same fields, so only earlier ones can be refused here. */
 export type CompleteHello = Hello & { readonly start: Boot; readonly lineage: Lineage };
 
 export const isComplete = (hello: Hello): hello is CompleteHello => hello.start !== undefined && hello.lineage !== undefined;
@@ -138,7 +138,7 @@ export function rejectsOwnBoot({ boots, clusterId, self, wasRemoved }: HelloOpti
 export interface RejectionReport {
   /** The current boot of the rejecting peer. */
   readonly start: Boot | undefined;
-  /** The directory tag that the peer has recorded for this member. Trimast versions before 0.6.0 do not send it. */
+  /** The directory tag that the peer has recorded for this member. */
   readonly recordedDirectoryTag: number | undefined;
 }
 

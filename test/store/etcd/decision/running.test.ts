@@ -101,13 +101,6 @@ describe("a member without links", () => {
     ["its peers are down", {}, {}, "keepRunning beside 0"],
     ["a restored cluster works at both", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(RESTORED) }, {}, "missedRestore"],
     ["one denies a restore, and the other died", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign() }, {}, "keepRunning beside 2"],
-    ["that cluster's release does not say", { 2: foreign({ quorum: true, status: {} }), 3: foreign() }, {}, "missedRestore"],
-    [
-      "one does not say, and the other denies",
-      { 2: foreign({ quorum: true, status: {} }), 3: foreign(FOUNDED) },
-      {},
-      "keepRunning beside 2",
-    ],
     ["neither sends its status", { 2: foreign({ quorum: true }), 3: foreign() }, {}, "keepRunning beside 2"],
     ["that cluster has no quorum", { 2: foreign(RESTORED), 3: foreign(RESTORED) }, {}, "keepRunning beside 2"],
     ["it works at one only", { 2: foreign({ quorum: true, ...RESTORED }) }, {}, "keepRunning beside 1"],

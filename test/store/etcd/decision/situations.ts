@@ -30,7 +30,7 @@ export interface Peer {
   readonly answersAs?: number;
   /** The linearizable member list, if the peer's cluster has a quorum. `true` means that it equals `members`. */
   readonly quorum?: true | readonly Member[];
-  /** Absent for a release before 0.5.0. */
+  /** Absent if the peer does not send it. */
   readonly status?: Partial<PeerStatus>;
   readonly etcd?: string;
 }
@@ -41,7 +41,15 @@ function answerOf(peers: Peers, { topic, url }: PeerQuery): PeerReplies[keyof Pe
   const peer = peers[n];
   const list = (members: readonly Member[] | undefined) =>
     members && { clusterId: peer?.clusterId ?? OURS, memberId: id(peer?.answersAs ?? n), members };
-  const usual = { name: `m${n}`, clusterId: "c1", memberIds: ["1", "2", "3"], quorumAgeMs: 0, loss: "none", overruled: [] } as const;
+  const usual = {
+    name: `m${n}`,
+    clusterId: "c1",
+    memberIds: ["1", "2", "3"],
+    quorumAgeMs: 0,
+    loss: "none",
+    isRestored: false,
+    overruled: [],
+  } as const;
   if (topic === "status") return peer?.status && { ...usual, ...peer.status };
   if (topic === "etcdVersion") return peer?.etcd;
   return list(topic === "localMembers" || peer?.quorum === true ? peer?.members : peer?.quorum);

@@ -33,7 +33,15 @@ test.each([
 });
 
 test("a standing is dropped if it is empty, or its id could not be a file's name", () => {
-  const good: PeerStatus = { ...recovered("a", 1), name: "m", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
+  const good: PeerStatus = {
+    ...recovered("a", 1),
+    name: "m",
+    memberIds: [],
+    quorumAgeMs: 0,
+    loss: "none",
+    isRestored: false,
+    overruled: [],
+  };
   const roundTrip = (one: PeerStatus | undefined) => decodePeerStatus(encodePeerStatus(one));
   for (const one of [good, { ...good, nextVoters: "unknown" }, { ...good, nextVoters: ["1"] }] as const)
     expect(roundTrip(one)).toEqual(one);
@@ -48,7 +56,15 @@ test("a recovery succeeds neither another master of its own, nor one of the same
 });
 
 test("a standing is dropped if a field has the wrong type, or if it is too large", () => {
-  const good: PeerStatus = { name: "", clusterId: "c1ffffffffffffff", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
+  const good: PeerStatus = {
+    name: "",
+    clusterId: "c1ffffffffffffff",
+    memberIds: [],
+    quorumAgeMs: 0,
+    loss: "none",
+    isRestored: false,
+    overruled: [],
+  };
   const isTaken = (change: object) => decodePeerStatus(encodePeerStatus({ ...good, ...change })) !== undefined;
   const room = PEER_STATUS_BYTES_MAX - encodePeerStatus(good).length;
   expect([{}, { name: "m".repeat(room) }].map(isTaken)).toEqual([true, true]);

@@ -29,8 +29,8 @@ export const computeClusterLimits = (member: VersionDeps, others: readonly Other
 export class LimitsReplicator {
   readonly #member: VersionDeps & DecidePort;
   #isProposing = false;
-  /** Identifies the term and the set of peer connections at the time of the last proposal. */
-  #lastConnectionsKey = "";
+  /** The term in which this member last had the limits committed. */
+  #replicatedTerm: number | undefined;
   #lastCheckedQuotaBytes: number | undefined;
 
   constructor(member: VersionDeps & DecidePort) {
@@ -46,26 +46,22 @@ export class LimitsReplicator {
     const others = listOtherMembers(member);
     const limits = computeClusterLimits(member, others);
     const areInEffect = limits.quotaBytes === effective?.quotaBytes && limits.leaseTtlMinSeconds === effective.leaseTtlMinSeconds;
-    // Data of cluster version 1 can still be opened by release 0.3.0, which drops the stored limits. A peer that returns from that release
-    // shows up here as a new connection, so the limits are proposed again whenever the start time of a connection, or the term, has changed.
-    const connectionsKey = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
-    const hasPeerReconnected = others.length > 0 && connectionsKey !== this.#lastConnectionsKey;
-    const peerMayHaveMissedLimits = version < REPLICATED_LIMITS_VERSION && hasPeerReconnected;
-    if (!areInEffect || peerMayHaveMissedLimits) this.#propose(version, limits, connectionsKey);
+    // In data of cluster version 1, a member that release 0.3.0 has opened may lack the limits that the others have stored.
+    const peerMayLackLimits = version < REPLICATED_LIMITS_VERSION && others.length > 0 && this.#replicatedTerm !== member.status.term;
+    if (!areInEffect || peerMayLackLimits) this.#propose(version, limits);
   }
 
-  #propose(version: number, limits: ClusterLimits, connectionsKey: string): void {
+  #propose(version: number, limits: ClusterLimits): void {
+    const { term } = this.#member.status;
     this.#isProposing = true;
     // The limits are a field of the entry that sets the cluster version. The version itself stays the same.
     this.#member.proposeAsLeader({ kind: "clusterVersion", version, limits }).then(
       () => {
         this.#isProposing = false;
-        this.#lastConnectionsKey = connectionsKey;
+        this.#replicatedTerm = term;
       },
       () => {
         this.#isProposing = false;
-        // Forget the connections, so that the next check can propose again.
-        this.#lastConnectionsKey = "";
       },
     );
   }

@@ -75,12 +75,6 @@ export class ClusterMembers {
     return { voters: all.filter((m) => !m.isLearner).map((m) => m.id), learners: all.filter((m) => m.isLearner).map((m) => m.id) };
   }
 
-  /** The lowest command format that every member said it speaks; undefined while one has not said. */
-  commonVersion(): number | undefined {
-    const said = [...this.#members.keys()].map((id) => this.#speaks.get(id));
-    return said.every((v) => v !== undefined) ? Math.min(...said) : undefined;
-  }
-
   publish(p: PublishCommand): void {
     const id = memberId(p.id);
     const known = this.#members.get(id);

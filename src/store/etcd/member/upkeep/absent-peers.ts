@@ -60,7 +60,6 @@ export class AbsentPeers {
     this.#timer = member.parts.host.clock.after(againMs, () => void this.#check(epoch, nextBackoffMs(againMs, againMs, ASK_AGAIN_MS_MAX)));
   }
 
-  /** A leader before 0.7.0 confirms nothing, but acts on its own links. */
   async #isConfirmed(id: MemberId): Promise<boolean> {
     const { isLeader, status, peers } = this.#member;
     if (isLeader) return true;

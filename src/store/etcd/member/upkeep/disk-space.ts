@@ -97,8 +97,8 @@ export class DiskSpaceMonitor {
   }
 
   /**
-   * Whether this member raised the active alarm because of its disk. Trimast versions before 0.5.0 do not replicate
-   * the cause, so it is also stored locally.
+   * Whether this member raised the active alarm because of its disk. An alarm in data from before release 0.5.0 has no
+   * replicated cause, so the local record counts too.
    */
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
