@@ -7,11 +7,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Random, seededRandom } from "../../src/lib/base/index.ts";
 import { Container } from "../kit/container.ts";
 import { until } from "../kit/until.ts";
+import { buildPreviousRelease } from "../promises/upgrade/previous-release.ts";
 
 const EXIT_LOCKED = 5;
 const CALL_MS_MAX = 10_000;
 /** Runs a command in a container whose program flock cannot be executed. */
 export const WITHOUT_FLOCK = ["sh", "-c", 'mount --bind /dev/null /usr/bin/flock && exec "$@"', "-"];
+/** Runs a command in a container that has no writable temporary folder. */
+export const WITHOUT_SCRATCH = ["sh", "-c", 'mount -t tmpfs -o ro none /dev/shm && TMPDIR=/dev/shm exec "$@"', "-"];
+/** In "current", no member has the program flock. In "previous", every other member is of the previous release. */
+export const MIXES = ["current", "previous"] as const;
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 interface Member {
@@ -30,8 +35,7 @@ export interface ContendersOptions {
   readonly seed: number;
   readonly rounds: number;
   readonly program?: string | undefined;
-  /** Which members can run the program flock: all, none, or a random half of them. The default is all. */
-  readonly flock?: "all" | "none" | "some";
+  readonly mix: (typeof MIXES)[number];
   readonly progress?: (line: string) => void;
 }
 
@@ -63,22 +67,30 @@ class Contest {
   readonly #acknowledged = new Set<string>();
   readonly #random: Random;
   readonly #program: string;
-  readonly #flock: ContendersOptions["flock"];
+  readonly #mix: ContendersOptions["mix"];
   readonly report: ContendersReport = { acknowledged: 0, refused: 0, tookOver: 0, wrong: [] };
   #keys = 0;
 
-  constructor({ seed, program = "dist/trimast.js", flock }: ContendersOptions) {
-    this.#flock = flock;
+  constructor({ seed, program = "dist/trimast.js", mix }: ContendersOptions) {
+    this.#mix = mix;
     this.#random = seededRandom(seed);
     this.#program = resolve(program);
+  }
+
+  /** The two releases meet with the record lock alone, with `flock` alone, or with both. */
+  #chooseProgram(): readonly string[] {
+    const current = [process.execPath, this.#program];
+    if (this.#mix === "current") return [...WITHOUT_FLOCK, ...current];
+    if (this.#members.length % 2 === 1) return current;
+    const wrapper = [[], WITHOUT_FLOCK, WITHOUT_SCRATCH][this.#random.below(3)] ?? [];
+    return [...wrapper, process.execPath, buildPreviousRelease().program];
   }
 
   async launch(): Promise<Member> {
     const [socket = "", log = ""] = ["sock", "log"].map((suffix) => join(this.#directory, `${this.#members.length}.${suffix}`));
     const urls = ["--listen-client-urls", `unix://${socket}`, "--advertise-client-urls", "http://127.0.0.1:2379"];
-    const command = [process.execPath, this.#program, "etcd", "--data-dir", join(this.#directory, "data"), ...urls];
-    const lacksFlock = this.#flock === "none" || (this.#flock === "some" && this.#random.chance(1, 2));
-    const member = { container: await Container.start([...(lacksFlock ? WITHOUT_FLOCK : []), ...command], log), socket, log };
+    const command = [...this.#chooseProgram(), "etcd", "--data-dir", join(this.#directory, "data"), ...urls];
+    const member = { container: await Container.start(command, log), socket, log };
     this.#members.push(member);
     return member;
   }

@@ -16,7 +16,7 @@ import { API_FAULTS } from "./attack.ts";
 import { runCachesChaos } from "./caches/run.ts";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.ts";
 import { runCommandsChaos } from "./commands/run.ts";
-import { runContenders } from "./contenders.ts";
+import { MIXES, runContenders } from "./contenders.ts";
 import { soakDefinitions } from "./definitions.ts";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.ts";
 import { runInSmallHeap, runQuotaRounds } from "./embedded/run.ts";
@@ -104,11 +104,11 @@ async function ranges(): Promise<void> {
   process.stdout.write(`${JSON.stringify(await runLargeRanges(common))}\n`);
 }
 async function contenders(): Promise<void> {
-  const modes = (["all", "none", "some"] as const).filter((mode) => values.only?.split(",").includes(mode) ?? true);
-  if (modes.length === 0) throw new Error("--only takes all, none and some: which members have the program flock");
-  for (const flock of modes) {
-    const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program, flock });
-    process.stdout.write(`${JSON.stringify({ flock, ...report })}\n`);
+  const mixes = MIXES.filter((mix) => values.only?.split(",").includes(mix) ?? true);
+  if (mixes.length === 0) throw new Error(`--only takes ${MIXES.join(" and ")}`);
+  for (const mix of mixes) {
+    const report = await runContenders({ ...common, rounds: Number(values.repeats ?? 200), program: values.program, mix });
+    process.stdout.write(`${JSON.stringify({ mix, ...report })}\n`);
     if (report.wrong.length > 0) process.exitCode = 1;
   }
 }

@@ -1,17 +1,18 @@
 // Needs Linux: it uses flock.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { controlGet, serveControl } from "../../src/cluster/control/index.ts";
 import { DirectoryLocked } from "../../src/cluster/directory/index.ts";
 import { isMemberInUse, listMastersInOtherContainers, lockStoreFolder, whileLocked } from "../../src/cluster/lock/index.ts";
-import { lockFile } from "../../src/lib/host/node/lock-file.ts";
 import { folderFor } from "../kit/folder.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.ts";
+import { until } from "../kit/until.ts";
 
 const needsFlock = test.skipIf(lacks(missingProgram("flock")));
 
@@ -37,17 +38,42 @@ needsFlock("the lock decides whether an owner lives, not its pid", async () => {
   expect(existsSync(join(root, "m2"))).toBe(false);
 });
 
+/** Returns true if another process can take the directory's record lock. */
+function isRecordLockFree(directory: string): boolean {
+  const database = folderFor("trimast-lock-");
+  symlinkSync(join(directory, "LOCK.fcntl"), join(database, "LOCK"));
+  return spawnSync(process.execPath, ["-e", 'new (require("level").Level)(process.argv[1]).open()', database]).status === 0;
+}
+
+test("another thread is refused, and neither its attempt nor its probe releases the owner's lock", async () => {
+  const directory = folderFor("trimast-lock-");
+  const contend = `const { parentPort, workerData: [room, directory] } = require("node:worker_threads");
+    const { lockStoreFolder, isMemberInUse } = require(room);
+    Promise.all([lockStoreFolder(directory).then(() => "taken", String), isMemberInUse(directory)]).then((seen) => parentPort.postMessage(seen));`;
+  await whileLocked(directory, async () => {
+    const worker = new Worker(contend, { eval: true, workerData: [resolve("src/cluster/lock/index.ts"), directory] });
+    const [[seen]] = await Promise.all([once(worker, "message"), once(worker, "exit")]);
+    expect(seen).toEqual([expect.stringContaining(`in use by process ${process.pid}`), true]);
+    expect(isRecordLockFree(directory)).toBe(false);
+  });
+  expect(isRecordLockFree(directory)).toBe(true);
+});
+
 needsFlock("a lock file that is replaced between its opening and its locking is opened again", async () => {
-  const file = join(folderFor("trimast-lock-"), "LOCK");
-  const locking = lockFile(file);
-  // The file is created in another thread, and is locked only when this one returns to its event loop.
-  while (!existsSync(file));
+  const directory = folderFor("trimast-lock-");
+  const file = join(directory, "LOCK");
+  const release = await holdElsewhere(directory);
+  const locking = lockStoreFolder(directory);
+  await until("the contender has opened the file", () => isOpenHere(file), { everyMs: 1 });
   rmSync(file);
   writeFileSync(file, "");
-  const lock = await locking;
-  onTestFinished(() => void (lock !== "busy" && lock.close()));
+  await release();
+  onTestFinished((await locking).release);
   expect(spawnSync("flock", ["-n", file, "true"]).status).toBe(1);
 });
+
+const isOpenHere = (file: string): boolean =>
+  readdirSync("/proc/self/fd").some((fd) => statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false })?.ino === statSync(file).ino);
 
 needsFlock("work on several directories does not begin if one is in use, and leaves the others free", async () => {
   const [free = "", held = ""] = ["m1", "m2"].map((name) => join(folderFor("trimast-lock-"), name));

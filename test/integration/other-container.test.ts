@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { runContenders, WITHOUT_FLOCK } from "../chaos/contenders.ts";
+import { MIXES, runContenders, WITHOUT_FLOCK, WITHOUT_SCRATCH } from "../chaos/contenders.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { runCommand } from "../kit/commands.ts";
 import { Container, missingForContainers } from "../kit/container.ts";
@@ -54,11 +54,15 @@ async function pause(container: Container): Promise<readonly string[]> {
 }
 
 describe.skipIf(lacks(missingForContainers()))("in another container", () => {
-  test.each(["some", "none"] as const)("contenders for one directory lose no acknowledged write if %s have flock", async (flock) => {
-    const { wrong, acknowledged } = await runContenders({ seed: RUN_SEED, rounds: 4, flock });
-    expect(wrong, violation("two members used one directory")).toEqual([]);
-    expect(acknowledged).toBeGreaterThan(0);
-  });
+  for (const mix of MIXES)
+    test.skipIf(lacks(mix === "previous" ? missingPreviousRelease() : undefined))(
+      `contenders for one directory lose no acknowledged write: ${mix}`,
+      async () => {
+        const { wrong, acknowledged } = await runContenders({ seed: RUN_SEED, rounds: 4, mix });
+        expect(wrong, violation("two members used one directory")).toEqual([]);
+        expect(acknowledged).toBeGreaterThan(0);
+      },
+    );
 
   const previous = (): string[] => [process.execPath, buildPreviousRelease().program, "etcd"];
   const today = (): string[] => [process.execPath, PROGRAM, "etcd"];
@@ -102,12 +106,21 @@ describe.skipIf(lacks(missingForContainers()))("in another container", () => {
     expect(second.hasEnded && (await second.exitCode()), violation("two members used one directory")).toBe(EXIT_LOCKED);
   });
 
-  test("a member that can have no lock at all does not start", async () => {
-    const withoutScratch = ["sh", "-c", 'mount -t tmpfs -o ro none /dev/shm && TMPDIR=/dev/shm exec "$@"', "-"];
-    const etcd = [process.execPath, PROGRAM, "etcd"];
-    const member = await start([...WITHOUT_FLOCK, ...withoutScratch, ...etcd, "--data-dir", at.path("data")], "first.log");
-    expect([await member.exitCode(), at.read("first.log")]).toEqual([1, expect.stringContaining("EROFS")]);
-    await startMember([...withoutScratch, ...etcd], "second.log");
+  test.skipIf(lacks(missingPreviousRelease())).each([
+    ["the record lock", WITHOUT_FLOCK],
+    ["flock", WITHOUT_SCRATCH],
+  ])("a member of the previous release that has only %s leaves the directory alone", async (_, wrapper) => {
+    const before = await pause(await startMember(today(), "first.log"));
+    const second = await start([...wrapper, ...previous(), "--data-dir", at.path("data")], "second.log");
+    expect([await second.exitCode(), fingerprint(at.path("data"))], violation("two members used one directory")).toEqual([
+      EXIT_LOCKED,
+      before,
+    ]);
+  });
+
+  test("a member that cannot take the record lock does not start", async () => {
+    const member = await start([...WITHOUT_SCRATCH, ...today(), "--data-dir", at.path("data")], "first.log");
+    expect([await member.exitCode(), at.read("first.log")]).toEqual([1, expect.stringMatching(/needs a writable \/dev\/shm.*EROFS/)]);
   });
 
   test("commands outside refuse a running cluster, and those inside still control it", async () => {

@@ -66,7 +66,10 @@ async function lockThroughLevelDb(path: string): Promise<RecordLock> {
       error = failure;
     }
   }
-  return { kind: "unavailable", error };
+  const { code, syscall } = error as NodeJS.ErrnoException;
+  if (syscall !== "mkdtemp") return { kind: "unavailable", error };
+  const message = `cannot lock ${path}: that needs a writable /dev/shm or temporary folder (${code}). Mount one, or set TMPDIR`;
+  return { kind: "unavailable", error: new Error(message) };
 }
 
 /** The scratch folder is deleted immediately, so that a crash leaves nothing behind. The database keeps its files open. */

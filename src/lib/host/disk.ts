@@ -28,8 +28,6 @@ export interface DiskFile {
 }
 
 export interface DiskLock {
-  /** @internal If set, a process in another container does not see the lock, for this reason. */
-  readonly weakness?: string;
   release(): Promise<void>;
 }
 
@@ -59,6 +57,9 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
   /** Free bytes for this process on the file system of the directory. */
   freeBytes(): Promise<number>;
-  /** Takes an exclusive lock on the directory, which ends with its process. `hasOtherOwner` finds an owner that holds no such lock. */
-  lock(path: string, hasOtherOwner?: () => Promise<boolean>): Promise<DiskLock | DiskLockHeld>;
+  /**
+   * Takes an exclusive lock on the directory, which ends with its process. `takeWiderLock` adds one that reaches further. It runs while this
+   * process's other threads are excluded, and before the directory names a new owner. Windows does not call it.
+   */
+  lock(path: string, takeWiderLock?: () => Promise<DiskLock | "busy">): Promise<DiskLock | DiskLockHeld>;
 }

@@ -32,7 +32,7 @@ export class DiskFaultInjector {
       rename: (from, to) => disk.rename(from, to),
       syncDirectory: (directory) => this.#afterFaultDelay(() => disk.syncDirectory(directory)),
       freeBytes: () => disk.freeBytes(),
-      lock: (path, hasOtherOwner) => disk.lock(path, hasOtherOwner),
+      lock: (path, takeWiderLock) => disk.lock(path, takeWiderLock),
     };
   }
 

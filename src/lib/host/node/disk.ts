@@ -89,8 +89,8 @@ class NodeDisk implements Disk {
     return stats.bavail * stats.bsize;
   }
 
-  lock(path: string, hasOtherOwner?: () => Promise<boolean>): Promise<DiskLock | DiskLockHeld> {
-    return lockDirectory(this.#full(path), process.platform, hasOtherOwner);
+  lock(path: string, takeWiderLock?: () => Promise<DiskLock | "busy">): Promise<DiskLock | DiskLockHeld> {
+    return lockDirectory(this.#full(path), process.platform, takeWiderLock);
   }
 
   #full(path: string): string {

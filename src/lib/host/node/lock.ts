@@ -1,40 +1,37 @@
 import * as fs from "node:fs";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { omitUndefined } from "../../base/index.ts";
 import type { DiskLock, DiskLockHeld } from "../index.ts";
-import { FLOCK_RETRY_MS, formatRef, getProcessRef, isFlocked, type ProcessRef, parseRef, stateOf } from "../process/index.ts";
+import { formatRef, getProcessRef, type ProcessRef, parseRef, stateOf } from "../process/index.ts";
 import { call, callIfPresent, diskError } from "./errno.ts";
-import { lockFile } from "./lock-file.ts";
+import { openOwnerFile } from "./owner-file.ts";
 
-/** This file names the owner, for messages. On Linux it also carries the lock. */
+/** This file names the owner, for messages. */
 const OWNER_FILE = "LOCK";
 
 /** Names of sockets that are no files. */
 const NAMELESS: Readonly<Record<string, string>> = { linux: "\0", win32: "\\\\.\\pipe\\" };
 
-/** Finds an owner that holds no lock on the file. It is not called on Windows, nor while this process owns the directory. */
-type FindOtherOwner = () => Promise<boolean>;
-const NO_OTHER_OWNER: FindOtherOwner = async () => false;
+type TakeWiderLock = () => Promise<DiskLock | "busy">;
+const NO_WIDER_LOCK: TakeWiderLock = async () => ({ release: async () => {} });
 
 /**
- * Linux and Windows first take an abstract socket, or a named pipe, that is named after the directory's device and inode. Such a name is
- * per network namespace, so Linux then locks the file with flock(2). The system releases both when the process ends in any way, so no lock
- * is ever stale. Other systems create a file that names its owner, and replace it when that process has ended.
+ * Guards a directory against this process's other threads, and against the processes near it. Linux and Windows take an abstract socket,
+ * or a named pipe, that is named after the directory's device and inode. The system releases it when its owner ends in any way, but such a
+ * name is per network namespace. Other systems create a file that names its owner, and replace it when that process has ended.
  */
 export async function lockDirectory(
   directory: string,
   platform: string = process.platform,
-  hasOtherOwner = NO_OTHER_OWNER,
+  takeWiderLock = NO_WIDER_LOCK,
 ): Promise<DiskLock | DiskLockHeld> {
   const prefix = NAMELESS[platform];
-  if (prefix === undefined) return lockByFile(directory, platform, hasOtherOwner);
+  if (prefix === undefined) return lockByFile(directory, platform, takeWiderLock);
   const server = await listen(await socketName(directory, prefix), directory);
   if (server === "taken") return describeOwner(directory);
   const closeSocket = (): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
   try {
-    const lock = platform === "linux" ? await lockAcrossNamespaces(directory, hasOtherOwner) : await writeOwner(directory);
+    const lock = platform === "linux" ? await becomeOwner(directory, takeWiderLock) : await writeOwner(directory);
     if (lock !== "busy") return { ...lock, release: () => lock.release().finally(closeSocket) };
   } catch (error) {
     await closeSocket();
@@ -44,11 +41,14 @@ export async function lockDirectory(
   return describeOwner(directory);
 }
 
-/** Returns true if any process holds the lock. The check writes nothing, and does not keep a process from taking the lock. */
+/**
+ * Returns true if any process holds the lock. The check writes nothing, and does not keep a process from taking the lock.
+ * `hasOtherOwner` finds an owner that the guard does not reach. It is not called on Windows, nor while this process owns the directory.
+ */
 export async function isDirectoryLocked(
   directory: string,
   platform: string = process.platform,
-  hasOtherOwner = NO_OTHER_OWNER,
+  hasOtherOwner = async () => false,
 ): Promise<boolean> {
   const prefix = NAMELESS[platform];
   if (prefix === undefined) {
@@ -57,7 +57,7 @@ export async function isDirectoryLocked(
   }
   if (!fs.existsSync(directory)) return false;
   if (await isSocketTaken(directory, prefix)) return true;
-  return platform === "linux" && (isFlocked(join(directory, OWNER_FILE)) || hasOtherOwner());
+  return platform === "linux" && hasOtherOwner();
 }
 
 async function isSocketTaken(directory: string, prefix: string): Promise<boolean> {
@@ -80,32 +80,32 @@ async function socketName(directory: string, prefix: string): Promise<string> {
   return `${prefix}trimast-lock-${stats.dev}-${stats.ino}`;
 }
 
-async function lockAcrossNamespaces(directory: string, hasOtherOwner: FindOtherOwner): Promise<DiskLock | "busy"> {
-  const file = await lockFile(join(directory, OWNER_FILE));
-  if (file === "busy") return file;
-  let isOwner = false;
+async function becomeOwner(directory: string, takeWiderLock: TakeWiderLock): Promise<DiskLock | "busy"> {
+  const file = await openOwnerFile(join(directory, OWNER_FILE));
+  let widerLock: DiskLock | "busy" = "busy";
   try {
-    if (await confirmOtherOwner(hasOtherOwner)) return "busy";
-    file.write(ownerText());
-    isOwner = true;
+    widerLock = await takeWiderLock();
   } finally {
-    if (!isOwner) file.close();
+    if (widerLock === "busy") file.close();
   }
-  const release = async (): Promise<void> => {
-    if (!isOwner) return;
-    isOwner = false;
+  if (widerLock === "busy") return widerLock;
+  const { release: releaseWiderLock } = widerLock;
+  // The name is cleared first, because a successor may write its own as soon as the wider lock is free.
+  const release = once(async () => {
     try {
       file.write("\n");
     } finally {
-      file.close();
+      await releaseWiderLock().finally(file.close);
     }
-  };
-  return { ...omitUndefined({ weakness: file.weakness }), release };
+  });
+  try {
+    file.write(ownerText());
+  } catch (error) {
+    await release();
+    throw error;
+  }
+  return { release };
 }
-
-/** Another process's probe looks like an owner for a moment, so only a second result counts. */
-const confirmOtherOwner = async (hasOtherOwner: FindOtherOwner): Promise<boolean> =>
-  (await hasOtherOwner()) && sleep(FLOCK_RETRY_MS).then(hasOtherOwner);
 
 async function describeOwner(directory: string): Promise<DiskLockHeld> {
   const owner = await readOwner(directory);
@@ -127,9 +127,9 @@ function listen(name: string, directory: string): Promise<Server | "taken"> {
 
 /**
  * Creating the file takes the lock. A dead owner's file is removed first. Two processes that did so at the same instant could both succeed,
- * so `hasOtherOwner` must let only one of them pass.
+ * so the wider lock must let only one of them pass.
  */
-async function lockByFile(directory: string, platform: string, hasOtherOwner: FindOtherOwner): Promise<DiskLock | DiskLockHeld> {
+async function lockByFile(directory: string, platform: string, takeWiderLock: TakeWiderLock): Promise<DiskLock | DiskLockHeld> {
   const path = join(directory, OWNER_FILE);
   const remove = (): Promise<void> => call<void>(path, "unlock", (end) => fs.rm(path, { force: true }, end));
   const findLivingOwner = async (): Promise<DiskLockHeld | undefined> => {
@@ -139,20 +139,35 @@ async function lockByFile(directory: string, platform: string, hasOtherOwner: Fi
   };
   const firstOwner = await findLivingOwner();
   if (firstOwner !== undefined) return firstOwner;
-  if (await confirmOtherOwner(hasOtherOwner)) return (await findLivingOwner()) ?? { heldBy: 0 };
-  for (;;) {
-    const mine = await call<void>(path, "lock", (end) => fs.writeFile(path, ownerText(platform), { flag: "wx" }, end)).then(
-      () => true,
-      (error: { code?: string }) => {
-        if (error.code === "EEXIST") return false;
-        throw error;
-      },
-    );
-    if (mine) return { release: remove };
-    const owner = await findLivingOwner();
-    if (owner !== undefined) return owner;
-    await remove();
+  const widerLock = await takeWiderLock();
+  if (widerLock === "busy") return (await findLivingOwner()) ?? { heldBy: 0 };
+  let isOwner = false;
+  try {
+    for (;;) {
+      isOwner = await call<void>(path, "lock", (end) => fs.writeFile(path, ownerText(platform), { flag: "wx" }, end)).then(
+        () => true,
+        (error: { code?: string }) => {
+          if (error.code === "EEXIST") return false;
+          throw error;
+        },
+      );
+      if (isOwner) return { release: once(() => widerLock.release().finally(remove)) };
+      const owner = await findLivingOwner();
+      if (owner !== undefined) return owner;
+      await remove();
+    }
+  } finally {
+    if (!isOwner) await widerLock.release();
   }
+}
+
+/** A second release would close a descriptor, or delete a file, that may be another owner's by then. */
+function once(release: () => Promise<void>): () => Promise<void> {
+  let released: Promise<void> | undefined;
+  return () => {
+    released ??= release();
+    return released;
+  };
 }
 
 const ownerText = (platform?: string): string => `${formatRef(getProcessRef(process.pid, platform))}\n`;

@@ -1,4 +1,4 @@
-export { FLOCK_RETRY_MS, FLOCK_TRIES, type FlockResult, flock, flockDirectory, isFlocked } from "./flock.ts";
+export { flockDirectory, isFlocked, LOCK_RETRY_MS, LOCK_TRIES, tryFlock } from "./flock.ts";
 export { usableMemoryBytes } from "./memory.ts";
 export { activeResources, processFamilies } from "./process.ts";
 export {
