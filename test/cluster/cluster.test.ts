@@ -42,7 +42,7 @@ function directory(): string {
 afterEach(() => {
   for (const d of directories.splice(0)) rmSync(d, { recursive: true, force: true });
 });
-const EMPTY: ClusterFile = { formatVersion: 1, spec: defaultClusterSpec(1), origin: "a test", masters: [] };
+const EMPTY: ClusterFile = { formatVersion: 2, spec: defaultClusterSpec(1), origin: "a test", masters: [] };
 
 describe("cluster.json", () => {
   test("is absent, then what was written", () => {
