@@ -197,6 +197,7 @@ export const RUN_ELSEWHERE: Readonly<Record<string, string>> = {
   "kubernetes/migration.md": "growing.test.ts",
   "libraries/client.md": "install.test.ts",
   "libraries/kv.md": "install.test.ts",
+  "libraries/low-level.md": "install.test.ts",
   "libraries/testing.md": "install.test.ts",
   "nodes/joining.md": "real-node.test.ts",
   "operations/across-machines.md": "first-examples.test.ts",
