@@ -1,11 +1,12 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
-import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestApi } from "../kit/api.ts";
 import { freePorts } from "../kit/ports.ts";
+import { hasEnded, launchCommand } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { POLL_MS, startEtcd } from "./systems.ts";
 
@@ -89,7 +90,6 @@ export interface PeerSystem extends ApiSystem {
   readonly processes: readonly ChildProcess[];
 }
 
-const hasEnded = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
 /** Throws if one of the processes has ended. `logOf` supplies its last output for the message. */
 export function assertRunning(processes: readonly ChildProcess[], logOf?: (child: ChildProcess) => string | undefined): void {
   const ended = processes.find(hasEnded);
@@ -121,12 +121,8 @@ export async function startPeer(binary: string, etcdBinary: string, members = 3)
     "service-cluster-ip-range": "10.96.0.0/16",
     "disable-admission-plugins": "ServiceAccount",
   };
-  const log = openSync(join(directory, "log"), "a");
-  const child: ChildProcess = spawn(
-    binary,
-    Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
-    { stdio: ["ignore", log, log] },
-  );
+  const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+  const child = launchCommand([binary, ...args], { logFile: join(directory, "log") });
   process.once("exit", () => child.kill("SIGKILL"));
   const side = { server: `https://127.0.0.1:${port}`, token: administrator };
   const stop = async (): Promise<void> => {

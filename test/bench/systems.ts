@@ -7,9 +7,10 @@ import type { GrpcAdapter } from "../../src/cluster/settings/index.ts";
 import { isSecure } from "../../src/lib/host/index.ts";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
 import { TestCa } from "../kit/certificates.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { type ClusterTls, TestCluster } from "../kit/masters.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { cpuSeconds } from "./usage.ts";
 
@@ -140,7 +141,7 @@ async function started(system: System, options: StartOptions): Promise<System> {
 }
 
 async function killMember(m: Member, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
-  await stopEtcd(m.process, signal);
+  await stopProcess(m.process, signal);
   m.process = undefined;
 }
 

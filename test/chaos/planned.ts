@@ -5,9 +5,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { LOAD_BALANCER_DELAY_MS } from "../../src/cluster/limits/index.ts";
 import type { MasterSpec } from "../../src/cluster/settings/index.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, type EtcdMember, launchEtcd } from "../kit/etcd-member.ts";
 import { Fleet } from "../kit/fleet.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { type Client, type ClientReport, listOtherClients, programClient } from "./planned-clients.ts";
 
@@ -55,10 +56,10 @@ async function startMembers({ masters, peers }: PlannedOptions): Promise<Subject
         const roles = await Promise.all(members.map(isLeader));
         return members[roles.indexOf(round % 2 === 0)];
       });
-      await stopEtcd(children.get(victim), "SIGTERM");
+      await stopProcess(children.get(victim), "SIGTERM");
       await launch(victim);
     },
-    close: () => Promise.all([...children.values()].map((child) => stopEtcd(child))).then(() => at.close()),
+    close: () => Promise.all([...children.values()].map((child) => stopProcess(child))).then(() => at.close()),
   };
 }
 

@@ -6,10 +6,11 @@ import { DESCRIPTORS_RESERVED } from "../../src/lib/wire/socket/limits.ts";
 import { PROGRAM } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { STARTED_MS_MAX } from "../kit/etcd.ts";
-import { launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { launchEtcd } from "../kit/etcd-member.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { Raw } from "../lib/wire/raw.ts";
 
@@ -24,7 +25,7 @@ test.skipIf(lacks(missingProgram("prlimit")))("clients cannot take the descripto
   const clients: Raw[] = [];
   onTestFinished(async () => {
     for (const one of clients) one.end();
-    await stopEtcd(member);
+    await stopProcess(member);
     await at.close();
   });
   const isServed = async (): Promise<boolean> => (await fetch(`${client}/health`)).ok;

@@ -3,11 +3,12 @@ import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { PROGRAM } from "../kit/api.ts";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, type EtcdMember, launchEtcd } from "../kit/etcd-member.ts";
 import { folderFor } from "../kit/folder.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { type Selection, sumOf } from "../kit/samples.ts";
 import { until } from "../kit/until.ts";
 
@@ -39,7 +40,7 @@ async function startMembers(command: readonly string[]): Promise<readonly Runnin
     peerUrl: `${urls[i + 3]}`,
   }));
   const running = members.map((member) => ({ ...member, child: launchEtcd(command, member, [...clusterFlag(members), ...FLAGS]) }));
-  onTestFinished(async () => void (await Promise.all(running.map(({ child }) => stopEtcd(child)))));
+  onTestFinished(async () => void (await Promise.all(running.map(({ child }) => stopProcess(child)))));
   return running;
 }
 
@@ -74,7 +75,7 @@ async function playIncidents(command: readonly string[]): Promise<void> {
     for (let i = 0; i < 5; i++) await until("a write succeeds", () => put(firstLeader));
   });
 
-  await expectGrowth(survivors[0] as Running, [["etcd_server_leader_changes_seen_total"]], () => stopEtcd(firstLeader.child));
+  await expectGrowth(survivors[0] as Running, [["etcd_server_leader_changes_seen_total"]], () => stopProcess(firstLeader.child));
   const leader = await findLeader(survivors);
   // The alert takes a rate, so the failures must go on for as long as the member is down.
   for (let i = 0; i < 3; i++) await expectGrowth(leader, [["etcd_network_peer_sent_failures_total", "To="]], () => put(leader));
@@ -82,7 +83,7 @@ async function playIncidents(command: readonly string[]): Promise<void> {
   const failed: Selection = ["etcd_server_proposals_failed_total"];
   const failedBefore = await read(leader, failed);
   expect(await read(leader, ["etcd_server_has_leader"])).toBe(1);
-  await stopEtcd(survivors.find((member) => member !== leader)?.child);
+  await stopProcess(survivors.find((member) => member !== leader)?.child);
   await expectGrowth(leader, [["grpc_server_handled_total", PUTS, 'grpc_code="Unavailable"']], async () => {
     expect(await Promise.all(Array.from({ length: LOST_WRITES }, () => put(leader)))).not.toContain(true);
   });

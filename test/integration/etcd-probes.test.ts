@@ -6,7 +6,8 @@ import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freePorts } from "../../src/cluster/processes/index.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, type EtcdMember, launchEtcd } from "../kit/etcd-member.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 let at: Workshop;
@@ -15,7 +16,7 @@ beforeEach(() => {
   at = new Workshop();
 });
 afterEach(async () => {
-  await Promise.all(children.splice(0).map((child) => stopEtcd(child)));
+  await Promise.all(children.splice(0).map((child) => stopProcess(child)));
   await at.close();
 });
 

@@ -24,6 +24,7 @@ import { clusterFlag, memberFlags } from "../kit/etcd-member.ts";
 import { missingLinux, missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 /** `trimast etcd` as units, manifests and scripts that were made for etcd start it. */
@@ -58,11 +59,7 @@ function begin(
 const etcd = (args: readonly string[], env?: Readonly<Record<string, string>>) => begin(process.execPath, [PROGRAM, "etcd", ...args], env);
 
 async function end(child: ChildProcess): Promise<number | string | null> {
-  if (child.exitCode === null && child.signalCode === null) {
-    const ended = new Promise((done) => child.once("exit", done));
-    child.kill("SIGTERM");
-    await ended;
-  }
+  await stopProcess(child, "SIGTERM");
   return child.exitCode ?? child.signalCode;
 }
 

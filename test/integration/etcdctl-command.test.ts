@@ -8,8 +8,9 @@ import type { Line } from "../beside/etcdctl/generate.ts";
 import { linkEtcdctl, runAsProcess, TRIMAST } from "../beside/etcdctl/programs.ts";
 import { TestCa } from "../kit/certificates.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { launchEtcd } from "../kit/etcd-member.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const shop = new Workshop();
@@ -35,7 +36,7 @@ const startEtcdctl = (...args: readonly string[]) => start("etcdctl", ...DIRECTO
 const grant = async (ttl: number): Promise<string> => (await etcdctl("lease", "grant", String(ttl))).stdout.split(" ")[1] ?? "";
 
 beforeAll(() => shop.done("up", ...DIRECTORY, "--roles", "store", "--ports", "auto", "--detach"), 120_000);
-afterEach(() => Promise.all(children.splice(0).map((child) => stopEtcd(child))));
+afterEach(() => Promise.all(children.splice(0).map((child) => stopProcess(child))));
 afterAll(() => shop.close());
 
 describe("trimast etcdctl", { timeout: 120_000 }, () => {

@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { expect } from "vitest";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const NAMES = ["a", "b", "c"];
@@ -23,7 +23,7 @@ export async function playService(program: string, cwd: string): Promise<void> {
     });
   };
   const kill = async (child: ChildProcess | undefined): Promise<void> => {
-    if (child?.exitCode === null && child.signalCode === null && child.kill("SIGKILL")) await once(child, "exit");
+    await stopProcess(child);
   };
   const counterBesides = (gone: string): Promise<string> => {
     const from = counts.length;

@@ -5,10 +5,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { PROGRAM } from "../kit/api.ts";
-import { stopEtcd } from "../kit/etcd-member.ts";
 import { folderFor } from "../kit/folder.ts";
 import { missingProgram, missingRoot } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const ENDED_BY_SIGTERM = 143;
@@ -22,7 +22,7 @@ function startAsInit(args: readonly string[], preload = ""): ChildProcess {
   const namespaces = ["--net", "--pid", "--mount-proc", "--fork", "--kill-child"];
   const options = { cwd: folder, env: { PATH: process.env["PATH"], HOME: folder } };
   const child = spawn("unshare", [...namespaces, process.execPath, "--require", "./preload.cjs", PROGRAM, ...args], options);
-  onTestFinished(() => stopEtcd(child));
+  onTestFinished(() => stopProcess(child));
   return child;
 }
 const exitCodeOf = async (child: ChildProcess): Promise<unknown> => (await once(child, "exit"))[0];

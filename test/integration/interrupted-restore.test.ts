@@ -9,12 +9,13 @@ import { startMaster } from "../../src/master/process/index.ts";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { connect } from "../kit/etcd.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { KILLER } from "../kit/killer.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { nodeOptionsWith } from "../kit/node-options.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const BEFORE_UNMARKING = "rmSync .*/restoring";
@@ -144,7 +145,7 @@ test.skipIf(lacks(missingProgram("etcd")))(
         const store = await connect([client]);
         await use(store.api).finally(() => store.close());
       } finally {
-        await stopEtcd(etcd, signal);
+        await stopProcess(etcd, signal);
       }
     };
     await withEtcd("SIGTERM", async (api) => {

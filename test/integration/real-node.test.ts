@@ -1,12 +1,13 @@
 // The commands of docs/nodes/joining.md under "Join a machine with a kubelet", with Kubernetes' own kubelet. TRIMAST_NODE_PROGRAMS: a folder with
 // kubelet, kube-proxy, containerd and ctr.
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type ChildProcess, execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Lan, missingForMachines } from "../kit/machines.ts";
 import { lacks } from "../kit/needs.ts";
+import { launchCommand, stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const PROGRAMS = process.env["TRIMAST_NODE_PROGRAMS"] ?? "";
@@ -36,9 +37,8 @@ describe.skipIf(lacks(missing))("a machine with Kubernetes' kubelet", () => {
   const shell = (command: string) =>
     lan.run("node", ["sh", "-euc", `export PATH="${PROGRAMS}:$PATH"\n${here(command)}`], { cwd: directory });
   const service = (name: string, command: string): void => {
-    const log = openSync(join(directory, `${name}.log`), "a");
     const args = lan.inside("node", ["sh", "-c", `export PATH="${PROGRAMS}:$PATH"\nexec ${here(command)}`]);
-    services.push(spawn(args[0] as string, args.slice(1), { cwd: directory, stdio: ["ignore", log, log] }));
+    services.push(launchCommand(args, { cwd: directory, logFile: join(directory, `${name}.log`) }));
   };
 
   beforeAll(async () => {
@@ -60,10 +60,7 @@ describe.skipIf(lacks(missing))("a machine with Kubernetes' kubelet", () => {
   });
   afterAll(async () => {
     await shell("npx trimast down").catch(() => {});
-    for (const child of services.reverse()) {
-      const gone = new Promise((done) => child.once("exit", done));
-      if (child.exitCode === null && child.signalCode === null && child.kill()) await gone;
-    }
+    for (const child of services.reverse()) await stopProcess(child, "SIGTERM");
     await lan.close();
     // The kubelet mounts its folder onto itself, so that mounts in it are seen by pods.
     const mounts = readFileSync("/proc/mounts", "utf8")

@@ -3,9 +3,10 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { clusterFlag, type EtcdMember, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, type EtcdMember, launchEtcd } from "../kit/etcd-member.ts";
 import { folderFor } from "../kit/folder.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
 
@@ -27,7 +28,7 @@ async function planMembers(count: number): Promise<readonly EtcdMember[]> {
 function start(member: EtcdMember, all: readonly EtcdMember[], password?: string): ChildProcess {
   const env = { ...process.env, ETCD_ROOT_PASSWORD: password };
   const child = launchEtcd(COMMAND, member, clusterFlag(all), { env, logFile: `${member.dataDir}.log` });
-  onTestFinished(() => stopEtcd(child));
+  onTestFinished(() => stopProcess(child));
   return child;
 }
 
@@ -63,10 +64,10 @@ test("an open store gets the password at its next start, and keeps it when the v
   const [member = expect.unreachable()] = await planMembers(1);
   const open = start(member, [member]);
   expect(await post(member, "auth/user/add", { name: "root", password: "earlier" })).toHaveProperty("header");
-  await stopEtcd(open, "SIGTERM");
+  await stopProcess(open, "SIGTERM");
   for (const password of [PASSWORD, "later"]) {
     const child = start(member, [member], password);
     await expectProtected(member);
-    await stopEtcd(child);
+    await stopProcess(child);
   }
 });

@@ -1,8 +1,8 @@
 // Three masters with separate directories, as on three machines, rotate their keys under continuous client traffic.
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { cpSync, openSync, rmSync } from "node:fs";
+import { cpSync, rmSync } from "node:fs";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { replaceFile } from "../../src/cluster/directory/index.ts";
@@ -14,6 +14,7 @@ import { ensureBootstrapKubeconfig } from "../../src/node/process/index.ts";
 import { PROGRAM } from "../kit/api.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { freePorts } from "../kit/ports.ts";
+import { launchCommand, stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 const NAMES = ["m1", "m2", "m3"] as const;
@@ -29,13 +30,11 @@ const portOf = (name: Name, which: "client" | "peer" | "api"): number =>
 const serverOf = (name: Name): string => `https://127.0.0.1:${portOf(name, "api")}`;
 
 function start(name: string, ...args: readonly string[]): void {
-  const log = openSync(at.path(`${name}.log`), "a");
-  processes.set(name, spawn(process.execPath, [PROGRAM, ...args], { cwd: at.directory, stdio: ["ignore", log, log] }));
+  processes.set(name, launchCommand([process.execPath, PROGRAM, ...args], { cwd: at.directory, logFile: at.path(`${name}.log`) }));
 }
 const startMaster = (name: Name): void => start(name, "master", "--config", "c.yaml", "--name", name, "--data-dir", name);
 async function kill(name: string): Promise<void> {
-  const child = processes.get(name);
-  if (child?.kill("SIGKILL")) await once(child, "exit");
+  await stopProcess(processes.get(name));
   processes.delete(name);
 }
 

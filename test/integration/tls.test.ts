@@ -15,6 +15,7 @@ import { addMember, type ClusterTls, ETCDCTL_PATIENCE, TestCluster } from "../ki
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 
 /** Whole clusters within TLS, and the clients that people have. */
@@ -179,12 +180,7 @@ describe("the program", () => {
   const children: ChildProcess[] = [];
   let directory = "";
   afterEach(async () => {
-    for (const child of children.splice(0)) {
-      if (child.exitCode !== null || child.signalCode !== null) continue;
-      const gone = new Promise((done) => child.once("exit", done));
-      child.kill("SIGTERM");
-      await gone;
-    }
+    for (const child of children.splice(0)) await stopProcess(child, "SIGTERM");
     rmSync(directory, { recursive: true, force: true });
   });
   function begin(...args: string[]): { readonly said: () => string } {

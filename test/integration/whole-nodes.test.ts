@@ -1,7 +1,7 @@
 // Runs one master and two nodes with real pods on two machines (network namespaces). The node `m1` uses the administrator's kubeconfig,
 // and `m2` joins with a token.
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type ChildProcess, execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
@@ -11,6 +11,7 @@ import { MachineApi } from "../kit/machine-api.ts";
 import { Lan } from "../kit/machines.ts";
 import { lacks } from "../kit/needs.ts";
 import { missingForNodeCluster, pod, WEB } from "../kit/node-cluster.ts";
+import { hasEnded, launchCommand } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { testImage } from "../node/containers/machine.ts";
 
@@ -53,16 +54,17 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
   /** Starts a node through nsenter, because `ip netns exec` hides the cgroups. Pod logs stay in the node's directory. */
   function startNode(name: Name, access: readonly string[]): void {
     const place = ["--name", name, "--address", ADDRESSES[name], "--root-dir", rootOf(name), "--pod-logs-dir", "off"];
-    const [program = "", ...args] = lan.inside(name, [process.execPath, PROGRAM, "node", ...access, ...place]);
-    const log = openSync(join(directory, `${name}.log`), "a");
-    nodes.set(name, spawn(program, args, { ...cwd(), stdio: ["ignore", log, log, "ipc"] }));
-    closeSync(log);
+    const command = lan.inside(name, [process.execPath, PROGRAM, "node", ...access, ...place]);
+    nodes.set(
+      name,
+      launchCommand(command, { ...cwd(), stdio: ["ignore", "ignore", "ignore", "ipc"], logFile: join(directory, `${name}.log`) }),
+    );
   }
   /** Closes the node's IPC channel, as the exit of its parent would, and returns the node's exit code. */
   async function disconnect(name: Name): Promise<number | null | undefined> {
     const child = nodes.get(name);
     if (child?.connected) child.disconnect();
-    await until(`${name} has ended`, () => child === undefined || child.exitCode !== null || child.signalCode !== null);
+    await until(`${name} has ended`, () => hasEnded(child));
     return child?.exitCode;
   }
   function clear(name: Name): void {

@@ -8,10 +8,11 @@ import { utf8 } from "../../src/lib/base/index.ts";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.ts";
 import { Workshop } from "../kit/command-line.ts";
 import { connect } from "../kit/etcd.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { missingProgram, missingRoot } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
 import { freePorts } from "../kit/ports.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { violation } from "../kit/violation.ts";
 
@@ -40,7 +41,7 @@ async function putAt(url: string, value: string) {
 async function startEtcdAt(endpoint: string, folder: string) {
   const member = { name: "e1", dataDir: at.path(folder), endpoint, peerUrl: `http://127.0.0.1:${(await freePorts(1))[0]}` };
   const child = launchEtcd(["etcd"], member, clusterFlag([member]));
-  return () => stopEtcd(child);
+  return () => stopProcess(child);
 }
 async function startClusterAt(endpoint: string, folder: string) {
   const masters = [{ name: "m1", client: new URL(endpoint).host, peer: `127.0.0.1:${(await freePorts(1))[0]}` }];
@@ -124,7 +125,7 @@ describe.skipIf(lacks(missingProgram("etcd")))("with another store at the addres
     let seen = "";
     impostor.stdout?.on("data", (chunk) => (seen += chunk));
     onTestFinished(async () => {
-      await stopEtcd(impostor);
+      await stopProcess(impostor);
       await at.done("start", "--all", "--data-dir", "blue");
     });
     await until("the masters have dialled it several times", () => seen.split("\n").length > 4);

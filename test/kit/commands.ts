@@ -1,8 +1,8 @@
 // Starting Node.js and loading the program costs several times what most commands do. So in each test file, the first use of a command
 // gets a process as it does for a user, and its repetitions and refusals share one (command-host.mjs).
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { resolve } from "node:path";
+import { stopProcess } from "./processes.ts";
 
 export interface Command {
   readonly program: string;
@@ -38,7 +38,7 @@ export function shareCommandProcesses(): void {
 }
 
 export async function stopCommandHosts(): Promise<void> {
-  await Promise.all(idleHosts.splice(0).map(({ child }) => child.kill("SIGKILL") && once(child, "exit")));
+  await Promise.all(idleHosts.splice(0).map(({ child }) => stopProcess(child)));
 }
 
 function mayShare({ args: [verb = "", subcommand], needsOwnProcess }: Command): boolean {

@@ -2,8 +2,8 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { launchCommand } from "./etcd-member.ts";
 import { type Missing, missingRoot, missingUnless } from "./missing.ts";
+import { launchCommand } from "./processes.ts";
 import { until } from "./until.ts";
 
 const UNSHARE = ["unshare", "--pid", "--net", "--mount-proc", "--kill-child", "sh", "-c", 'ip link set lo up && exec "$@"', "-"];

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { COST } from "../../src/master/process/index.ts";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
 import type { Store } from "../conformance/etcd/subject.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "./etcd-member.ts";
+import { clusterFlag, launchEtcd } from "./etcd-member.ts";
 import { freePorts } from "./ports.ts";
+import { stopProcess } from "./processes.ts";
 import { until } from "./until.ts";
 
 /** Beyond, a program that is there would be taken for one that is not, and its tests left out. */
@@ -39,7 +40,7 @@ export async function startRealEtcd(
   const store = await connect([client]);
   const kill = async (): Promise<void> => {
     await store.close();
-    await stopEtcd(child);
+    await stopProcess(child);
   };
   return {
     ...store,

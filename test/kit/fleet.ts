@@ -6,6 +6,7 @@ import { readServiceProcesses } from "../../src/operations/service/processes.ts"
 import { runCommand } from "./commands.ts";
 import { cleanEnvironment, Lan } from "./machines.ts";
 import { nodeOptionsWith } from "./node-options.ts";
+import { hasEnded } from "./processes.ts";
 import { until } from "./until.ts";
 
 const PROGRAM = resolve("dist/trimast.js");
@@ -183,8 +184,7 @@ export class Fleet {
     const { node } = readServiceProcesses(this.dataDir(name));
     child?.kill(signal);
     if (node !== undefined && signal === "SIGKILL") process.kill(node.pid, signal);
-    const hasEnded = (): boolean => child === undefined || child.exitCode !== null || child.signalCode !== null;
-    await until(`the service of ${name} ends`, () => hasEnded() && readServiceProcesses(this.dataDir(name)).node === undefined);
+    await until(`the service of ${name} ends`, () => hasEnded(child) && readServiceProcesses(this.dataDir(name)).node === undefined);
   }
   /** Takes the link down before it kills the service, so that peers do not see their connections close. */
   async powerOff(name: string): Promise<void> {

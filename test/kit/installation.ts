@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type ClusterFile, readClusterFile } from "../../src/cluster/directory/index.ts";
 import { assertDefined } from "../../src/lib/base/index.ts";
 import { Workshop } from "./command-line.ts";
 import { outputOf } from "./commands.ts";
+import { stopProcess } from "./processes.ts";
 import { until } from "./until.ts";
 
 const CHECKOUT = resolve(".");
@@ -69,7 +69,7 @@ export class Installation {
 
   async close(): Promise<void> {
     await this.shop.run(["down", "--data-dir", this.dataDir]);
-    await Promise.all(this.#children.map((child) => child.kill("SIGKILL") && once(child, "exit")));
+    await Promise.all(this.#children.map((child) => stopProcess(child)));
     await this.shop.close();
   }
 }

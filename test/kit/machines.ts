@@ -1,12 +1,12 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { signalPid } from "../../src/lib/host/process/index.ts";
 import { outputOf, stopCommandHosts } from "./commands.ts";
 import { has } from "./etcd.ts";
 import { longRunChecks } from "./long-run-checks.ts";
 import { type Missing, missingRoot, missingUnless } from "./missing.ts";
+import { launchCommand, stopProcess } from "./processes.ts";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
@@ -110,17 +110,15 @@ export class Lan {
   /** A program that goes on, such as a service; `what` names it and its log. */
   start(what: string, on: string, args: readonly string[], options: { readonly cwd: string }): void {
     const log = join(this.#directory, `${what}.log`);
-    const file = openSync(log, "a");
     const command = ["netns", "exec", this.#space(on), process.execPath, PROGRAM, ...args];
-    const child = spawn("ip", command, { cwd: options.cwd, env: cleanEnvironment(), stdio: ["ignore", file, file] });
-    closeSync(file);
+    const child = launchCommand(["ip", ...command], { cwd: options.cwd, env: cleanEnvironment(), logFile: log });
     this.#running.set(what, { child, log });
   }
   /** Resolves with the exit code: null if a signal ended it, undefined if it was not started. */
   async kill(what: string, signal: NodeJS.Signals = "SIGKILL"): Promise<number | null | undefined> {
     const { child } = this.#running.get(what) ?? {};
     this.#running.delete(what);
-    if (child?.exitCode === null && child.signalCode === null && child.kill(signal)) await once(child, "exit");
+    await stopProcess(child, signal);
     return child?.exitCode;
   }
   /** The end of what it said. */

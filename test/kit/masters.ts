@@ -1,5 +1,5 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type ChildProcess, execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -9,6 +9,7 @@ import type { TlsSettings } from "../../src/lib/host/index.ts";
 import type { EtcdApi } from "../../src/store/etcd/api/index.ts";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.ts";
 import { freePorts } from "./ports.ts";
+import { launchCommand, stopProcess } from "./processes.ts";
 import { until } from "./until.ts";
 
 /** TRIMAST_PROGRAM: another build of the same. */
@@ -112,11 +113,8 @@ export class TestCluster {
   startMaster(m: TestMaster, more: Readonly<Record<string, unknown>> = {}): void {
     const file = join(this.directory, `${m.name}.json`);
     writeFileSync(file, JSON.stringify({ cluster: this.spec, name: m.name, dataDir: m.dataDir, initialState: "new", ...more }));
-    const log = openSync(join(this.directory, `${m.name}.log`), "a");
-    m.process = spawn(process.execPath, [...ENGINE_FLAGS, PROGRAM, file], {
-      env: { ...MASTER_ENVIRONMENT, ...process.env },
-      stdio: ["ignore", log, log],
-    });
+    const options = { env: { ...MASTER_ENVIRONMENT, ...process.env }, logFile: join(this.directory, `${m.name}.log`) };
+    m.process = launchCommand([process.execPath, ...ENGINE_FLAGS, PROGRAM, file], options);
   }
 
   /** Starts those that a test killed: the next one gets a whole cluster. */
@@ -162,13 +160,8 @@ export class TestCluster {
 
   async kill(m: TestMaster, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const child = m.process;
-    if (!child) return;
     m.process = undefined;
-    // One that ended by itself tells so only once.
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const gone = new Promise((done) => child.once("exit", done));
-    child.kill(signal);
-    await gone;
+    await stopProcess(child, signal);
   }
 
   log(m: TestMaster): string {

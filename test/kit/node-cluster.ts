@@ -8,6 +8,7 @@ import { missingForContainers, testImage } from "../node/containers/machine.ts";
 import { MachineApi } from "./machine-api.ts";
 import { Lan, missingForMachines } from "./machines.ts";
 import { missingUnless } from "./missing.ts";
+import { hasEnded } from "./processes.ts";
 import { until } from "./until.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../dist/trimast.js");
@@ -56,7 +57,7 @@ function familyOf(directory: string): readonly number[] {
   }
   return [...found];
 }
-const hasEnded = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
+
 function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");

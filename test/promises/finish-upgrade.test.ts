@@ -9,9 +9,10 @@ import { putRequest } from "../../src/store/etcd/api/index.ts";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.ts";
 import { Site } from "../chaos/accidents/site.ts";
 import { Workshop } from "../kit/command-line.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "../kit/etcd-member.ts";
+import { clusterFlag, launchEtcd } from "../kit/etcd-member.ts";
 import { missingProgram } from "../kit/missing.ts";
 import { lacks } from "../kit/needs.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { inTurn } from "../kit/turns.ts";
 import { until } from "../kit/until.ts";
 import { TURN_PORT } from "./configuration.ts";
@@ -52,7 +53,7 @@ function launch(member: number, quotaMib: number): void {
 async function stop(member: number, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
   const child = running.get(member)?.child;
   running.delete(member);
-  await stopEtcd(child, signal);
+  await stopProcess(child, signal);
 }
 async function ask<T>(member: number, run: (api: RemoteEtcd) => Promise<T>): Promise<T> {
   const api = new RemoteEtcd({ endpoints: [client(member)] });

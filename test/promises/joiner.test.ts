@@ -1,11 +1,11 @@
 // Upgrades a cluster that release 0.3.0 created with `certs` and `master`, and then adds machines with `join`.
 import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { join } from "node:path";
 import { onTestFinished, test } from "vitest";
 import { Fleet } from "../kit/fleet.ts";
 import { missingForMachines } from "../kit/machines.ts";
 import { lacks } from "../kit/needs.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { unpackRecorded } from "./recorded.ts";
 
@@ -14,9 +14,7 @@ test.skipIf(lacks(missingForMachines()))(
   async () => {
     const fleet = new Fleet({ m1: "10.80.0.1", b: "10.80.0.2", c: "10.80.0.3" });
     let master: ChildProcess | undefined;
-    const stop = async (): Promise<void> => {
-      if (master?.kill()) await once(master, "exit");
-    };
+    const stop = () => stopProcess(master, "SIGTERM");
     onTestFinished(() => stop().then(() => fleet.close()));
     unpackRecorded("0.3.0", "certs-master.gz", fleet.directory);
     master = fleet.spawn("m1", [...fleet.command(), "master", "--name", "m1", "--config", "c.yaml"]);

@@ -1,9 +1,7 @@
-// Records the data directory that a release's `init` creates: machine.json, settings.yaml and the member's data. This needs root, because
-// the machine runs in its own network namespace.
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Fleet } from "../kit/fleet.ts";
+import { stopProcess } from "../kit/processes.ts";
 import { until } from "../kit/until.ts";
 import { packDirectory } from "./archive.ts";
 
@@ -24,7 +22,7 @@ export async function recordMachine(root: string): Promise<Buffer> {
     const service = fleet.spawn(MACHINE, [...trimast, "serve"]);
     for (const stream of [service.stdout, service.stderr]) stream?.resume();
     const create = ["kubectl", "create", "configmap", KEPT_ON_MACHINE.name, `--from-literal=text=${KEPT_ON_MACHINE.text}`];
-    await until("the machine takes a write", () => fleet.run(MACHINE, create)).finally(() => service.kill() && once(service, "exit"));
+    await until("the machine takes a write", () => fleet.run(MACHINE, create)).finally(() => stopProcess(service, "SIGTERM"));
     return packDirectory(fleet.dataDir(MACHINE));
   } finally {
     await fleet.close();

@@ -10,8 +10,9 @@ import { hexId, latin1, leaseId, memberId } from "../../../src/lib/base/index.ts
 import { Writer, writeId } from "../../../src/lib/wire/index.ts";
 import { rangeRequest } from "../../../src/store/etcd/api/index.ts";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.ts";
-import { launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { launchEtcd } from "../../kit/etcd-member.ts";
 import { freePorts } from "../../kit/ports.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import { LEASES, type Line, ROOT } from "./generate.ts";
 
@@ -55,7 +56,7 @@ export class Store {
   async stop(): Promise<void> {
     this.#api?.close();
     this.#learnerPort.close();
-    await stopEtcd(this.#process);
+    await stopProcess(this.#process);
     rmSync(this.folder, { recursive: true, force: true });
   }
 

@@ -7,10 +7,11 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestCa } from "../../kit/certificates.ts";
-import { launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { launchEtcd } from "../../kit/etcd-member.ts";
 import { missingProgram } from "../../kit/missing.ts";
 import { lacks } from "../../kit/needs.ts";
 import { freePorts } from "../../kit/ports.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { TRIMAST } from "../etcdctl/programs.ts";
 import { APISERVER_CASES, ETCD_CASES, ETCDCTL_CASES } from "./cases.ts";
 
@@ -62,7 +63,7 @@ describe.skipIf(lacks(missingProgram("bash", "curl", "setsid")))("in a script", 
   }, SCRIPT_MS_MAX);
 
   afterAll(async () => {
-    await stopEtcd(store);
+    await stopProcess(store);
     for (const ca of authorities) ca.remove();
     rmSync(folder, { recursive: true, force: true });
   });

@@ -2,8 +2,9 @@ import { type ChildProcess, execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterFlag, launchCommand, memberFlags, stopEtcd } from "../../kit/etcd-member.ts";
+import { clusterFlag, memberFlags } from "../../kit/etcd-member.ts";
 import { freePorts } from "../../kit/ports.ts";
+import { hasEnded, launchCommand, stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import { filesIn } from "../disks/files.ts";
 
@@ -38,7 +39,7 @@ export class Machine {
   }
 
   get isRunning(): boolean {
-    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+    return !hasEnded(this.#child);
   }
   get log(): string {
     return readFileSync(`${this.disk}.log`, "utf8");
@@ -56,7 +57,7 @@ export class Machine {
     this.#child?.kill(signal);
   }
   async stop(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
-    await stopEtcd(this.#child, signal);
+    await stopProcess(this.#child, signal);
   }
 
   /** The kernel ends each write at this offset of its file, as it does at a page when the process is killed. */

@@ -3,8 +3,8 @@ import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs
 import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { launchCommand } from "../../kit/etcd-member.ts";
 import { nodeOptionsWith } from "../../kit/node-options.ts";
+import { launchCommand } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import { violation } from "../../kit/violation.ts";
 import { type Kill, phaseOf, type Situation, type Steps } from "./steps.ts";

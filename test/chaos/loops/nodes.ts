@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.ts";
 import type { ComponentProcess } from "../../../src/cluster/directory/formats.ts";
 import { getProcessRef, isAlive, type ProcessRef } from "../../../src/lib/host/process/index.ts";
 import { PROGRAM, type TestApi } from "../../kit/api.ts";
+import { launchCommand } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 
 const NODES_PROGRAM = join(PROGRAM, "..", "component-process.js");
@@ -62,12 +62,11 @@ export class NodesProcess {
     });
   }
   #spawn(): ProcessRef {
-    const log = openSync(join(this.#directory, "logs", `${this.#name}.log`), "a");
+    const logFile = join(this.#directory, "logs", `${this.#name}.log`);
     const file = join(this.#directory, "run", `${this.#name}.json`);
     // A supervised process exits immediately if it has no channel to its parent.
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), isSupervised: false }));
-    const child = spawn(process.execPath, [NODES_PROGRAM, file], { stdio: ["ignore", log, log], detached: true });
-    closeSync(log);
+    const child = launchCommand([process.execPath, NODES_PROGRAM, file], { logFile, detached: true });
     child.unref();
     return getProcessRef(child.pid ?? 0);
   }

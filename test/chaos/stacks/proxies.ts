@@ -4,8 +4,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { freePorts } from "../../kit/ports.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
-import { type Server, type Side, stopProcess } from "./server.ts";
+import type { Server, Side } from "./server.ts";
 
 export type ProxyName = "haproxy" | "haproxy-large" | "nginx";
 
@@ -81,7 +82,7 @@ export async function startProxy(
     await once(child, "spawn");
     await until(`${name} listens`, () => isListening(port));
   } catch (error) {
-    await stopProcess(child);
+    await stopProcess(child, "SIGTERM");
     throw error;
   }
   return { port, child };

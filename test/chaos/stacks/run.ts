@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { stopProcess } from "../../kit/processes.ts";
 import { countConnections } from "./connections.ts";
 import { type ProxyName, startProxy } from "./proxies.ts";
-import { CONFIG_MAPS, Server, type Side, stopProcess } from "./server.ts";
+import { CONFIG_MAPS, Server, type Side } from "./server.ts";
 import { type Job, LATE_UPDATE_BYTES, STACKS, type Stack } from "./stacks.ts";
 
 /** These are the sizes of frames and windows in the stacks, and the fractions of a window at which they return it. */
@@ -104,7 +105,7 @@ async function playCell(field: Field, cell: Cell): Promise<string[]> {
   } catch (error) {
     wrong.push(String(error));
   } finally {
-    if (proxy !== undefined) await stopProcess(proxy.child);
+    if (proxy !== undefined) await stopProcess(proxy.child, "SIGTERM");
   }
   return [...wrong, ...server.disconnections().slice(earlierLines)].map((line) => `${cell.name}: ${line}`);
 }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { ClusterSpec } from "../../../src/cluster/settings/index.ts";
 import { KVService, RangeResponse } from "../../../src/lib/wire/gen/etcd-rpc.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import { callUnary, connect, prefixRange } from "../../libraries/store-calls.ts";
 
@@ -13,12 +14,6 @@ export type Side = "store" | "api";
 export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const CALL_MS_MAX = 60_000;
 const GRPC_HEAD_BYTES = 5;
-
-export async function stopProcess(child: ChildProcess): Promise<void> {
-  if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-  child.kill();
-  await once(child, "exit");
-}
 
 /** One real master with the store and the API. Each call of this class uses a connection of its own, and closes it. */
 export class Server {
@@ -33,7 +28,7 @@ export class Server {
   }
 
   stop(): Promise<void> {
-    return stopProcess(this.#process);
+    return stopProcess(this.#process, "SIGTERM");
   }
   port(side: Side): number {
     const { spec }: { spec: ClusterSpec } = JSON.parse(readFileSync(join(this.directory, "cluster.json"), "utf8"));

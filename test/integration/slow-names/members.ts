@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { PROGRAM } from "../../kit/api.ts";
-import { clusterFlag, launchEtcd, stopEtcd } from "../../kit/etcd-member.ts";
+import { clusterFlag, launchEtcd } from "../../kit/etcd-member.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import type { NameServer } from "./name-server.ts";
 import { helperPids } from "./processes.ts";
@@ -27,17 +28,17 @@ export async function members(server: NameServer): Promise<void> {
 
   server.names.set("m3.test", "slow");
   server.queries.length = 0;
-  await stopEtcd(third);
+  await stopProcess(third);
   const queries = await until("the dead member's name has failed", () => server.queriesAtFirstFailure);
   assert.ok(queries.filter((name) => name === "m3.test").length <= 2, "a member has more than one lookup of the dead one pending");
-  await stopEtcd(second);
+  await stopProcess(second);
   const restarted = start(2);
   for (const n of [1, 2]) await waitForPut(n, "after the restart of m2");
 
-  await stopEtcd(restarted);
+  await stopProcess(restarted);
   const moved = start(2, "127.0.2.2");
   for (const n of [1, 2]) await waitForPut(n, "after m2 has a new address");
 
-  await Promise.all([stopEtcd(first), stopEtcd(moved)]);
+  await Promise.all([stopProcess(first), stopProcess(moved)]);
   await until("the helpers have ended with their killed parents", () => helperPids().length === 0);
 }

@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -12,6 +11,7 @@ import { Installation } from "../../kit/installation.ts";
 import { missingForMachines } from "../../kit/machines.ts";
 import { lacks } from "../../kit/needs.ts";
 import { missingForNodeCluster } from "../../kit/node-cluster.ts";
+import { stopProcess } from "../../kit/processes.ts";
 import { until } from "../../kit/until.ts";
 import { violation } from "../../kit/violation.ts";
 import { prove } from "./table.ts";
@@ -52,7 +52,7 @@ function master(): void {
       const child = fleet.spawn(name, fleet.command("master", "--name", name, "--config", "c.yaml"));
       for (const stream of [child.stdout, child.stderr]) stream?.resume();
       child.once("exit", (code) => code === 0 && !child.killed && keepRunning(name));
-      stops.set(name, async () => child.kill("SIGKILL") && once(child, "exit"));
+      stops.set(name, () => stopProcess(child));
     };
     const masters = Object.entries(MASTERS).map(([name, ip]) => ({ name, client: `${ip}:2379`, peer: `${ip}:2380` }));
     const config = { apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec: { tls: { cluster: true }, masters } };
