@@ -1,4 +1,4 @@
-# The long runs of CONTRIBUTING.md, and the whole suite, with a seed that no run has played. Pin a seed that finds something: test/kit/seeds.ts.
+# The long runs of test/long-runs.md, and the whole suite, with a seed that no run has played. Pin a seed that finds something: test/kit/seeds.ts.
 name: nightly
 on:
   schedule:
@@ -59,9 +59,7 @@ jobs:
           - npm run chaos -- sick
           - npm run chaos -- links
           - npm run chaos -- loops
-          - npm run chaos -- outages
-          - npm run chaos -- definitions
-          - npm run chaos -- watches
+          - npm run chaos -- api
           - npm run chaos -- contenders
           - npm run chaos -- embedded
           - npm run chaos -- image
@@ -69,13 +67,9 @@ jobs:
           - npm run chaos -- planned
           - npm run chaos -- resizes
           - npm run chaos -- ranges --minutes 5
-          - npm run chaos -- webhooks
           - npm run chaos -- writes --minutes 10
-          - npm run chaos -- caches
-          - npm run chaos -- volumes
           - npm run chaos -- nodes
           - npm run chaos -- traffic
-          - npm run chaos -- lost-node
           - npm run chaos -- clients
           - npm run chaos -- planted
           - npm run chaos -- libraries

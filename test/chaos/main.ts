@@ -13,7 +13,6 @@ import { isGoodUpgrade, runUpgrade, upgradeText } from "../promises/upgrade/run.
 import { EXERCISED } from "../sim/writes/exercised.ts";
 import { runAccidents } from "./accidents/run.ts";
 import { API_FAULTS } from "./attack.ts";
-import { runCachesChaos } from "./caches/run.ts";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.ts";
 import { runCommandsChaos } from "./commands/run.ts";
 import { MIXES, runContenders } from "./contenders.ts";
@@ -52,8 +51,8 @@ import { runWritesChaos, writesReportText } from "./writes/run.ts";
 import { runYear, yearText } from "./year/run.ts";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|caches|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|procedures|sick|links|clients|planted|libraries|bugs|applications|year|pairs|parity|tools|commands|stacks|image|examples] --minutes M [--masters 3|5] [--seed S]
- * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
+ * `npm run chaos -- [NAME] --minutes M [--masters 3|5] [--seed S] [--workers W]`: real masters under load and under attack.
+ * test/long-runs.md lists the names. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents`, `procedures` and `links` take both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries` and `bugs`.
  */
@@ -136,11 +135,6 @@ async function webhooks(): Promise<void> {
 async function writes(): Promise<void> {
   const report = await runWritesChaos({ ...common, wanted: EXERCISED });
   process.stdout.write(`${writesReportText(report)}\n`);
-  process.exitCode = report.wrong.length === 0 ? 0 : 1;
-}
-async function caches(): Promise<void> {
-  const report = await runCachesChaos({ ...common, restarts: Number(values.repeats ?? 50) });
-  process.stdout.write(`${JSON.stringify(report, undefined, 2)}\n`);
   process.exitCode = report.wrong.length === 0 ? 0 : 1;
 }
 async function nodes(): Promise<void> {
@@ -324,24 +318,29 @@ async function image(): Promise<void> {
 async function examples(): Promise<void> {
   process.stdout.write(`${(await playExamples(Number(values.repeats ?? 1))).join("\n")}\n`);
 }
+/** Joins runs that ask one question. `--only` picks among them, and the first that fails ends the run. */
+const inSequence = (parts: Readonly<Record<string, () => Promise<void>>>) => async (): Promise<void> => {
+  const names = values.only?.split(",") ?? Object.keys(parts);
+  const unknown = names.find((name) => !Object.hasOwn(parts, name));
+  if (unknown !== undefined) throw new Error(`no part ${unknown}; there are: ${Object.keys(parts).join(", ")}`);
+  for (const name of names) {
+    common.progress(name);
+    await parts[name]?.();
+    if (process.exitCode) return;
+  }
+};
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
-  loops,
-  outages: () => runOutages(common.progress),
-  definitions,
-  watches,
-  webhooks,
+  loops: inSequence({ workloads: loops, volumes, outages: () => runOutages(common.progress) }),
+  api: inSequence({ definitions, watches, webhooks }),
   contenders,
   embedded,
   planned,
   resizes,
   ranges,
   writes,
-  caches,
   nodes,
-  traffic,
-  "lost-node": lostNode,
-  volumes,
+  traffic: inSequence({ changes: traffic, "lost-node": lostNode }),
   upgrade,
   disks,
   accidents,

@@ -2,9 +2,18 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 
-test("each long run of CONTRIBUTING.md is in the nightly workflow, and no other", () => {
-  const [, section = ""] = readFileSync("CONTRIBUTING.md", "utf8").split(/^## Long runs$/m);
-  const documented = [...(section.split(/^## /m)[0] ?? "").matchAll(/^\| `([^`]+)` \|/gm)].map(([, command]) => command);
+const PAGE = readFileSync("test/long-runs.md", "utf8");
+const documented = [...PAGE.matchAll(/^\| `(npm run [^`]+)` \|/gm)].map(([, command = ""]) => command);
+
+test("each long run is needed by some change, and no other", () => {
+  const [, guide = ""] = PAGE.split(/^## /m);
+  const needs = guide.split("\n").map((line) => line.split("|")[2] ?? "");
+  const needed = needs.flatMap((cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name));
+  const names = documented.map((command) => /^npm run (\S+(?: -- (?!put)[a-z]+)?)/.exec(command)?.[1]);
+  expect(new Set(needed)).toEqual(new Set([...names, "try", "run --chaos"]));
+});
+
+test("each long run of test/long-runs.md is in the nightly workflow, and no other", () => {
   expect(documented.length).toBeGreaterThan(20);
   expect(parse(readFileSync(".github/workflows/nightly.yml", "utf8")).jobs.long.strategy.matrix.command).toEqual(documented);
 });
