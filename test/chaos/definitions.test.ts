@@ -1,4 +1,4 @@
-// Tier long: it is a short form of `npm run chaos -- definitions`, whose features have cases in test/integration.
+// Tier long: it is a short form of `npm run chaos -- api --only definitions`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
 import { seedsOf } from "../kit/seeds.ts";
 import { soakDefinitions } from "./definitions.ts";

@@ -1,4 +1,4 @@
-// Tier long: it is a short form of `npm run chaos -- webhooks`, whose features have cases in test/integration.
+// Tier long: it is a short form of `npm run chaos -- api --only webhooks`, whose features have cases in test/integration.
 import { expect, test } from "vitest";
 import { seedsOf } from "../kit/seeds.ts";
 import { violation } from "../kit/violation.ts";

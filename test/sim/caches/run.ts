@@ -10,7 +10,7 @@ import { comparedCluster } from "./compared.ts";
 const RESTARTS = 3;
 const START_MS_MAX = 60_000;
 
-/** Runs one seed of `chaos -- caches` in virtual time. */
+/** Plays one seed of the restarts of `test/chaos/caches` in virtual time. */
 export async function runCachesSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const counts = new Map<string, number>();
   const { trace, violation } = await inWorld({ ...options, seed, members: 3 }, async (stage) => {
