@@ -9,7 +9,7 @@ WORKDIR /source
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-RUN node scripts/build.mjs \
+RUN node scripts/build.ts \
  && node scripts/stage-image.ts /staged \
  && cd /staged/opt/trimast \
  && npm ci --omit=dev --ignore-scripts --no-audit --no-fund \

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { defineConfig } from "vite";
 
-/** The dashboard's page: scripts/build.mjs puts it into dist/page. */
+/** The dashboard's page: scripts/build.ts puts it into dist/page. */
 export default defineConfig({
   root: resolve(import.meta.dirname, "src/dashboard/ui"),
   base: "./",

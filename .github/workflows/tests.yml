@@ -1,4 +1,4 @@
-# Each change: all of .ci/run in shards, and the quick tier with Node.js alone.
+# Each change: all of .ci/run in shards, and the quick tier with Node.js alone, on the oldest and the newest release that package.json allows.
 name: tests
 on:
   workflow_dispatch:
@@ -24,6 +24,10 @@ jobs:
       # Root, for the tests of containers and networks. PATH is kept for Node.js and micromamba.
       - run: sudo env "PATH=$PATH" TRIMAST_CI_MINUTES=40 .ci/run ${{ matrix.shard }}
   quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["26.14.0", latest]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -32,6 +36,6 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 26
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci && npm test

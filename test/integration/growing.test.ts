@@ -13,7 +13,7 @@ import { until } from "../kit/until.ts";
 
 const PAGE = readFileSync(resolve(import.meta.dirname, "../../docs/kubernetes/migration.md"), "utf8");
 const BLOCKS = [...PAGE.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, text]) => text as string);
-/** What scripts/clients.mjs brought. */
+/** What scripts/clients.ts brought. */
 const BROUGHT = resolve(".clients/control-plane/bin");
 const PROGRAMS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
 const programOf = (name: string): string => (existsSync(resolve(BROUGHT, name)) ? resolve(BROUGHT, name) : name);

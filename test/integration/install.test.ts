@@ -120,28 +120,29 @@ describe("the packed package", () => {
     },
   );
 
-  test("each library is either installed and loaded, or bundled and listed with its licence", ({ skip }) => {
+  test("programs bundle all libraries but level, the entries load the dependencies, and all that is bundled has its licence", ({
+    skip,
+  }) => {
     if (!isThere) skip("no registry can be reached");
     const dist = join(app, "node_modules/trimast/dist");
     const all = readdirSync(dist, { recursive: true, encoding: "utf8" });
     const maps = all.filter((name) => /^(program|lib).[^/]*\.js\.map$/.test(name));
     const archive = new Archive(join(dist, "program"), basename(all.find((name) => name.endsWith(".archive")) ?? "", ".archive"));
-    const spares = archive.names.filter((name) => name.startsWith("spare-"));
-    const code = archive.names.flatMap((name) => (spares.includes(name) ? [] : archive.read(name).toString())).join("\n");
+    const code = archive.names.map((name) => archive.read(name).toString()).join("\n");
     closeSync(archive.fd);
     const namesIn = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
     const listed = namesIn(readFileSync(join(dist, "THIRD-PARTY-LICENSES.md"), "utf8"), /^## (\S+) [\d.]+ \(/gm);
-    const sources = maps.flatMap((name) => JSON.parse(readFileSync(join(dist, name), "utf8")).sources).join("\n");
+    const sourcesIn = (folder: string): readonly string[] =>
+      maps.filter((name) => name.startsWith(folder)).flatMap((name) => JSON.parse(readFileSync(join(dist, name), "utf8")).sources);
+    const sources = sourcesIn("").join("\n");
     expect(listed).toEqual(
       expect.arrayContaining([...namesIn(sources, /node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
     );
     const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(Object.keys(dependencies)).toEqual(["@grpc/grpc-js", "jose", "level", "msgpackr", "protobufjs"]);
-    for (const name of Object.keys(dependencies)) expect(code).toContain(`require("${name}`);
-    // Only the spare copies contain installed libraries. They serve a process whose package has been replaced.
-    expect(spares.map((name) => name.split("-")[1]).sort()).toEqual(["_grpc_grpc_js", "jose", "msgpackr", "protobufjs_minimal_js"]);
+    expect(Object.keys(dependencies).filter((name) => code.includes(`require("${name}`))).toEqual(["level"]);
     expect(Object.keys(dependencies).filter((name) => !listed.includes(name))).toEqual(["level"]);
-    expect(sources).not.toMatch(/node_modules\/(@grpc|jose|level|msgpackr|protobufjs)\//);
+    expect(sourcesIn("lib").join("\n")).not.toMatch(/node_modules\/(@grpc|jose|level|msgpackr|protobufjs)\//);
   });
 
   test("it has no declarations that its entries do not reach", ({ skip }) => {

@@ -6,7 +6,7 @@ import { STARTED_MS_MAX } from "./etcd.ts";
 
 export type ClientVersion = "1.27" | "1.35";
 
-/** A real client of that version: KUBECTL or HELM, one that scripts/clients.mjs brought, one on the path; undefined when there is none. */
+/** A real client of that version: KUBECTL or HELM, one that scripts/clients.ts brought, one on the path; undefined when there is none. */
 export function clientProgram(name: "kubectl" | "helm", version: ClientVersion): string | undefined {
   const brought = resolve(`.clients/${version}/${name}`);
   const named = process.env[name.toUpperCase()];

@@ -6,7 +6,7 @@ import { type ClientVersion, clientProgram } from "./clients.ts";
 import { STARTED_MS_MAX } from "./etcd.ts";
 
 const HELM_MS_MAX = 240_000;
-/** What scripts/clients.mjs brings: helm 3 came with the older, helm 4 with the newer. */
+/** What scripts/clients.ts brings: helm 3 came with the older, helm 4 with the newer. */
 const BROUGHT: Readonly<Record<3 | 4, ClientVersion>> = { 3: "1.27", 4: "1.35" };
 
 interface Run {

@@ -54,7 +54,7 @@ export async function readSurface(root: string): Promise<Surface> {
 type Pages = Readonly<Record<string, string>>;
 async function readPages(root: string): Promise<Pages> {
   const options = { env: { ...process.env, NO_COLOR: "1" }, timeout: COMMAND_MS_MAX, maxBuffer: 64 * 1024 * 1024 };
-  const { stdout } = await promisify(execFile)(process.execPath, [resolve("scripts/pages.mjs"), join(root, "dist/trimast.js")], options);
+  const { stdout } = await promisify(execFile)(process.execPath, [resolve("scripts/pages.ts"), join(root, "dist/trimast.js")], options);
   return JSON.parse(stdout) as Pages;
 }
 const pageOf = (pages: Pages, ...args: readonly string[]): string => pages[args.join(" ")] ?? "";

@@ -1,5 +1,5 @@
 // Reads the names that the package's entries export, from their declarations.
-import { emitDeclarations, importedFile } from "../../scripts/declarations.mjs";
+import { emitDeclarations, importedFile } from "../../scripts/declarations.ts";
 
 /** File without its ending -> text, of all declarations that the entry points reach. */
 export type Declarations = Readonly<Record<string, string>>;

@@ -49,7 +49,7 @@ describe("what no file says", () => {
 });
 
 test.each([
-  ["codecs are those of the .proto files", ["scripts/generate-codecs.mjs", "--check"]],
+  ["codecs are those of the .proto files", ["scripts/generate-codecs.ts", "--check"]],
   ["types of kinds are those of the tables", ["scripts/generate-types.ts", "--check"]],
 ])("generated %s", (_, args) => {
   const { status, stderr, stdout } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
@@ -58,7 +58,7 @@ test.each([
 });
 
 test("reference pages say what the program says, and links between pages lead somewhere", () => {
-  const { status, stdout } = spawnSync(process.execPath, ["scripts/generate-docs.mjs", "--check"], { cwd: ROOT, encoding: "utf8" });
+  const { status, stdout } = spawnSync(process.execPath, ["scripts/generate-docs.ts", "--check"], { cwd: ROOT, encoding: "utf8" });
   expect(stdout).toBe("");
   expect(status).toBe(0);
   const pages = FILES.filter((f) => f.endsWith(".md") && !f.startsWith("test/"));

@@ -5,7 +5,7 @@ import { allKinds, allTypes, kindSchema, type Schema, schemaOf } from "../../../
 import { needing } from "../../kit/needs.ts";
 import { DATA, MISSING_DATA } from "./data.ts";
 
-const SCRIPT = resolve(import.meta.dirname, "../../../scripts/generate-kube-tables.mjs");
+const SCRIPT = resolve(import.meta.dirname, "../../../scripts/generate-kube-tables.ts");
 const generate = (...args: readonly string[]) => spawnSync(process.execPath, [SCRIPT, ...args], { encoding: "utf8" });
 
 needing(MISSING_DATA).test("the tables are those that the data makes", () => {

@@ -25,8 +25,6 @@ const PARTS = {
   "count.js": "let counted = 0; exports.count = () => ++counted;",
   "broken.js": "exports.a = 1;\nthrow new Error(__dirname);",
   "late.js": `exports.late = () => [${"Math.random(), ".repeat(100)}];`,
-  "user.js": `exports.load = () => require("library");`,
-  "spare-library-1.js": `exports.from = "archive";`,
 };
 
 let folder = "";
@@ -150,23 +148,6 @@ describe.skipIf(IS_WINDOWS)("a replaced package", () => {
     rmSync(folder, { recursive: true });
     expect([start().value, existsSync(folder)]).toEqual([{ value: join("a", "1") }, false]);
   });
-
-  test.each([
-    { isReplaced: false, hasLibrary: true, from: "node_modules" },
-    { isReplaced: false, hasLibrary: false, from: "archive" },
-    { isReplaced: true, hasLibrary: true, from: "archive" },
-  ])(
-    "takes a library from $from if replaced is $isReplaced and the library's presence is $hasLibrary",
-    ({ isReplaced, hasLibrary, from }) => {
-      mkdirSync(join(folder, "node_modules"));
-      if (hasLibrary) writeFileSync(join(folder, "node_modules/library.js"), `exports.from = "node_modules";`);
-      const { load } = start("user.js").value as { load(): object };
-      if (isReplaced) rmSync(join(folder, archiveName("build")));
-      expect(load()).toEqual({ from });
-      rmSync(folder, { recursive: true });
-      expect(load()).toEqual({ from });
-    },
-  );
 });
 
 // Windows has no user IDs.

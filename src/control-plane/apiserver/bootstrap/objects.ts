@@ -1,4 +1,4 @@
-// Made by scripts/generate-bootstrap.mjs: objects of a fresh Kubernetes apiserver, one a line.
+// Made by scripts/generate-bootstrap.ts: objects of a fresh Kubernetes apiserver, one a line.
 /** Texts, so that a start parses them and the program does not carry them as code. */
 export const BOOTSTRAP_OBJECTS: readonly string[] = [
   '{"aggregationRule":{"clusterRoleSelectors":[{"matchLabels":{"rbac.authorization.k8s.io/aggregate-to-admin":"true"}}]},"apiVersion":"rbac.authorization.k8s.io/v1","kind":"ClusterRole","metadata":{"annotations":{"rbac.authorization.kubernetes.io/autoupdate":"true"},"labels":{"kubernetes.io/bootstrapping":"rbac-defaults"},"name":"admin"},"rules":null}',

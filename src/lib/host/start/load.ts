@@ -1,4 +1,4 @@
-import { createRequire, isBuiltin } from "node:module";
+import { createRequire } from "node:module";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
@@ -6,9 +6,6 @@ import { Archive, setOwnArchive } from "./archive.ts";
 import { type CodeCache, openCodeCache } from "./code-cache.ts";
 import { exitOnSignalsAsInit } from "./init-signals.ts";
 import { applySourceMaps } from "./source-maps.ts";
-
-// The build writes the archive with these.
-export { archiveName, packArchive } from "./archive.ts";
 
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;
@@ -24,9 +21,6 @@ const WARM_UP_MS = 10_000;
 /** V8 refuses code that was made with other flags than it has now: that is no reason to replace it. Those of the command line have a folder of their own. */
 const hasUsualFlags = (): boolean => !process.env["NODE_OPTIONS"];
 
-/** The archive's copy of a library is named after its import path and a digest. */
-export const spareCopyPrefix = (id: string): string => `spare-${id.replaceAll(/\W/g, "_")}-`;
-
 /** Parts of the programs in one archive, each loaded once, from V8's own form of it where that was kept. */
 export class Parts {
   readonly #archive: Archive;
@@ -34,7 +28,6 @@ export class Parts {
   readonly #mayReplace: boolean;
   readonly #require: NodeJS.Require;
   readonly #loaded = new Map<string, { exports: object }>();
-  readonly #libraries = new Map<string, unknown>();
   /** Compiled anew, and not kept yet. */
   #compiled: Compiled[] = [];
   /** Parts whose code was cached when they were loaded, and so lacks the functions that have run since. */
@@ -62,31 +55,12 @@ export class Parts {
     this.#depth++;
     try {
       const start = this.#compile(part).runInThisContext() as Part;
-      start(module.exports, (id) => (id.startsWith("./") ? this.#load(id.slice(2)) : this.#loadLibrary(id)), module, this.#archive.folder);
+      start(module.exports, (id) => (id.startsWith("./") ? this.#load(id.slice(2)) : this.#require(id)), module, this.#archive.folder);
     } finally {
       this.#depth--;
     }
     if (this.#depth === 0) this.#keep();
     return module.exports;
-  }
-
-  /** All parts get the same instance of a library, also if it is installed again between their loads. */
-  #loadLibrary(id: string): unknown {
-    if (isBuiltin(id)) return this.#require(id);
-    if (!this.#libraries.has(id)) this.#libraries.set(id, this.#loadInstalledOrSpare(id));
-    return this.#libraries.get(id);
-  }
-
-  /** The installed library is preferred, so that a user's update of it takes effect. Another release's libraries may not fit. */
-  #loadInstalledOrSpare(id: string): unknown {
-    const spare = this.#archive.names.find((name) => name.startsWith(spareCopyPrefix(id)));
-    if (spare === undefined) return this.#require(id);
-    try {
-      if (this.#archive.isInstalled) return this.#require(id);
-    } catch {
-      // A package manager may be replacing the library at this moment.
-    }
-    return this.#load(spare);
   }
 
   #compile(part: string): Script {
@@ -131,13 +105,15 @@ function showSource(error: unknown): void {
   if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", applySourceMaps(error.stack, __dirname));
 }
 
-/** The build takes this from `engines` in package.json. */
-declare const NODE_MAJOR_MIN: number;
+/** The build takes this from `engines` in package.json. It is a major and a minor number, such as "26.14". */
+declare const NODE_VERSION_MIN: string;
 
 /** npm only warns of an old Node.js, which would fail later with an obscure error. Bun and Deno report versions of their own choice. */
 function refuseOldNode(): void {
-  if ("Bun" in globalThis || "Deno" in globalThis || Number.parseInt(process.versions.node, 10) >= NODE_MAJOR_MIN) return;
-  console.error(`Trimast needs Node.js ${NODE_MAJOR_MIN} or later, but ${process.execPath} is ${process.versions.node}.`);
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  const [majorMin = 0, minorMin = 0] = NODE_VERSION_MIN.split(".").map(Number);
+  if ("Bun" in globalThis || "Deno" in globalThis || (major === majorMin ? minor >= minorMin : major > majorMin)) return;
+  console.error(`Trimast needs Node.js ${NODE_VERSION_MIN} or later, but ${process.execPath} is ${process.versions.node}.`);
   process.exit(1);
 }
 

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/csi/csi.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/csi/csi.proto. Do not edit.
 import { Reader, readSigned, Writer, writeCounter } from "../protobuf.ts";
 
 export interface Pair {

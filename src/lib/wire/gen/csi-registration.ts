@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/csi/registration.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/csi/registration.proto. Do not edit.
 import { Reader, Writer } from "../protobuf.ts";
 
 export interface InfoRequest {

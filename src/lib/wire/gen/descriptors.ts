@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/. Do not edit.
 /** `base64` is a serialized FileDescriptorProto; `symbols` are its top-level names. */
 export interface ProtoFile {
   readonly file: string;

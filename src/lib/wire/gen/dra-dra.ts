@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/dra/dra.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/dra/dra.proto. Do not edit.
 import { Reader, Writer } from "../protobuf.ts";
 
 export interface Claim {

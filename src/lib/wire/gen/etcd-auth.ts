@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/etcd/auth.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/etcd/auth.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, Writer } from "../protobuf.ts";
 

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/etcd/election.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/etcd/election.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readInt64, readSigned, Writer, writeCounter, writeId } from "../protobuf.ts";
 import { KeyValue, type KeyValueInit } from "./etcd-kv.ts";

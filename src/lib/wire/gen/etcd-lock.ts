@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/etcd/lock.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/etcd/lock.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readInt64, Writer, writeId } from "../protobuf.ts";
 import { ResponseHeader, type ResponseHeaderInit } from "./etcd-rpc.ts";

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/etcd/rpc.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/etcd/rpc.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readCounter, readInt64, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.ts";
 import { Permission, UserAddOptions, type PermissionInit, type UserAddOptionsInit } from "./etcd-auth.ts";

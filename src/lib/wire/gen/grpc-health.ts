@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/grpc/health.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/grpc/health.proto. Do not edit.
 import { Reader, Writer } from "../protobuf.ts";
 
 export const HealthCheckResponseServingStatus = { UNKNOWN: 0, SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/. Do not edit.
 /** Name in proto/, name in the codec, kind, repeated, oneof (empty for none). */
 export type JsonField = readonly [string, string, string, boolean, string];
 export const JSON_MESSAGES: Readonly<Record<string, readonly JsonField[]>> = {

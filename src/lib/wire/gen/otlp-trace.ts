@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/otlp/trace.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/otlp/trace.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readFixed64, readSigned, Writer, writeCounter, writeFixed64 } from "../protobuf.ts";
 

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/trimast/command.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/trimast/command.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.ts";
 

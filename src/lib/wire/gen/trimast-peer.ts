@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/trimast/peer.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/trimast/peer.proto. Do not edit.
 import type { Bytes } from "../../base/index.ts";
 import { EMPTY, Reader, readBytes, readCounter, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.ts";
 import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./trimast-command.ts";

@@ -1,4 +1,4 @@
-// Made by scripts/generate-codecs.mjs from proto/trimast/promise.proto. Do not edit.
+// Made by scripts/generate-codecs.ts from proto/trimast/promise.proto. Do not edit.
 import { Reader, readCounter, readFixed64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.ts";
 
 export interface StoredPromise {

@@ -1,4 +1,4 @@
-// The body of the worker thread that `bcrypt.ts` starts. scripts/build.mjs bundles it into a file of its own.
+// The body of the worker thread that `bcrypt.ts` starts. scripts/build.ts bundles it into a file of its own.
 import { parentPort } from "node:worker_threads";
 import { encodeBase64, hashSync } from "bcryptjs";
 import type { BcryptJob } from "./bcrypt.ts";

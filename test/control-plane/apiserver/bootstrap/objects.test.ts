@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { needing } from "../../../kit/needs.ts";
 import { DATA, MISSING_DATA } from "../../../kube/schema/data.ts";
 
-const SCRIPT = resolve(import.meta.dirname, "../../../../scripts/generate-bootstrap.mjs");
+const SCRIPT = resolve(import.meta.dirname, "../../../../scripts/generate-bootstrap.ts");
 
 needing(MISSING_DATA).test("the first objects are those of a fresh Kubernetes", () => {
   const folder = DATA ?? "";

@@ -5,28 +5,37 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { build } from "esbuild";
-import { faultPage } from "./fault-page.mjs";
+import { clusterSchema, referenceRows } from "../src/cluster/settings/schema.ts";
+import { assertDefined } from "../src/lib/base/index.ts";
+import { CALLERS, LISTENERS, ROUTES } from "../src/master/access/index.ts";
+import { faultPage } from "./fault-page.ts";
+import { code, table } from "./markdown.ts";
+
+type Pair = readonly [name: string, text: string];
+type Group = readonly [title: string, sections: readonly string[]];
+type KeyRow = ReturnType<typeof referenceRows>[number];
+type Listener = (typeof LISTENERS)[keyof typeof LISTENERS];
+type Route = (typeof ROUTES)[number];
 
 const ROOT = resolve(import.meta.dirname, "..");
-const spoken = JSON.parse(
-  execFileSync(process.execPath, [join(ROOT, "scripts/pages.mjs"), join(ROOT, "dist/trimast.js")], {
+const spoken: Record<string, string> = JSON.parse(
+  execFileSync(process.execPath, [join(ROOT, "scripts/pages.ts"), join(ROOT, "dist/trimast.js")], {
     encoding: "utf8",
     env: { ...process.env, NO_COLOR: "1", COLUMNS: "120" },
     maxBuffer: 64 * 1024 * 1024,
   }),
 );
-const help = (...args) => spoken[args.join(" ")];
-const cell = (text) => text.replaceAll("|", "\\|").replace(/\s+/g, " ").trim();
+const help = (...args: readonly string[]): string => assertDefined(spoken[args.join(" ")], `the output of trimast ${args.join(" ")}`);
+const capture = (pattern: RegExp, text: string): string => assertDefined(pattern.exec(text)?.[1], `${pattern} in ${text}`);
+const firstWord = (text: string): string => text.split(" ")[0] ?? "";
+const cell = (text: string): string => text.replaceAll("|", "\\|").replace(/\s+/g, " ").trim();
 /** Outside a code span, Markdown would take `<name>` for a tag and `*` for emphasis. */
-const prose = (text) => cell(text).replace(/[<*]/g, "\\$&");
-const table = (head, rows) =>
-  rows.length === 0 ? "" : `\n${[head, head.map(() => "---"), ...rows].map((r) => `| ${r.join(" | ")} |`).join("\n")}\n`;
+const prose = (text: string): string => cell(text).replace(/[<*]/g, "\\$&");
 
 /** Lines of a section of commander's help: what is called, and what it does; long ones go on below. */
-function entries(text, title) {
+function entries(text: string, title: string): readonly Pair[] {
   const section = text.split(`\n${title}:\n`)[1]?.split(/\n\n|\n(?=\S)/)[0] ?? "";
-  const found = [];
+  const found: [string, ...string[]][] = [];
   for (const line of section.split("\n")) {
     const [, name, what] = /^ {2}(\S.*?)(?: {2,}(\S.*))?$/.exec(line) ?? [];
     if (name === undefined) found.at(-1)?.push(line.trim());
@@ -35,31 +44,30 @@ function entries(text, title) {
   return found.map(([name, ...what]) => [name, what.join(" ")]);
 }
 
-const code = (value) => `\`${value}\``;
-const flagsOf = (...path) => entries(help(...path, "--help"), "Options").filter(([name]) => !name.includes("--help"));
-const flagTable = (flags) =>
+const flagsOf = (...path: readonly string[]) => entries(help(...path, "--help"), "Options").filter(([name]) => !name.includes("--help"));
+const flagTable = (flags: readonly Pair[]): string =>
   table(
     ["flag", "description and default"],
     flags.map(([name, does]) => [code(cell(name)), prose(does)]),
   );
 const CLUSTER_FLAGS = flagsOf("down");
 const CONNECTION_FLAGS = flagsOf("kv", "lease", "list").filter(([name]) => !name.includes("--output"));
-const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
+const link = (title: string): string => `[${title}](#${title.replaceAll(" ", "-")})`;
 
-const FOREIGN_FLAGS = {
+const FOREIGN_FLAGS: Readonly<Record<string, string>> = {
   etcd: "It takes [etcd's flags](../store/replacing-etcd.md), which `trimast etcd --help` lists.",
   etcdctl: "It takes [etcdctl's commands and flags](../store/etcdctl.md).",
   "kube-apiserver": "It takes [kube-apiserver's flags](../testing/envtest.md#flags).",
 };
-const SHARED_FLAGS = [
+const SHARED_FLAGS: readonly (readonly [string, readonly Pair[]])[] = [
   ["connection flags", CONNECTION_FLAGS],
   ["cluster flags", CLUSTER_FLAGS],
 ];
-const isSameFlag = (a, b) => a[0] === b[0] && cell(a[1]) === cell(b[1]);
-const toSentence = (text) => `${text[0].toUpperCase()}${prose(text.slice(1))}.`;
+const isSameFlag = (a: Pair, b: Pair): boolean => a[0] === b[0] && cell(a[1]) === cell(b[1]);
+const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${prose(text.slice(1))}.`;
 
 /** A shared set of flags is linked only if the command has all of them with the same descriptions, so that no other default is hidden. */
-function describeFlags(path) {
+function describeFlags(path: readonly string[]): string {
   const flags = flagsOf(...path);
   const [title, shared = []] = SHARED_FLAGS.find(([, set]) => set.every((flag) => flags.some((other) => isSameFlag(flag, other)))) ?? [];
   const own = flags.filter((flag) => !shared.some((other) => isSameFlag(flag, other)));
@@ -68,27 +76,29 @@ function describeFlags(path) {
 }
 
 /** Returns the sections of a command and of its subcommands. */
-function commandSections(path, about) {
+function commandSections(path: readonly [string, ...string[]], about: string): readonly string[] {
   const head = `### ${path.join(" ")}\n\n${toSentence(about)}`;
   if (Object.hasOwn(FOREIGN_FLAGS, path[0])) return [`${head} ${FOREIGN_FLAGS[path[0]]}\n`];
   const text = help(...path, "--help");
   const inner = entries(text, "Commands").filter(([name]) => !name.startsWith("help"));
-  const nested = inner.flatMap(([name, does]) => commandSections([...path, name.split(" ")[0]], does));
+  const nested = inner.flatMap(([name, does]) => commandSections([...path, firstWord(name)], does));
   const examples = entries(text, "Examples").map((example) => example.join(" ").trim());
   // A command without examples only groups others.
   if (examples.length === 0) return nested;
-  const usage = /^Usage: (.*)$/m.exec(text)[1];
+  const usage = capture(/^Usage: (.*)$/m, text);
   const argumentRows = entries(text, "Arguments").map(([name, meaning]) => [code(name), prose(meaning)]);
   const synopsis = `Usage: ${code(usage)}\n\n\`\`\`sh\n${examples.join("\n")}\n\`\`\`\n`;
   return [`${head}\n\n${synopsis}${table(["argument", "description"], argumentRows)}${describeFlags(path)}`, ...nested];
 }
 
-const GROUPS = [...help("--help").matchAll(/^(.* commands):$/gm)].map(([, title]) => [
-  title,
-  entries(help("--help"), title).flatMap(([usage, about]) => commandSections([usage.split(" ")[0]], about)),
-]);
-const groupPage = ([title, sections]) => `## ${title}\n\n${sections.join("\n")}`;
-const indexRow = ([title, sections]) => [title, sections.map((section) => link(/^### (.*)/.exec(section)[1])).join(", ")];
+const GROUPS = [...help("--help").matchAll(/^(.* commands):$/gm)].map(
+  ([, title = ""]): Group => [
+    title,
+    entries(help("--help"), title).flatMap(([usage, about]) => commandSections([firstWord(usage)], about)),
+  ],
+);
+const groupPage = ([title, sections]: Group) => `## ${title}\n\n${sections.join("\n")}`;
+const indexRow = ([title, sections]: Group) => [title, sections.map((section) => link(capture(/^### (.*)/, section))).join(", ")];
 
 const VARIABLES = [
   ["TRIMAST_DATA_DIR TRIMAST_NAME", "the cluster flags"],
@@ -117,12 +127,12 @@ const VARIABLES = [
     "where the list of clusters (`LOCALAPPDATA` on Windows), the code cache, the peer key and the folders of `trimast envtest` are kept",
   ],
   ["NO_COLOR FORCE_COLOR", "turn colours off or on"],
-].map(([names, effect]) => [names.split(" ").map(code).join(", "), effect]);
+].map(([names = "", effect = ""]) => [names.split(" ").map(code).join(", "), effect]);
 
 function errorRows() {
-  return [...help("explain").matchAll(/^ {2}(TE\d{4}) +(.*)$/gm)].map(([, code, title]) => {
+  return [...help("explain").matchAll(/^ {2}(TE\d{4}) +(.*)$/gm)].map(([, code = "", title = ""]) => {
     const page = help("explain", code);
-    return [code, cell(title), /exit code: (\d+)/.exec(page)[1]];
+    return [code, cell(title), capture(/exit code: (\d+)/, page)];
   });
 }
 
@@ -150,24 +160,11 @@ ${table(["variable", "meaning"], VARIABLES)}
 3 if something was not ready in time, 4 if there is no quorum, 5 if the data directory is locked, and 130 if it was interrupted.
 ${table(["code", "error", "exit code"], errorRows())}`;
 
-/** Bundles a module of the source first, because its imports name `.js` files, which Node.js does not map to `.ts`. */
-async function load(file) {
-  const { outputFiles } = await build({
-    entryPoints: [join(ROOT, file)],
-    bundle: true,
-    write: false,
-    platform: "node",
-    format: "esm",
-    logLevel: "warning",
-  });
-  return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString("base64")}`);
-}
-const { clusterSchema, referenceRows } = await load("src/cluster/settings/schema.ts");
-const typeOf = (s) => {
+const typeOf = (s: { readonly const?: unknown; readonly enum?: readonly unknown[]; readonly type?: unknown }): string => {
   if (s.const !== undefined) return code(s.const);
   return s.enum ? [...new Set(s.enum.map(String))].map(code).join(", ") : [s.type].flat().join(" or ");
 };
-const keyRow = ({ path, about, schema, byDefault, etcd }) => [
+const keyRow = ({ path, about, schema, byDefault, etcd }: KeyRow) => [
   code(path),
   typeOf(schema),
   byDefault,
@@ -177,7 +174,7 @@ const keyRow = ({ path, about, schema, byDefault, etcd }) => [
 /** The peer port's keys that mean the same as the client port's share their rows. */
 function keyRows() {
   const rows = referenceRows();
-  const twinOf = (row) =>
+  const twinOf = (row: KeyRow) =>
     rows.find((other) => other !== row && other.path === row.path.replace(".tls.client.", ".tls.peer.") && other.about === row.about);
   const twins = rows.map(twinOf);
   return rows.flatMap((row, i) => {
@@ -242,12 +239,11 @@ The roles \`scheduler\`, \`controllers\` and \`registry\`, and all nodes, need t
 The last column has the flag of \`trimast etcd\` for the same setting; its units and defaults are etcd's.
 ${table(["key", "type", "default", "description", "etcd flag"], keyRows())}`;
 
-const { CALLERS, LISTENERS, ROUTES } = await load("src/master/access/index.ts");
-function admitted(callers) {
+function admitted(callers: readonly string[]): string {
   if (callers.length === Object.keys(CALLERS).length) return "everyone";
   return callers.includes("local user") ? "all local users" : callers.join(", ") || "none of them";
 }
-function rightsOf({ requiredPermissions, exemptUrlRulePrefix, exemptGroup }) {
+function rightsOf({ requiredPermissions, exemptUrlRulePrefix, exemptGroup }: Route): string {
   const rights = requiredPermissions
     .map(({ verb, resource }) => `${code(verb)} on ${resource === "*" ? "all resources" : resource}`)
     .join(" and ");
@@ -259,8 +255,13 @@ function rightsOf({ requiredPermissions, exemptUrlRulePrefix, exemptGroup }) {
     .filter(Boolean)
     .join(", or ");
 }
-const listenerRow = ([name, { address, accessControl, allowedCallers }]) => [name, address, accessControl, admitted(allowedCallers)];
-const routeRow = (route) => [
+const listenerRow = ([name, { address, accessControl, allowedCallers }]: readonly [string, Listener]) => [
+  name,
+  address,
+  accessControl,
+  admitted(allowedCallers),
+];
+const routeRow = (route: Route) => [
   `${route.methods.join(", ")} ${route.paths.map(code).join(", ")}`,
   route.purpose,
   rightsOf(route),
@@ -281,7 +282,7 @@ function security() {
 
 const pages = {
   "docs/security/access.md": security(),
-  "docs/testing/fault-list.md": faultPage(await load("src/faults/table/index.ts"), table),
+  "docs/testing/fault-list.md": faultPage(),
   "docs/setup/cli.md": cli(),
   "docs/setup/configuration.md": configuration(),
   "cluster-configs/cluster.schema.json": `${JSON.stringify(clusterSchema(), undefined, 2)}\n`,

@@ -8,29 +8,31 @@ const IMPORTED = /(?:from |import[ (])"(\.[^"]+)"/g;
 /** `npm run check` checks the types, which takes four times as long as emitting them. */
 const EMIT_FLAGS = ["--noCheck", "--noEmit", "false", "--emitDeclarationOnly", "--declaration"];
 
-export const importedFile = (from, path) => posix.join(posix.dirname(from), path.replace(/\.js$/, ""));
+/** Resolves a relative import. Files are named by their path below `src`, without an extension. */
+export const importedFile = (from: string, path: string): string => posix.join(posix.dirname(from), path.replace(/\.js$/, ""));
 
-function readReachable(folder, entries) {
-  const files = {};
+function readReachable(folder: string, entries: readonly string[]): Record<string, string> {
+  const files: Record<string, string> = {};
   const names = new Set(entries);
   for (const name of names) {
     // The package has no `.ts` files, and compilers before TypeScript 5 would look for them.
     files[name] = readFileSync(join(folder, `${name}.d.ts`), "utf8").replace(IMPORTED, (found) => found.replace(/\.ts"$/, '.js"'));
-    for (const [, path] of files[name].matchAll(IMPORTED)) names.add(importedFile(name, path));
+    for (const [, path = ""] of files[name].matchAll(IMPORTED)) names.add(importedFile(name, path));
   }
   return files;
 }
 
-function readEntries(root) {
-  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const typed = Object.entries(exports).filter(([, target]) => target.types !== undefined);
-  return Object.fromEntries(typed.map(([entry, { types }]) => [entry, types.slice("./dist/types/".length, -".d.ts".length)]));
+function readEntries(root: string): Record<string, string> {
+  const { exports }: { exports: Record<string, { types?: string }> } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const fileOf = (types: string): string => types.slice("./dist/types/".length, -".d.ts".length);
+  return Object.fromEntries(Object.entries(exports).flatMap(([entry, { types }]) => (types === undefined ? [] : [[entry, fileOf(types)]])));
 }
 
-export async function emitDeclarations(root, out) {
+/** Replaces the folder `out`. Returns the file of each entry point, and the text of each file. */
+export async function emitDeclarations(root: string, out: string): Promise<Record<"entries" | "files", Record<string, string>>> {
   const compiler = [join(root, "node_modules/typescript/bin/tsc"), "-p", join(root, "tsconfig.build.json")];
   await promisify(execFile)(process.execPath, [...compiler, ...EMIT_FLAGS, "--outDir", out, "--rootDir", join(root, "src")]).catch(
-    (cause) => {
+    (cause: { readonly stdout: string }) => {
       throw new Error(`cannot emit declarations:\n${cause.stdout}`, { cause });
     },
   );

@@ -1,9 +1,43 @@
-// Reads from a checkout of Kubernetes what generate-kube-tables.mjs needs: facts only, no descriptions.
+// Reads from a checkout of Kubernetes what generate-kube-tables.ts needs: facts only, no descriptions.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
+
+/** What Go's tags and markers say about a field. */
+interface GoFacts {
+  readonly ptr?: number;
+  readonly omit?: number;
+  readonly inline?: number;
+  readonly json?: string;
+  readonly enum?: readonly string[];
+  readonly default?: string;
+}
+/** `n` is the field's number in protobuf, `t` its type, and `rep` is set if it is repeated. */
+export interface Field extends GoFacts {
+  readonly n: number;
+  readonly t: string;
+  readonly rep?: number;
+}
+/** The part of an OpenAPI schema that the tables use. */
+export interface Schema {
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+  readonly "x-kubernetes-group-version-kind"?: readonly { readonly group: string; readonly version: string }[];
+  readonly "x-kubernetes-patch-strategy"?: string;
+  readonly "x-kubernetes-patch-merge-key"?: string;
+  readonly "x-kubernetes-list-type"?: string;
+  readonly "x-kubernetes-list-map-keys"?: readonly string[];
+  readonly "x-kubernetes-map-type"?: string;
+  readonly "x-kubernetes-unions"?: readonly { readonly discriminator?: string; readonly "fields-to-discriminateBy": object }[];
+}
+interface Source {
+  readonly fields: Record<string, Readonly<Record<string, Field>>>;
+  readonly openapi: Readonly<Record<string, Schema>>;
+  readonly objects: readonly { readonly kind: string; readonly apiVersion: string }[];
+}
+type Enums = ReadonlyMap<string, readonly string[]>;
 
 const MODULES = "staging/src/k8s.io";
 const STRUCT = /^type (\w+) struct \{\n([\s\S]*?)^\}/gm;
@@ -18,42 +52,42 @@ const OBJECTS = `${MODULES}/api/testdata/HEAD`;
 
 const HELP = `It needs a checkout of Kubernetes, of the release to move to:
   git clone --depth 1 --branch v1.37.0 https://github.com/kubernetes/kubernetes
-  node scripts/generate-kube-tables.mjs kubernetes`;
-const fail = (why) => {
+  node scripts/generate-kube-tables.ts kubernetes`;
+function fail(why: string): never {
   console.error(`${why}\n${HELP}`);
   process.exit(2);
-};
+}
 
-const filesIn = (folder, ending) =>
+const filesIn = (folder: string, ending: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(ending))
     .map((file) => join(folder, file));
 /** Hand-written Go files of one package. */
-const sourcesIn = (folder) =>
+const sourcesIn = (folder: string) =>
   readdirSync(folder)
     .filter((file) => file.endsWith(".go") && !/_test\.go$|generated/.test(file))
     .map((file) => readFileSync(join(folder, file), "utf8"));
 
 /** The values of a package's own enumerated types, in the order of the source. */
-function readEnums(sources) {
-  const enums = new Map();
-  for (const [, type] of sources.flatMap((source) => [...source.matchAll(ENUM)])) {
+function readEnums(sources: readonly string[]): Enums {
+  const enums = new Map<string, readonly string[]>();
+  for (const [, type = ""] of sources.flatMap((source) => [...source.matchAll(ENUM)])) {
     const value = new RegExp(`^\\t\\w+\\s+${type}\\s*=\\s*"([^"]*)"`, "gm");
     enums.set(
       type,
-      sources.flatMap((source) => [...source.matchAll(value)].map(([, text]) => text)),
+      sources.flatMap((source) => [...source.matchAll(value)].map(([, text = ""]) => text)),
     );
   }
   return enums;
 }
 
 /** What Go's tags say of the fields of one struct, by their names in protobuf. */
-function readStruct(body, enums) {
-  const fields = new Map();
-  let standard;
+function readStruct(body: string, enums: Enums): ReadonlyMap<string, GoFacts> {
+  const fields = new Map<string, GoFacts>();
+  let standard: string | undefined;
   for (const line of body.split("\n")) {
     standard = DEFAULT.exec(line)?.[1] ?? standard;
-    const [, own, type, tags] = FIELD.exec(line) ?? [];
+    const [, own, type, tags = ""] = FIELD.exec(line) ?? [];
     if (type === undefined) continue;
     const [json = "", ...options] = (/json:"([^"]*)"/.exec(tags)?.[1] ?? "").split(",");
     const values = enums.get(type.replace(/^[*[\]]+/, ""));
@@ -72,9 +106,9 @@ function readStruct(body, enums) {
   }
   return fields;
 }
-function readStructs(sources) {
+function readStructs(sources: readonly string[]) {
   const enums = readEnums(sources);
-  return new Map(sources.flatMap((source) => [...source.matchAll(STRUCT)].map(([, name, body]) => [name, readStruct(body, enums)])));
+  return new Map(sources.flatMap((source) => [...source.matchAll(STRUCT)].map(([, name, body = ""]) => [name, readStruct(body, enums)])));
 }
 
 const MESSAGE = /^message (\w+) \{\n([\s\S]*?)^\}/gm;
@@ -82,15 +116,15 @@ const PROTO_FIELD = /^ {2}(?:(optional|repeated) )?(map<\w+, ?[\w.]+>|[\w.]+) (\
 /** Packages that only tests of Kubernetes use. */
 const TEST_PACKAGES = /\/apis\/(?:example2?|testapigroup)\//;
 /** The fields of all messages that Kubernetes generates from its types. */
-function readFields(checkout) {
-  const fields = {};
+function readFields(checkout: string): Source["fields"] {
+  const fields: Source["fields"] = {};
   for (const file of filesIn(join(checkout, MODULES), "generated.proto").filter((f) => !TEST_PACKAGES.test(f))) {
     const proto = readFileSync(file, "utf8");
     const structs = readStructs(sourcesIn(dirname(file)));
-    const name = /^package ([\w.]+);/m.exec(proto)[1];
-    for (const [, message, body] of proto.matchAll(MESSAGE))
+    const name = /^package ([\w.]+);/m.exec(proto)?.[1] ?? fail(`${file} names no package.`);
+    for (const [, message, body = ""] of proto.matchAll(MESSAGE))
       fields[`${name}.${message}`] = Object.fromEntries(
-        [...body.matchAll(PROTO_FIELD)].map(([, label, type, field, number]) => [
+        [...body.matchAll(PROTO_FIELD)].map(([, label, type = "", field = "", number]) => [
           field,
           { n: Number(number), t: type.replace(", ", ","), ...(label === "repeated" && { rep: 1 }), ...structs.get(message)?.get(field) },
         ]),
@@ -99,30 +133,30 @@ function readFields(checkout) {
   return fields;
 }
 
-const readJson = (file) => JSON.parse(readFileSync(file, "utf8"));
-function readCheckout(folder) {
+const readJson = <T>(file: string): T => JSON.parse(readFileSync(file, "utf8"));
+function readCheckout(folder: string): Source {
   for (const part of [MODULES, OBJECTS]) if (!existsSync(join(folder, part))) fail(`${folder} has no ${part}.`);
   return {
     fields: readFields(folder),
-    openapi: readJson(join(folder, OPENAPI)).definitions,
-    objects: filesIn(join(folder, OBJECTS), ".json").map(readJson),
+    openapi: readJson<{ definitions: Source["openapi"] }>(join(folder, OPENAPI)).definitions,
+    objects: filesIn(join(folder, OBJECTS), ".json").map(readJson<Source["objects"][number]>),
   };
 }
 
 /** The same, already extracted: kubernetes-fields-*.json, kubernetes-openapi-*.json.gz and kubernetes-golden-*.tar.gz. */
-function readFacts(folder) {
-  const named = (start) => {
+function readFacts(folder: string): Source {
+  const named = (start: string): string => {
     const file = readdirSync(folder).find((name) => name.startsWith(start));
     return file === undefined ? fail(`${folder} is no checkout of Kubernetes: it has no ${OPENAPI}.`) : resolve(folder, file);
   };
-  const [fields, openapi, archive] = ["kubernetes-fields-", "kubernetes-openapi-", "kubernetes-golden-"].map(named);
+  const [fields, openapi, archive] = [named("kubernetes-fields-"), named("kubernetes-openapi-"), named("kubernetes-golden-")];
   const unpacked = mkdtempSync(join(tmpdir(), "golden-"));
   try {
     execFileSync("tar", ["xzf", archive, "-C", unpacked]);
     return {
       fields: readJson(fields),
       openapi: JSON.parse(gunzipSync(readFileSync(openapi)).toString()).definitions,
-      objects: filesIn(unpacked, ".json").map(readJson),
+      objects: filesIn(unpacked, ".json").map(readJson<Source["objects"][number]>),
     };
   } finally {
     rmSync(unpacked, { recursive: true });
@@ -130,7 +164,7 @@ function readFacts(folder) {
 }
 
 /** Fields of all messages, OpenAPI's definitions, and an object of each kind with every field set. Says what is missing, and ends. */
-export function readSource(folder) {
+export function readSource(folder: string | undefined): Source {
   if (folder === undefined || folder.startsWith("-")) fail("The source is missing.");
   if (!existsSync(folder)) fail(`${folder} does not exist.`);
   return existsSync(join(folder, OPENAPI)) ? readCheckout(folder) : readFacts(folder);

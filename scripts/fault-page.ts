@@ -1,15 +1,18 @@
 // Writes the text of docs/testing/fault-list.md from the tables of src/faults/table.
-const code = (name) => `\`${name}\``;
+import { CHAOS_FAULTS, FAULTS, TRY_FAULTS, VERBS } from "../src/faults/table/index.ts";
+import type { FaultDefinition } from "../src/faults/table/kinds.ts";
+import type { VerbDefinition } from "../src/faults/table/verbs.ts";
+import { code, table } from "./markdown.ts";
 
-export function faultPage({ VERBS, CHAOS_FAULTS, FAULTS, TRY_FAULTS }, table) {
-  const verbs = Object.entries(VERBS).map(([verb, { master, service = "-", endedBy, existsInMemory }]) => [
+export function faultPage(): string {
+  const verbs = Object.entries<VerbDefinition>(VERBS).map(([verb, { master, service = "-", endedBy, existsInMemory }]) => [
     code(verb),
     master,
     service,
     code(endedBy),
     existsInMemory ? "yes" : "no",
   ]);
-  const requests = Object.entries(FAULTS).map(([kind, { extraParameter, api, store, finds }]) => [
+  const requests = Object.entries<FaultDefinition>(FAULTS).map(([kind, { extraParameter, api, store, finds }]) => [
     code(extraParameter === "delay" ? `${kind} DELAY` : kind),
     api ?? "-",
     store === api ? "the same" : (store ?? "-"),
