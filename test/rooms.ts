@@ -27,7 +27,9 @@ export const GROUPS = [
 
 /** A folder's room is the longest key that is a prefix of its path under src/. */
 export const ROOMS: Readonly<Record<string, Room>> = {
-  "lib/base": { may: ["lib/base/json"], pure: true },
+  "lib/base": { may: ["lib/base/crc32c", "lib/base/json"], pure: true },
+  // node: a native checksum.
+  "lib/base/crc32c": { may: [], node: true },
   // Apart from base, because the dashboard's page loads it too.
   "lib/base/json": { may: [], pure: true },
   "lib/base/words": { may: [], pure: true },

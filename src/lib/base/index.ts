@@ -25,7 +25,7 @@ export {
   utf8,
   utf8Text,
 } from "./bytes.ts";
-export { crc32c, crc32cOfLatin1 } from "./crc32c.ts";
+export { crc32c, crc32cOfLatin1 } from "./crc32c/index.ts";
 export { formatDuration, parseDuration } from "./duration.ts";
 export type { Family, Labels, MetricType } from "./exposition.ts";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.ts";

@@ -13,7 +13,3 @@ export const CHAIN_LENGTH_MAX = 10;
 export const SIGNATURE_CHECKS_MAX = 100;
 /** The number of intermediates from verified chains that a port caches. */
 export const INTERMEDIATES_KEPT = 32;
-/** Maximum number of certificates that a port ever reads from out-of-order chains. Node.js leaks about 9 KB for each. */
-export const OUT_OF_ORDER_READS_MAX = 2_000;
-/** The same limit for a single peer, which keeps one client from using up the total. */
-export const OUT_OF_ORDER_READS_PER_PEER_MAX = 50;

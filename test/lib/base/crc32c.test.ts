@@ -7,7 +7,7 @@ test("CRC-32C of the standard's check string", () => {
   expect(crc32c(Buffer.from("123456789"))).toBe(0xe306_9283);
 });
 
-property([fc.uint8Array({ minLength: 600, maxLength: 2_000 }), fc.nat(40), fc.nat(40), fc.nat()])(
+property([fc.uint8Array({ minLength: 100, maxLength: 2_000, size: "max" }), fc.nat(40), fc.nat(40), fc.nat(0xffff_ffff)])(
   "of a long input at any offset is that of its single bytes",
   (whole, offset, from, start) => {
     const bytes = whole.subarray(offset);

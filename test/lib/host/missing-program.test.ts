@@ -38,7 +38,7 @@ interface Ending {
 function run(step: string, path: string): Promise<Ending> {
   const child = spawn(process.execPath, [resolve(import.meta.dirname, "missing-program-main.ts"), step, directory], {
     detached: true,
-    env: { PATH: path },
+    env: { PATH: path, NODE_COMPILE_CACHE: join(directory, "compiled") },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let text = "";

@@ -11,7 +11,7 @@ function socketWith(sent: readonly X509Certificate[]): TLSSocket {
   return { getPeerCertificate: () => ({ raw: sent[0]?.raw }), getPeerX509Certificate: () => sent[0] } as unknown as TLSSocket;
 }
 
-test("a client whose long chain never verifies does not use up the reads of other clients", () => {
+test("a client whose long chain never verifies does not hinder another client whose chain is out of order", () => {
   const [root, stranger] = [make("root"), make("stranger")];
   const [middle, chains, trusted] = [make("middle", { by: root }), new PeerChains(), [parse(root)]];
   const padded = socketWith([user(make("unknown")), ...Array(100).fill(stranger)].map(parse));

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { createNodeClock } from "../../../src/lib/host/node/index.ts";
 import { selfSigned } from "../../../src/lib/pki/index.ts";
 import { type Backend, HttpFront } from "../../../src/networking/ingress/front/index.ts";
-import { BACKEND_CANCELS_MAX, BACKEND_SETTINGS_ACK_MS, BACKEND_SILENCE_MS } from "../../../src/networking/ingress/front/limits.ts";
+import { BACKEND_CANCELS_MAX, BACKEND_SETTINGS_ACK_MS } from "../../../src/networking/ingress/front/limits.ts";
 import { machineNetwork } from "../../../src/networking/network/index.ts";
 import { missingProgram } from "../../kit/missing.ts";
 import { needing } from "../../kit/needs.ts";
@@ -208,7 +208,7 @@ describe("HTTP/2 at the server in front of services", () => {
     const count = ({ session }: http2.ServerHttp2Stream) => streamCounts.set(session, (streamCounts.get(session) ?? 0) + 1);
     servers.h2c.on("stream", count);
     onTestFinished(() => void servers.h2c.off("stream", count));
-    // Node.js 24 gives up a connection after 1,000 frames for streams that it has reset, and its requests then fail or hang.
+    // Node.js ends a connection after too many frames for streams that it has reset, and its requests then fail.
     for (let i = 0; i < CANCELLED_DOWNLOADS; i++) {
       const gone = new Promise((resolve) => (left = resolve));
       const options = { host: address, port: at.http, path: "/much", agent: false };
@@ -218,10 +218,7 @@ describe("HTTP/2 at the server in front of services", () => {
     }
     expect(Math.max(...streamCounts.values())).toBeLessThanOrEqual(BACKEND_CANCELS_MAX);
   });
-  test.each([
-    ["goes silent", true],
-    ["survives", false],
-  ])("notices whether a backend's connection %s after a cancel", async (_, isSilent) => {
+  test("goes on after a cancel, and keeps the backend's connection open", async () => {
     const clock = new ManualClock();
     const quick = new HttpFront({ clock, network: machineNetwork() });
     const relayed: Socket[] = [];
@@ -242,15 +239,13 @@ describe("HTTP/2 at the server in front of services", () => {
       new Promise<IncomingMessage>((resolve) => http.get({ host: address, port: at.http, path, agent: false }, resolve));
     const download = await get("/much");
     const [first] = relayed;
-    if (isSilent) first?.unpipe();
     const gone = new Promise((resolve) => (left = resolve));
     download.destroy();
     await gone;
     expect((await get("/")).resume().statusCode).toBe(200);
-    await clock.advance(BACKEND_SETTINGS_ACK_MS + (isSilent ? BACKEND_SILENCE_MS : 0));
-    if (isSilent) await until("the silent connection is closed", () => first?.destroyed);
+    await clock.advance(BACKEND_SETTINGS_ACK_MS);
     expect((await get("/")).resume().statusCode).toBe(200);
-    expect(first?.destroyed).toBe(isSilent);
+    expect(first?.destroyed).toBe(false);
   });
   test("survives clients that cancel at once, and offers of protocols between unfinished answers", async () => {
     const session = http2.connect(`http://${address}:${ports.http}`);

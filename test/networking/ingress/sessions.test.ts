@@ -3,7 +3,7 @@ import http2, { type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { BACKEND_SESSIONS_MAX, BACKEND_SETTINGS_ACK_MS, BACKEND_SILENCE_MS } from "../../../src/networking/ingress/front/limits.ts";
+import { BACKEND_SESSIONS_MAX, BACKEND_SETTINGS_ACK_MS } from "../../../src/networking/ingress/front/limits.ts";
 import { sendOver2 } from "../../../src/networking/ingress/front/send-over2.ts";
 import { Sessions } from "../../../src/networking/ingress/front/sessions.ts";
 import { until } from "../../kit/until.ts";
@@ -72,17 +72,12 @@ test("requests that are abandoned at a paused backend leave no socket open", asy
   expect(sockets.map(({ socket }) => socket.destroyed)).toEqual(Array(2 * BACKEND_SESSIONS_MAX).fill(true));
 });
 
-test.each([
-  [BACKEND_SILENCE_MS - 1, false],
-  [BACKEND_SILENCE_MS, true],
-])("after a cancel and %i ms of silence, a connection is closed with its other streams: %s", async (silenceMs, isClosed) => {
+test("after a cancel, the other streams of a connection keep waiting for a paused backend", async () => {
   const { clock, sockets, sendPair } = pausedBackend();
   const [cancelled, other] = await sendPair();
   cancelled.abort();
-  await clock.advance(BACKEND_SETTINGS_ACK_MS + silenceMs);
-  expect(sockets[0]?.socket.destroyed).toBe(isClosed);
-  if (isClosed) await until("the other request fails", () => other.failed.mock.calls.length > 0);
-  else expect(other.failed).not.toHaveBeenCalled();
+  await clock.advance(100 * BACKEND_SETTINGS_ACK_MS);
+  expect([sockets[0]?.socket.destroyed, other.failed.mock.calls]).toEqual([false, []]);
 });
 
 test("a late acknowledgement keeps the other streams, and the connection closes after the last of them", async () => {
@@ -94,7 +89,6 @@ test("a late acknowledgement keeps the other streams, and the connection closes 
   await clock.advance(BACKEND_SETTINGS_ACK_MS);
   sockets[0]?.resume();
   await until("the backend has acknowledged all settings", () => !other.connection.pendingSettingsAck);
-  await clock.advance(BACKEND_SILENCE_MS);
   expect([other.connection.destroyed, other.failed.mock.calls]).toEqual([false, []]);
   other.abort();
   await once(other.connection, "close");

@@ -28,28 +28,14 @@ export function isZone(name: string): boolean {
   }
 }
 
-const FORMATS = new Map<string, Intl.DateTimeFormat>();
+/** Earlier releases stored aliases that only `Intl` knows, such as PST, so it translates each name for `Temporal`. */
+const ZONE_IDS = new Map<string, string>();
 /** Offset from UTC in milliseconds. Throws RangeError for an unknown time zone. */
 export function offsetAt(ms: number, zone: string): number {
   if (zone === "" || zone === "UTC") return 0;
-  let format = FORMATS.get(zone);
-  if (format === undefined) {
-    const part = "2-digit" as const;
-    format = new Intl.DateTimeFormat("en-US", {
-      timeZone: zone,
-      hourCycle: "h23",
-      year: "numeric",
-      month: part,
-      day: part,
-      hour: part,
-      minute: part,
-      second: part,
-    });
-    FORMATS.set(zone, format);
-  }
-  const parts = new Map(format.formatToParts(ms).map((p) => [p.type, Number(p.value)]));
-  const of = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
-  return Date.UTC(of("year"), of("month") - 1, of("day"), of("hour"), of("minute"), of("second")) - Math.floor(ms / 1_000) * 1_000;
+  const id = ZONE_IDS.get(zone) ?? new Intl.DateTimeFormat("en", { timeZone: zone }).resolvedOptions().timeZone;
+  ZONE_IDS.set(zone, id);
+  return new Temporal.ZonedDateTime(BigInt(Math.floor(ms)) * 1_000_000n, id).offsetNanoseconds / 1_000_000;
 }
 
 /**

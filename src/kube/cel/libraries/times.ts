@@ -66,18 +66,8 @@ function inZone(at: Timestamp, zone: string): Date | CelError {
 
 function inNamedZone(utc: number, zone: string): Date | CelError {
   try {
-    const format = new Intl.DateTimeFormat("en-US", {
-      timeZone: zone,
-      hourCycle: "h23",
-      era: "short",
-      ...{ year: "numeric", month: "2-digit", day: "2-digit", hour: "2-digit", minute: "2-digit", second: "2-digit" },
-    } as Intl.DateTimeFormatOptions);
-    const parts = new Map(format.formatToParts(new Date(utc)).map((part) => [part.type, part.value]));
-    const part = (name: Intl.DateTimeFormatPartTypes): number => Number(parts.get(name) ?? 0);
-    const year = parts.get("era") === "BC" ? 1 - part("year") : part("year");
-    const local = new Date(Date.UTC(2000, part("month") - 1, part("day"), part("hour"), part("minute"), part("second")));
-    local.setUTCFullYear(year, part("month") - 1, part("day"));
-    return new Date(local.getTime() + (((utc % 1000) + 1000) % 1000));
+    const { offsetNanoseconds } = new Temporal.ZonedDateTime(BigInt(utc) * MILLISECOND_NS, zone);
+    return new Date(utc + offsetNanoseconds / Number(MILLISECOND_NS));
   } catch {
     return new CelError(`unknown time zone ${zone}`);
   }

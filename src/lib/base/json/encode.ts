@@ -4,45 +4,13 @@ export function encodeJson(value: unknown, replacer?: (key: string, value: unkno
     return JSON.stringify(value, replacer, indent);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    const text = encodeWithBigints(value, "", { replacer, ancestors: new Set() }) ?? "null";
-    return indent ? indentJson(text, typeof indent === "number" ? " ".repeat(indent) : indent) : text;
+    const withBigints = (key: string, original: unknown): unknown => {
+      const replaced = replacer === undefined ? original : replacer(key, original);
+      return typeof replaced === "bigint" ? JSON.rawJSON(replaced.toString()) : replaced;
+    };
+    return JSON.stringify(value, withBigints, indent);
   }
 }
-
-interface Walk {
-  readonly replacer: ((key: string, value: unknown) => unknown) | undefined;
-  readonly ancestors: Set<object>;
-}
-
-/** Returns undefined for values that JSON omits, such as functions. */
-function encodeWithBigints(original: unknown, key: string, walk: Walk): string | undefined {
-  const { replacer, ancestors } = walk;
-  const converted = hasToJson(original) ? original.toJSON(key) : original;
-  const value = replacer === undefined ? converted : replacer(key, converted);
-  if (typeof value === "bigint") return value.toString();
-  if (typeof value !== "object" || value === null || isBoxed(value)) return JSON.stringify(value);
-  if (ancestors.has(value)) throw new TypeError("Converting circular structure to JSON");
-
-  ancestors.add(value);
-  const parts = Array.isArray(value)
-    ? Array.from(value, (item, index) => encodeWithBigints(item, String(index), walk) ?? "null")
-    : encodeFields(value, walk);
-  ancestors.delete(value);
-  return Array.isArray(value) ? `[${parts.join(",")}]` : `{${parts.join(",")}}`;
-}
-
-function encodeFields(object: object, walk: Walk): string[] {
-  const fields: string[] = [];
-  for (const [name, value] of Object.entries(object)) {
-    const text = encodeWithBigints(value, name, walk);
-    if (text !== undefined) fields.push(`${JSON.stringify(name)}:${text}`);
-  }
-  return fields;
-}
-
-const hasToJson = (value: unknown): value is { toJSON(key: string): unknown } =>
-  typeof value === "object" && value !== null && "toJSON" in value && typeof value.toJSON === "function";
-const isBoxed = (value: object): boolean => value instanceof String || value instanceof Number || value instanceof Boolean;
 
 const WHITESPACE = " \t\n\r";
 

@@ -1,5 +1,3 @@
-import { JsonReader } from "./reader.ts";
-
 /** A double holds every integer with fewer digits. */
 const LONG_DIGITS = 16;
 /** Matches where a value begins with that many digits. It can also match inside a string, which only costs time. */
@@ -7,8 +5,6 @@ const LONG_NUMBER = /(?:^|[[:,])\s*-?\d{16}/;
 const INTEGER = /^-?\d+$/;
 /** The length of the longest 64-bit integer, with its sign. */
 const INT64_CHARACTERS_MAX = 20;
-/** The reader is recursive. This limit leaves room for a list or a review around the deepest object that the API accepts. */
-const DEPTH_MAX = 1_100;
 
 /** Reads a number as Kubernetes does: an integer that fits 64 bits is exact, and any other number is a double. */
 function bigintIfInt64(digits: string): number | bigint {
@@ -29,17 +25,14 @@ export function bigintIfAltered(digits: string): number | bigint {
 
 /** Works like `JSON.parse` and throws its errors, but returns a 64-bit integer beyond 2^53 as a bigint. */
 export function parseJson(text: string, readNumber: (digits: string) => number | bigint = bigintIfInt64): unknown {
-  const rounded: unknown = JSON.parse(text);
-  if (!hasLongDigitRun(text) || !LONG_NUMBER.test(text)) return rounded;
-  const reader = new JsonReader<unknown>(
-    text,
-    { number: readNumber, list: (items) => items, object: (entries) => Object.fromEntries(entries.map(({ key, value }) => [key, value])) },
-    DEPTH_MAX,
-  );
+  if (!hasLongDigitRun(text) || !LONG_NUMBER.test(text)) return JSON.parse(text);
   try {
-    return reader.value();
+    return JSON.parse(text, (_key, value: unknown, { source }) =>
+      typeof value === "number" && source !== undefined ? readNumber(source) : value,
+    );
   } catch (cause) {
-    throw new SyntaxError(`JSON is nested more than ${DEPTH_MAX} levels deep`, { cause });
+    // V8 calls the reviver recursively, so thousands of levels overflow the stack.
+    throw cause instanceof RangeError ? new SyntaxError("JSON is nested too deeply", { cause }) : cause;
   }
 }
 

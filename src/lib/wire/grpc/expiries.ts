@@ -2,7 +2,7 @@ const EXPIRY_STATUSES_MAX = 300;
 const EXPIRY_PERIOD_MS = 10_000;
 
 /**
- * The status of an expired call often arrives after the client has closed the stream. Node.js 24 goes silent on a connection that has
+ * The status of an expired call often arrives after the client has closed the stream. Node.js ends a connection that has
  * brought it too many such responses, together with its watches. So beyond this budget, an expired call is only reset, as grpc-go
  * does with all of them. The budget remains for clients that have no timer and rely on the status.
  */

@@ -45,15 +45,10 @@ export const BACKEND_SESSIONS_MAX = 16;
 export const BACKEND_SESSION_MS = 60_000;
 /**
  * An HTTP/2 connection gets no further streams after this many were cancelled. The backend's frames that cross a reset count against
- * a limit of 1,000 in Node.js 24, which then stops using the connection and reports nothing.
+ * a limit of Node.js, which then ends the connection. A Node.js that is linked with nghttp2 1.68 does so after about 1,000 DATA frames.
  */
 export const BACKEND_CANCELS_MAX = 16;
-/**
- * After a cancel, a connection is retired unless the backend acknowledges a SETTINGS frame within this time. One stream of small frames
- * can be enough for Node.js 24 to give the connection up.
- */
+/** After a cancel, a connection is retired unless the backend acknowledges a SETTINGS frame within this time, as a paused one does not. */
 export const BACKEND_SETTINGS_ACK_MS = 1_000;
-/** After this much more silence, the connection is closed with its streams. The time is long, because a paused backend looks the same. */
-export const BACKEND_SILENCE_MS = 60_000;
 /** A request tries to connect this many times, each time to another endpoint if the Service has enough. */
 export const CONNECT_TIMES = 3;

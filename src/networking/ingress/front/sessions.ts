@@ -6,7 +6,6 @@ import {
   BACKEND_SESSION_MS,
   BACKEND_SESSIONS_MAX,
   BACKEND_SETTINGS_ACK_MS,
-  BACKEND_SILENCE_MS,
   BACKEND_SOCKETS_MAX,
   HEADER_BYTES_MAX,
   SESSION_MEMORY_MB,
@@ -95,10 +94,7 @@ export class Sessions {
     const { connection } = link;
     if (connection.destroyed) return;
     const { cancels } = session;
-    let timer = this.#clock.after(BACKEND_SETTINGS_ACK_MS, () => {
-      timer = this.#clock.after(BACKEND_SILENCE_MS, () => destroy(link, new Error("its HTTP/2 connection went silent")));
-      retire(session);
-    });
+    const timer = this.#clock.after(BACKEND_SETTINGS_ACK_MS, () => retire(session));
     const cancelTimer = (): void => timer.cancel();
     connection.once("close", cancelTimer);
     connection.settings({}, () => {
@@ -174,7 +170,7 @@ function closeIfDrained({ isRetired, streams, opening }: Session): void {
   opening.then(destroy, () => {});
 }
 /** Node.js would keep the socket until the backend has read everything and closed its side, which a paused backend never does. */
-function destroy({ connection, socket }: Link, error?: Error): void {
-  connection.destroy(error);
+function destroy({ connection, socket }: Link): void {
+  connection.destroy();
   socket.destroy();
 }

@@ -5,8 +5,6 @@ import { openInMemory } from "../../../../src/master/memory/index.ts";
 import { type CallContext, type EtcdApi, hasEnded, putRequest, rangeRequest } from "../../../../src/store/etcd/api/index.ts";
 import { CLOCK } from "../../../../src/store/etcd/rpc/client/connection.ts";
 import { RemoteEtcd } from "../../../../src/store/etcd/rpc/client/index.ts";
-import { RESET_CHECK_MS } from "../../../../src/store/etcd/rpc/client/limits.ts";
-import { ResetCheck } from "../../../../src/store/etcd/rpc/client/reset-check.ts";
 import * as rpc from "../../../../src/store/etcd/rpc/index.ts";
 import { until } from "../../../kit/until.ts";
 import { delegate } from "../../../sim/bug-hooks.ts";
@@ -17,7 +15,7 @@ const WRITE = putRequest({ key: READ.key, value: utf8("v") });
 const WATCH = { ...READ, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false };
 
 /** Starts a server that holds the responses for the key "a" until the test releases it. */
-async function holdingServer(overrides: Partial<EtcdApi> = {}) {
+async function holdingServer() {
   const store = await openInMemory();
   const [read, written] = [await store.api.range({}, READ), await store.api.put({}, WRITE)];
   const held: { readonly context: CallContext; release(): void }[] = [];
@@ -26,7 +24,6 @@ async function holdingServer(overrides: Partial<EtcdApi> = {}) {
   const api = delegate<EtcdApi>(store.api, {
     range: (context, request) => (utf8Text(request.key) === "a" ? hold(context, read) : store.api.range(context, request)),
     put: (context) => hold(context, written),
-    ...overrides,
   });
   const options = { methods: rpc.etcdMethods(api), receiveBytesMax: BYTES_MAX, nowMs: () => performance.now() };
   const http = rpc.gatewayExchange(rpc.createGateway(options), async () => undefined, BYTES_MAX);
@@ -57,7 +54,7 @@ async function holdingServer(overrides: Partial<EtcdApi> = {}) {
 
 test("a connection survives reads that are aborted while their responses are on the way", async () => {
   const { abandon } = await holdingServer();
-  // Node.js 24 gives up a connection after 1,000 frames for streams that it has reset. The reads of the next round would not arrive.
+  // Node.js ends a connection after too many frames for streams that it has reset. The reads of the next round would not arrive.
   for (let round = 0; round < 4; round++) for (const { release } of await abandon(300)) release();
 });
 
@@ -81,7 +78,8 @@ test("a watch goes on or ends after writes that are aborted while their response
   const sink = { deliver: () => void heard.push("response"), closed: () => void heard.push("end") };
   client.watch({}, sink).create(WATCH);
   await until("the watch is created", () => heard.length === 1);
-  for (const { release } of await abandon(600, "write")) release();
+  // So many responses make Node.js end the connection, which it must report.
+  for (const { release } of await abandon(6_000, "write")) release();
   // The event must follow those responses on the connection.
   await new Promise(setImmediate);
   await store.api.put({}, WRITE);
@@ -97,38 +95,4 @@ test("closing the client cancels an aborted read, and leaves no timer", async ()
   client.close();
   await until("the server sees its end", () => read !== undefined && hasEnded(read.context));
   expect(timers.mock.results[0]?.value.cancel).toHaveBeenCalled();
-});
-
-test("one reset causes a check, and the checks end on a link that is slower than the first of them", async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const [channel, roundTripMs] = [{}, 1_500];
-  const timeoutsMs: number[] = [];
-  const checks = new ResetCheck(async (_, timeoutMs) => {
-    timeoutsMs.push(timeoutMs);
-    if (timeoutMs < roundTripMs) checks.noteReset(channel);
-    return timeoutMs >= roundTripMs;
-  });
-  for (let round = 0; round < 2; round++) {
-    checks.noteReset(channel);
-    await vi.runAllTimersAsync();
-    expect(timeoutsMs.splice(0)).toEqual([500, 1_000, 2_000]);
-  }
-});
-
-test("a stream that is left early causes checks, and their deadline grows while the member does not answer", async () => {
-  const never = new Promise<never>(() => {});
-  const timeoutsMs: number[] = [];
-  const { client } = await holdingServer({
-    async *snapshot() {
-      yield { remainingBytes: 1, blob: utf8("a"), version: "" };
-      await never;
-    },
-    range: ({ deadlineMonotonicMs = 0 }) => {
-      timeoutsMs.push(deadlineMonotonicMs - performance.now());
-      return never;
-    },
-  });
-  for await (const _ of client.snapshot({})) break;
-  await until("a check has more time than the first", () => timeoutsMs.some((ms) => ms > 1.5 * RESET_CHECK_MS));
 });

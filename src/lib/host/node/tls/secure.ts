@@ -7,7 +7,7 @@ import { lookup } from "../../lookup/index.ts";
 import { clientTrustOptions } from "../../trust/index.ts";
 import type { Credentials, Loaded } from "./credentials.ts";
 import { HANDSHAKE_TIMEOUT_MS, REFUSALS_LOGGED_MAX, REFUSALS_PERIOD_MS } from "./limits.ts";
-import { certificateOf, commonNameOf, refuseCertificate, refuseStranger } from "./verify.ts";
+import { commonNameOf, refuseCertificate, refuseStranger } from "./verify.ts";
 
 /**
  * RFC 9113 9.2.1 forbids renegotiation, and TLS 1.2 clients could use it to burn our CPU. Session tickets are off: a client that resumes a
@@ -92,7 +92,7 @@ async function admit(socket: TLSSocket, at: { readonly options: SecureOptions; r
   const { credentials, checkAddress } = at.options;
   const why = refuseCertificate(socket, credentials.files, at.loaded);
   if (why !== undefined || checkAddress !== true || credentials.files.skipClientSanCheck === true) return why;
-  const certificate = certificateOf(socket);
+  const certificate = socket.getPeerX509Certificate();
   return certificate === undefined ? undefined : refuseStranger(certificate, socket.remoteAddress ?? "");
 }
 

@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import { reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
@@ -16,18 +16,10 @@ export function commonNameOf(certificate: PeerCertificate): string | undefined {
   return typeof name === "string" ? name : name?.at(-1);
 }
 
-/** Do not use getPeerX509Certificate: on a client connection it removes the certificate, and the next call finds none (Node 20). */
-export function certificateOf(socket: TLSSocket): X509Certificate | undefined {
-  const { raw }: { readonly raw?: Buffer } = socket.getPeerCertificate() ?? {};
-  return raw === undefined ? undefined : new X509Certificate(raw);
-}
-
 export function refuseCertificate(socket: TLSSocket, files: TlsFiles, loaded: Loaded): string | undefined {
-  const certificate = certificateOf(socket);
+  const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return undefined;
-  // This comes first, because the search for a chain may take the certificate out of the socket.
-  const notAllowed = refuseOthers(socket, certificate, files);
-  return (loaded.revoked.size === 0 ? undefined : refuseRevoked(socket, loaded)) ?? notAllowed;
+  return (loaded.revoked.size === 0 ? undefined : refuseRevoked(socket, loaded)) ?? refuseOthers(socket, certificate, files);
 }
 
 const CHAINS = new PeerChains();

@@ -9,7 +9,6 @@ import { type ChannelOptions, createGrpcClient, failureMessage } from "./channel
 import { Endpoints } from "./endpoints.ts";
 import { ABANDONED_READ_GRACE_MS, ATTEMPTS_PER_ENDPOINT, PROBE_TIMEOUT_MS, STREAM_SILENCE_MS } from "./limits.ts";
 import { deferred, isStaleLogin, Login } from "./login.ts";
-import { ResetCheck } from "./reset-check.ts";
 import { type Outcome, UnaryCall, type UnaryOptions, wasNeverSent } from "./unary.ts";
 
 /** Calls that were refused for their token or its age, the first included. */
@@ -47,7 +46,6 @@ export class Connection implements Calls {
   /** `close` cancels these calls, which are probes and abandoned reads, because nothing else refers to them. */
   readonly #unownedCalls = new Set<{ cancel(): void }>();
   readonly #ends = new CancellationMonitor();
-  readonly #resetCheck = new ResetCheck<grpc.Client>((client, timeoutMs) => this.#check(client, timeoutMs));
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
 
@@ -153,8 +151,8 @@ export class Connection implements Calls {
   }
 
   /** A linearizable read succeeds only on a member that has a quorum and applies entries. An unhealthy Trimast member refuses it immediately. */
-  #probe(client: grpc.Client, timeoutMs = PROBE_TIMEOUT_MS): Promise<boolean> {
-    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + timeoutMs };
+  #probe(client: grpc.Client): Promise<boolean> {
+    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_TIMEOUT_MS };
     return new Promise((resolve) => {
       const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
         this.#unownedCalls.delete(call);
@@ -202,7 +200,6 @@ export class Connection implements Calls {
       throw isLeft ? new EtcdError("timeoutConnectionLost") : this.#failure(client, error as grpc.ServiceError);
     } finally {
       release();
-      if (!call.readableEnded) this.#resetCheck.noteReset(client);
       call.cancel();
     }
   }
@@ -286,11 +283,7 @@ export class Connection implements Calls {
   }
 
   #failure(client: grpc.Client, error: grpc.ServiceError): Error {
-    if (error.code === grpc.status.CANCELLED || error.code === grpc.status.DEADLINE_EXCEEDED) this.#resetCheck.noteReset(client);
     return errorOf(error.code ?? grpc.status.UNKNOWN, failureMessage(client, error), { cause: error });
-  }
-  async #check(client: grpc.Client, timeoutMs: number): Promise<boolean> {
-    return this.#endpoints.isOpen(client) && (await this.#probe(client, timeoutMs));
   }
 
   #metadata(context: CallContext): grpc.Metadata {

@@ -62,11 +62,6 @@ export class Endpoints<Channel extends { close(): void }> {
     return this.#isClosed;
   }
 
-  /** A channel is closed when its endpoint is removed. */
-  isOpen(channel: Channel): boolean {
-    return !this.#isClosed && this.#all.some((tracked) => tracked.channel === channel);
-  }
-
   /** Replaces the list of endpoints with `urls`, and keeps the channels of those that remain. Returns false if it is unchanged. */
   setUrls(urls: readonly string[]): boolean {
     const existing = new Map(this.#all.map((tracked) => [tracked.url, tracked]));

@@ -35,11 +35,9 @@ export const STREAM_SILENCE_MS = 2_000;
 export const ATTEMPTS_PER_ENDPOINT = 2;
 /**
  * The stream of an abandoned read stays open for this long, so that its response can arrive. A response that crosses a reset counts
- * against a limit of 1,000 frames in Node.js 24, which then stops using the connection, with its watches, and reports nothing.
+ * against a limit of Node.js, which then ends the connection with all its calls and watches.
  */
 export const ABANDONED_READ_GRACE_MS = 1_000;
-/** This long after a call was cancelled or has expired, the client checks its connection. It is also the first check's timeout. */
-export const RESET_CHECK_MS = 500;
 
 /** Delay before a broken watch stream is reopened. */
 export const REWATCH_PAUSE_MS = 50;

@@ -1,11 +1,13 @@
-import type { Bytes } from "./bytes.ts";
+import zlib from "node:zlib";
 
 /** CRC-32C (Castagnoli), reflected polynomial; the checksum of every record we store and of etcd's HashKV. */
 const POLYNOMIAL = 0x82f63b78;
-const SLICES = 16;
+const SLICES = 8;
 const SLICE = 256;
-/** From this length on, reading whole words repays the cost of a DataView. */
-const WORDS_BYTES_MIN = 512;
+/** From this length on, native code repays the cost of its call. */
+const NATIVE_BYTES_MIN = 160;
+/** @types/node does not declare this function yet, and Bun and Deno lack it. */
+const { crc32c: nativeCrc32c } = zlib as { readonly crc32c?: (data: Uint8Array, crc: number) => number };
 
 /** There is one table for each byte of a step, and they are stored one after the other. */
 function buildTable(): Int32Array {
@@ -29,33 +31,13 @@ function buildTable(): Int32Array {
 function overTable() {
   const table = buildTable();
 
-  const mix = (word: number, at: number): number =>
-    (table[(word & 0xff) + at + 0x300] as number) ^
-    (table[((word >>> 8) & 0xff) + at + 0x200] as number) ^
-    (table[((word >>> 16) & 0xff) + at + 0x100] as number) ^
-    (table[(word >>> 24) + at] as number);
-
-  /** Processes sixteen bytes per step. The length must be a multiple of that. */
-  function extendByWords(words: DataView, length: number, state: number): number {
-    let c = state;
-    for (let i = 0; i < length; i += SLICES) {
-      const independent =
-        mix(words.getInt32(i + 12, true), 0) ^ mix(words.getInt32(i + 8, true), 0x400) ^ mix(words.getInt32(i + 4, true), 0x800);
-      c = independent ^ mix(words.getInt32(i, true) ^ c, 0xc00);
-    }
-    return c;
-  }
-
   /** Extends `crc` (0 to start) by bytes [from, to) of `data`; returns an unsigned 32-bit number. */
-  function crc32c(data: Bytes, crc = 0, from = 0, to = data.length): number {
+  function crc32c(data: Uint8Array, crc = 0, from = 0, to = data.length): number {
+    // A caller that checks damaged data may pass an end beyond it, which a view must not reach.
+    if (to - from >= NATIVE_BYTES_MIN && from >= 0 && to <= data.length && nativeCrc32c !== undefined)
+      return nativeCrc32c(new Uint8Array(data.buffer, data.byteOffset + from, to - from), crc >>> 0);
     let c = ~crc;
     let i = from;
-    // A caller that checks damaged data may pass an end beyond it, which a view must not reach.
-    if (to - from >= WORDS_BYTES_MIN && from >= 0 && to <= data.length) {
-      const length = to - from - ((to - from) % SLICES);
-      c = extendByWords(new DataView(data.buffer, data.byteOffset + from, length), length, c);
-      i += length;
-    }
     for (const end = to - 7; i < end; i += 8) {
       const a =
         c ^ ((data[i] as number) | ((data[i + 1] as number) << 8) | ((data[i + 2] as number) << 16) | ((data[i + 3] as number) << 24));
