@@ -23,7 +23,9 @@ function findRunningSource(): string | undefined {
 /** Returns the file that starts a program: its source if this program runs from source, and otherwise its file in `dist`. */
 export function programPath(program: Program): string {
   const source = findRunningSource();
-  return source === undefined ? builtPath(`${program}.js`) : join(source, PROGRAMS[program]);
+  const path = source === undefined ? findBuiltPath(`${program}.js`) : join(source, PROGRAMS[program]);
+  if (path === undefined) throw new Error(`${program}.js is missing: npm run build`);
+  return path;
 }
 
 /** A module that others import too must start its program only if that is the one that runs. */
@@ -33,13 +35,12 @@ export function isRunningProgram(program: Program): boolean {
 }
 
 /** Returns the path of a file in the installed package's `dist`. For a bundled program, the file may have been deleted since. */
-function builtPath(name: string): string {
+function findBuiltPath(name: string): string | undefined {
   const archive = getOwnArchive();
   if (archive !== undefined) return join(dirname(archive.folder), name);
   for (let at = import.meta.dirname; ; at = dirname(at)) {
     const file = [join(at, name), join(at, "dist", name)].find((p) => existsSync(p));
-    if (file !== undefined) return file;
-    if (dirname(at) === at) throw new Error(`${name} is missing: npm run build`);
+    if (file !== undefined || dirname(at) === at) return file;
   }
 }
 
@@ -62,7 +63,9 @@ export function readBundledFolder(folder: string): ReadonlyMap<string, Buffer> {
     const names = archive.names.filter((name) => name.startsWith(`${folder}/`));
     return new Map(names.map((name) => [name.slice(folder.length + 1), archive.read(name)]));
   }
-  const path = builtPath(folder);
+  const path = findBuiltPath(folder);
+  // Source that was never built has no such folder.
+  if (path === undefined) return new Map();
   const names = readdirSync(path, { recursive: true, encoding: "utf8" }).filter((name) => extname(name) !== "");
   return new Map(names.map((name) => [name.replaceAll("\\", "/"), readFileSync(join(path, name))]));
 }

@@ -42,6 +42,8 @@ export class Dashboard {
     if (path === "/session" && request.method !== "GET") return this.#session(request);
     const page = request.method === "GET" || request.method === "HEAD" ? this.#pages.get(path) : undefined;
     if (page !== undefined) return page;
+    if (path === "/" && this.#parts.pageFiles.size === 0)
+      return refusal(503, "the page is not built: run npm run build, and restart the masters");
     const { port } = this.#parts;
     const pass = await this.#door.pass(request, port).catch((error: Error) => error);
     if (pass instanceof Error) return refusal(503, `this master cannot check the session now: ${pass.message}`);
