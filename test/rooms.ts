@@ -133,7 +133,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/host/text": { may: ["lib/base"], node: true },
   "lib/host/lookup": { may: ["lib/host/programs"], node: true },
   "lib/host/proxy": { may: ["lib/base/ip"], node: true },
-  "lib/host/process": { may: ["lib/base"], node: true },
+  "lib/host/process": { may: ["lib/base", "lib/host/programs"], node: true },
   // Starts programs with lists of arguments.
   "lib/host/programs": { may: ["lib/base"], node: true },
   // The network that counts as a machine's for its pods. node: sockets and programs in it.

@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasEnded, startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
+import { markCommand } from "../../lib/host/process/index.ts";
+import { hasEnded, waitForEnd } from "../../lib/host/programs/index.ts";
+import { spawnCommand } from "../keeper/index.ts";
 import { type Cleanup, stopProcessTree } from "./process-tree.ts";
 
 // Runs the user's `--setup`, `--ready`, `--check` and `--always` shell commands.
@@ -34,7 +36,8 @@ export async function runOnce(
   { flag, commandLine }: Hook,
   { env, patienceMs, cleanup, signal }: Omit<HookOptions, "onAttempt">,
 ): Promise<HookFailure | undefined> {
-  const child = await startProgram("/bin/sh", ["-c", commandLine], { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+  const { command, mark } = markCommand(["/bin/sh", "-c", commandLine], env);
+  const child = await spawnCommand(command, { env, stdio: ["ignore", "pipe", "pipe"], detached: true });
   cleanup.killOnExit(child, true);
   const closed = once(child, "close");
   const streams = [child.stdout, child.stderr];
@@ -47,7 +50,7 @@ export async function runOnce(
   await Promise.race([waitForEnd(child), sleep(patienceMs, undefined, { signal }).catch(() => {})]);
   const how = hasEnded(child) ? `exited with ${child.exitCode ?? child.signalCode}` : "did not end";
   const code = child.exitCode;
-  await stopProcessTree(child, env, 0);
+  await stopProcessTree({ child, mark, env }, 0);
   await Promise.race([closed, sleep(OUTPUT_WAIT_MS, undefined, { ref: false })]);
   for (const stream of streams) stream?.destroy();
   return child.exitCode === 0 ? undefined : { text: `${flag} ${how}`, output: output.trimEnd(), code };

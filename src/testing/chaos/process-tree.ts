@@ -1,10 +1,28 @@
 import { pollUntil } from "../../cluster/members/index.ts";
-import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.ts";
+import {
+  descendantsOf,
+  isAlive,
+  listDaemons,
+  signal,
+  signalGroup,
+  signalIfAllowed,
+  signalMarked,
+  startedWith,
+} from "../../lib/host/process/index.ts";
 import { type Child, hasEnded, waitForEnd } from "../../lib/host/programs/index.ts";
 
 /** The cleanup process kills the children that are registered with it if this process dies. */
 export interface Cleanup {
   killOnExit(child: Child, isGroup: boolean): void;
+}
+
+/** A child that leads a process group, and everything that it has started. */
+export interface ProcessTree {
+  readonly child: Child;
+  /** A daemon leaves both its group and its parent, but keeps this mark of `markCommand`. */
+  readonly mark: string;
+  /** A container's engine does not pass the mark on. Such processes have this KUBECACHEDIR, whose value no other instance shares. */
+  readonly env: NodeJS.ProcessEnv;
 }
 
 /** Returns whether the child's process group still had a member. */
@@ -17,27 +35,28 @@ function trySignalGroup({ pid }: Child, name: NodeJS.Signals): boolean {
   }
 }
 
-const listMarked = (env: NodeJS.ProcessEnv) => startedWith(`KUBECACHEDIR=${env["KUBECACHEDIR"]}`);
-const listMembers = (child: Child, env: NodeJS.ProcessEnv) => [
-  ...(child.pid === undefined || hasEnded(child) ? [] : descendantsOf(child.pid)),
-  ...listMarked(env),
-];
+const listByVariable = ({ env }: ProcessTree) => startedWith(`KUBECACHEDIR=${env["KUBECACHEDIR"]}`);
+const listDescendants = ({ child }: ProcessTree) => (child.pid === undefined || hasEnded(child) ? [] : descendantsOf(child.pid));
 
 /** Pauses or resumes the same processes that `stopProcessTree` stops. */
-export function signalProcessTree(child: Child, env: NodeJS.ProcessEnv, name: "SIGSTOP" | "SIGCONT"): void {
-  if (!hasEnded(child)) trySignalGroup(child, name);
-  for (const member of listMembers(child, env)) signal(member, name);
+export function signalProcessTree(tree: ProcessTree, name: "SIGSTOP" | "SIGCONT"): void {
+  if (!hasEnded(tree.child)) trySignalGroup(tree.child, name);
+  for (const member of [...listDescendants(tree), ...listByVariable(tree)]) signal(member, name);
+  signalMarked(tree.mark, name);
 }
 
-/**
- * Stops a child that leads a process group, and everything that it has started. A daemon leaves both its group and its parent, so it is
- * recognized by KUBECACHEDIR in `env`, whose value no other instance shares.
- */
-export async function stopProcessTree(child: Child, env: NodeJS.ProcessEnv, graceMs: number): Promise<void> {
-  const members = listMembers(child, env);
-  const isOver = (): true | undefined => (hasEnded(child) && !members.some((member) => isAlive(member))) || undefined;
-  if (graceMs > 0 && trySignalGroup(child, "SIGTERM")) await pollUntil(graceMs, isOver);
+/** Sends SIGTERM, and SIGKILL once all processes have ended or the grace period has. */
+export async function stopProcessTree(tree: ProcessTree, graceMs: number): Promise<void> {
+  const { child, mark } = tree;
+  const members = [...listDescendants(tree), ...listByVariable(tree)];
+  if (graceMs > 0) {
+    const daemons = listDaemons(mark, child.pid);
+    const isOver = (): true | undefined => (hasEnded(child) && ![...members, ...daemons].some((member) => isAlive(member))) || undefined;
+    if ([trySignalGroup(child, "SIGTERM"), ...daemons.map((daemon) => signalIfAllowed(daemon, "SIGTERM"))].includes(true))
+      await pollUntil(graceMs, isOver);
+  }
   trySignalGroup(child, "SIGKILL");
-  for (const member of [...members, ...listMarked(env)]) signal(member, "SIGKILL");
+  for (const member of [...members, ...listByVariable(tree)]) signal(member, "SIGKILL");
+  signalMarked(mark, "SIGKILL");
   await waitForEnd(child);
 }

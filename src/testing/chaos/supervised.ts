@@ -1,6 +1,7 @@
-import { type Child, waitForEnd } from "../../lib/host/programs/index.ts";
+import { markCommand } from "../../lib/host/process/index.ts";
+import { waitForEnd } from "../../lib/host/programs/index.ts";
 import { exitCodeOf, spawnCommand } from "../keeper/index.ts";
-import { type Cleanup, signalProcessTree, stopProcessTree } from "./process-tree.ts";
+import { type Cleanup, type ProcessTree, signalProcessTree, stopProcessTree } from "./process-tree.ts";
 
 const STOP_GRACE_MS = 10_000;
 
@@ -19,7 +20,7 @@ export class SupervisedProcess {
   readonly options: ProcessOptions;
   readonly #stdout: number;
   readonly #cleanup: Cleanup;
-  #child: Child | undefined;
+  #tree: ProcessTree | undefined;
   #isPaused = false;
   #hold: { readonly released: Promise<void>; readonly release: () => void } | undefined;
 
@@ -35,29 +36,31 @@ export class SupervisedProcess {
   }
 
   async spawn(): Promise<void> {
-    const { command, env } = this.options;
-    this.#child = await spawnCommand(command, { env, stdio: ["ignore", this.#stdout, "inherit"], detached: true });
-    this.#cleanup.killOnExit(this.#child, true);
+    const { env } = this.options;
+    const { command, mark } = markCommand(this.options.command, env);
+    const child = await spawnCommand(command, { env, stdio: ["ignore", this.#stdout, "inherit"], detached: true });
+    this.#tree = { child, mark, env };
+    this.#cleanup.killOnExit(child, true);
   }
 
   async waitForExit(): Promise<void> {
-    if (this.#child !== undefined) await waitForEnd(this.#child);
+    if (this.#tree !== undefined) await waitForEnd(this.#tree.child);
   }
 
   /** Stops the process with all of its children, and resolves to its exit code. */
   async stop(graceMs = STOP_GRACE_MS): Promise<number> {
-    const child = this.#child;
-    if (child === undefined) return 0;
+    const tree = this.#tree;
+    if (tree === undefined) return 0;
     if (graceMs > 0) this.setPaused(false);
-    await stopProcessTree(child, this.options.env, graceMs);
+    await stopProcessTree(tree, graceMs);
     this.#isPaused = false;
-    return exitCodeOf(child);
+    return exitCodeOf(tree.child);
   }
 
   setPaused(isPaused: boolean): void {
-    if (this.#child === undefined || isPaused === this.#isPaused) return;
+    if (this.#tree === undefined || isPaused === this.#isPaused) return;
     this.#isPaused = isPaused;
-    signalProcessTree(this.#child, this.options.env, isPaused ? "SIGSTOP" : "SIGCONT");
+    signalProcessTree(this.#tree, isPaused ? "SIGSTOP" : "SIGCONT");
   }
 
   /** Keeps the process down until `release`. */

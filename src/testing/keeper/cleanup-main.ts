@@ -6,6 +6,7 @@ import {
   selectWindowsTree,
   signal,
   signalGroup,
+  signalMarked,
   signalPid,
   startedWith,
 } from "../../lib/host/process/index.ts";
@@ -39,6 +40,7 @@ export function sendToParent<Code>(event: CleanupEvent<Code>): void {
 export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>): void {
   // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
+  const [parentMarkPrefix] = process.argv.slice(2);
   const directory = makeDirectory();
   const shutdown = new AbortController();
   let processesToKill: readonly ProcessToKill[] = [];
@@ -49,6 +51,7 @@ export function runCleanupProcess<Flags>({ up, reset }: ClusterCommands<Flags>):
     shutdown.abort();
     // After a normal exit, unregistered processes are spared, because the user's command left them running on purpose.
     killAll(isParentDone ? processesToKill : [...processesToKill, ...findUnregisteredChildren(directory)]);
+    if (!isParentDone && parentMarkPrefix !== undefined) signalMarked(parentMarkPrefix, "SIGKILL");
     await cluster;
     await removeDirectory(directory, reset);
     for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);

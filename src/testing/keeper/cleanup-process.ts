@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { programPath } from "../../cluster/processes/index.ts";
-import { getProcessRef } from "../../lib/host/process/index.ts";
+import { getProcessRef, OWN_MARK_PREFIX } from "../../lib/host/process/index.ts";
 import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.ts";
 import { OperationError, type Report, type Warning } from "../../operations/base/index.ts";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type ProcessToKill, type StartFailure } from "./messages.ts";
@@ -27,7 +27,7 @@ export class CleanupProcess<Flags, Code> {
   private constructor(options: CleanupOptions<Code>) {
     this.#options = options;
     // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
-    this.#child = startChild(process.execPath, [programPath("keeper")], {
+    this.#child = startChild(process.execPath, [programPath("keeper"), OWN_MARK_PREFIX], {
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       detached: true,
       windowsHide: true,

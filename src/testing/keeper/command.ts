@@ -1,5 +1,6 @@
 import type { EventEmitter } from "node:events";
 import { constants } from "node:os";
+import { markCommand } from "../../lib/host/process/index.ts";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.ts";
 
 // Runs the user's command for `trimast run`, and forwards signals to it. The command is registered with a cleanup
@@ -61,7 +62,7 @@ export async function startCommand({ command, env, cleanup, signals, hasTerminal
     });
   }
 
-  const starting = spawnCommand(command, { stdio: ["inherit", stdout ?? "inherit", "inherit"], env });
+  const starting = spawnCommand(markCommand(command, env).command, { stdio: ["inherit", stdout ?? "inherit", "inherit"], env });
   const child = await starting;
   // On Windows, kill the whole process tree, because a batch file such as npm runs its programs as children of cmd.exe.
   cleanup.killOnExit(child, process.platform === "win32");

@@ -1,4 +1,4 @@
-import { isRunnable, signalGroup } from "../../lib/host/process/index.ts";
+import { isRunnable, markCommand, signalGroup, signalMarked } from "../../lib/host/process/index.ts";
 import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.ts";
 import { OUTPUT_CHARS_MAX } from "./limits.ts";
 import type { RunEnvironment } from "./types.ts";
@@ -58,14 +58,18 @@ interface ProcessOptions extends Pick<RunEnvironment, "registerForCleanup"> {
   readonly onOutput?: (text: string) => void;
 }
 
-/** Runs a process in its own process group, so that all its descendants are killed with it. */
+/** Runs a process in its own process group and under its own mark, so that all its descendants are killed with it. */
 export class GroupProcess {
   readonly #child: Child;
+  readonly #mark: string;
   readonly #tail = new OutputTail();
   #startError: string | undefined;
   #isClosed = false;
 
-  constructor(name: string, [program = "", ...args]: readonly string[], options: ProcessOptions) {
+  constructor(name: string, command: readonly string[], options: ProcessOptions) {
+    const marked = markCommand(command, options.env);
+    const [program = "", ...args] = marked.command;
+    this.#mark = marked.mark;
     const child = startChild(program, args, {
       env: options.env,
       stdio: [options.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
@@ -94,6 +98,7 @@ export class GroupProcess {
     child.once("exit", () => {
       // On Windows no process group reserves the PID, so the PID may belong to another process by now and must not be signaled.
       if (process.platform !== "win32") this.#killGroup();
+      signalMarked(this.#mark, "SIGKILL");
       setTimeout(markClosed, OUTPUT_WAIT_MS).unref();
     });
     child.once("close", markClosed);
@@ -130,7 +135,10 @@ export class GroupProcess {
 
   setPaused(isPaused: boolean): void {
     if (process.platform === "win32") throw new Error("Windows cannot pause a process");
-    if (!hasEnded(this.#child) && this.#child.pid !== undefined) signalGroup(this.#child.pid, isPaused ? "SIGSTOP" : "SIGCONT");
+    if (hasEnded(this.#child) || this.#child.pid === undefined) return;
+    const name = isPaused ? "SIGSTOP" : "SIGCONT";
+    signalGroup(this.#child.pid, name);
+    signalMarked(this.#mark, name);
   }
 
   async kill(): Promise<void> {

@@ -1,4 +1,5 @@
 export { flockDirectory, isFlocked, LOCK_RETRY_MS, LOCK_TRIES, tryFlock } from "./flock.ts";
+export { listDaemons, markCommand, OWN_MARK_PREFIX, signalIfAllowed, signalMarked } from "./marks.ts";
 export { usableMemoryBytes } from "./memory.ts";
 export { activeResources, processFamilies } from "./process.ts";
 export {

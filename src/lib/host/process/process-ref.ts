@@ -114,7 +114,8 @@ export function startedWith(prefix: string): readonly ProcessRef[] {
   };
   return allPids().flatMap((pid) => (has(pid) ? (identify(pid) ?? []) : []));
 }
-const allPids = (): readonly number[] => (process.platform === "linux" ? readdirSync("/proc").map(Number).filter(Number.isInteger) : []);
+export const allPids = (): readonly number[] =>
+  process.platform === "linux" ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
 
 /** True if a thread of the process or of a descendant is running or waiting for a CPU. Always false on a system without /proc. */
 export function isRunnable(pid: number): boolean {
@@ -172,6 +173,11 @@ function statFields(pid: number | string): readonly string[] | undefined {
   } catch {
     return undefined;
   }
+}
+/** Both are NaN if the process has ended, or if the system has no /proc. */
+export function readParentAndGroup(pid: number): { readonly parent: number; readonly group: number } {
+  const fields = statFields(pid);
+  return { parent: Number(fields?.[PARENT_FIELD]), group: Number(fields?.[GROUP_FIELD]) };
 }
 function lookInProc(pid: number): Seen | "gone" {
   const fields = statFields(pid);

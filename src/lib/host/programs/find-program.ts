@@ -28,8 +28,8 @@ export function findProgram(name: string): string | undefined {
 }
 
 /** Returns the absolute path of the file that a Unix shell would run for this word, which is a name or a path. */
-export function findCommand(word: string): string | undefined {
-  const directories = word.includes("/") ? [""] : searchPath(process.env["PATH"] ?? "").split(delimiter);
+export function findCommand(word: string, path = process.env["PATH"] ?? ""): string | undefined {
+  const directories = word.includes("/") ? [""] : searchPath(path).split(delimiter);
   return directories.map((directory) => resolve(directory, word)).find(isExecutable);
 }
 
