@@ -31,7 +31,7 @@ function build(commit: string, place: string): void {
   try {
     execFileSync("tar", ["x", "-C", checkout], { input: execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: 1024 ** 3 }) });
     symlinkSync(join(ROOT, "node_modules"), join(checkout, "node_modules"));
-    execFileSync(process.execPath, ["scripts/build.mjs"], { cwd: checkout, stdio: "ignore" });
+    execFileSync(process.execPath, ["--run", "build"], { cwd: checkout, stdio: "ignore" });
     mkdirSync(unfinished, { recursive: true });
     for (const part of PARTS) cpSync(join(checkout, part), join(unfinished, part), { recursive: true });
     if (!existsSync(place)) renameSync(unfinished, place);
