@@ -135,9 +135,10 @@ describe("the packed package", () => {
     const sourcesIn = (folder: string): readonly string[] =>
       maps.filter((name) => name.startsWith(folder)).flatMap((name) => JSON.parse(readFileSync(join(dist, name), "utf8")).sources);
     const sources = sourcesIn("").join("\n");
-    expect(listed).toEqual(
-      expect.arrayContaining([...namesIn(sources, /node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
-    );
+    const bundled = namesIn(sources, /node_modules\/((?:@[^/]+\/)?[^/]+)\/(?!.*node_modules)/g);
+    // The source map of @js-sdsl/ordered-map names a build folder beside that package, which is no library.
+    const libraries = bundled.map((name) => (name === "@js-sdsl/.build-data" ? "@js-sdsl/ordered-map" : name));
+    expect(listed).toEqual(expect.arrayContaining([...libraries, "preact", "bcryptjs"]));
     const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(Object.keys(dependencies)).toEqual(["@grpc/grpc-js", "jose", "level", "msgpackr", "protobufjs"]);
     expect(Object.keys(dependencies).filter((name) => code.includes(`require("${name}`))).toEqual(["level"]);
